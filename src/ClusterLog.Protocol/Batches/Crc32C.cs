@@ -1,7 +1,14 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
+// Storage does not refer to the protocol, and compiles this file as its own.
+#if STORAGE
+namespace ClusterLog.Storage.Records;
+#else
 namespace ClusterLog.Protocol.Batches;
+#endif
 
 /// <summary>
 /// CRC32C (Castagnoli, reflected 0x82F63B78), as in RFC 3720: starts at all ones and is inverted at the end.
@@ -9,8 +16,9 @@ namespace ClusterLog.Protocol.Batches;
 internal static class Crc32C
 {
     // One CRC instruction waits three cycles for the one before it, and a new one can start in each: three runs of
-    // bytes at once keep the unit busy. Runs this long make the cost of joining them vanish.
-    private const int LaneBytes = 1024;
+    // bytes at once keep the unit busy. Runs of a page make the cost of joining them vanish, and the processor fetches each ahead.
+    private const int LaneBytes = 4096;
+    private const int LaneWords = LaneBytes / sizeof(ulong);
 
     private static readonly uint[] LaneShift = CreateLaneShift();
 
@@ -23,7 +31,7 @@ internal static class Crc32C
     public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
     {
         var crc = ~checksum;
-        while (bytes.Length >= 3 * LaneBytes)
+        while (BitConverter.IsLittleEndian && bytes.Length >= 3 * LaneBytes)
         {
             crc = UpdateLanes(crc, bytes);
             bytes = bytes[(3 * LaneBytes)..];
@@ -43,17 +51,21 @@ internal static class Crc32C
         return ~crc;
     }
 
+    // Every byte that is stored comes here several times, from a process's first moment on.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static uint UpdateLanes(uint crc, ReadOnlySpan<byte> bytes)
     {
-        var first = bytes[..LaneBytes];
-        var second = bytes.Slice(LaneBytes, LaneBytes);
-        var third = bytes.Slice(2 * LaneBytes, LaneBytes);
+        // Of a length that the compiler knows, so that the loop checks no bounds.
+        var words = MemoryMarshal.Cast<byte, ulong>(bytes);
+        var first = words[..LaneWords];
+        var second = words.Slice(LaneWords, LaneWords);
+        var third = words.Slice(2 * LaneWords, LaneWords);
         uint crc2 = 0, crc3 = 0;
-        for (var i = 0; i < LaneBytes; i += sizeof(ulong))
+        for (var i = 0; i < LaneWords; i++)
         {
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(first[i..]));
-            crc2 = BitOperations.Crc32C(crc2, BinaryPrimitives.ReadUInt64LittleEndian(second[i..]));
-            crc3 = BitOperations.Crc32C(crc3, BinaryPrimitives.ReadUInt64LittleEndian(third[i..]));
+            crc = BitOperations.Crc32C(crc, first[i]);
+            crc2 = BitOperations.Crc32C(crc2, second[i]);
+            crc3 = BitOperations.Crc32C(crc3, third[i]);
         }
 
         // A CRC without its inversions is linear: that of two runs is that of the first, followed by as many zeros as
@@ -61,6 +73,7 @@ internal static class Crc32C
         return ShiftLane(ShiftLane(crc) ^ crc2) ^ crc3;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint ShiftLane(uint crc) =>
         LaneShift[(byte)crc]
         ^ LaneShift[256 + (byte)(crc >> 8)]

@@ -19,9 +19,9 @@ public class Crc32CTests
     [Fact]
     public void Compute_OfAnyLength_IsAsBitByBit()
     {
-        var bytes = new byte[20_000];
+        var bytes = new byte[40_000];
         new Random(5).NextBytes(bytes);
-        int[] lengths = [.. Enumerable.Range(0, 70), 1023, 1024, 3071, 3072, 3073, 3079, 6144, 6151, 9216, 20_000];
+        int[] lengths = [.. Enumerable.Range(0, 70), 4095, 4096, 12_287, 12_288, 12_289, 12_295, 24_576, 24_583, 36_864, 40_000];
         foreach (var length in lengths)
         {
             Assert.Equal(BitByBit(bytes.AsSpan(0, length)), Crc32C.Compute(bytes.AsSpan(0, length)));
@@ -31,10 +31,10 @@ public class Crc32CTests
     [Fact]
     public void Append_OfParts_IsAsOfTheWhole()
     {
-        var bytes = new byte[10_000];
+        var bytes = new byte[40_000];
         new Random(6).NextBytes(bytes);
         var whole = Crc32C.Compute(bytes);
-        foreach (var at in new[] { 0, 1, 7, 3072, 5000, 9999, 10_000 })
+        foreach (var at in new[] { 0, 1, 7, 12_288, 20_000, 39_999, 40_000 })
         {
             Assert.Equal(whole, Crc32C.Append(Crc32C.Compute(bytes.AsSpan(0, at)), bytes.AsSpan(at)));
         }
