@@ -10,14 +10,13 @@ internal sealed unsafe class AlignedBuffer : IDisposable
     /// <summary>The unit of positions, lengths and addresses under O_DIRECT, in bytes.</summary>
     public const int Alignment = 4096;
 
+    // What has to be longer is written in long pieces, and worth huge pages.
+    private const int SmallBytesMax = 256 << 10;
+
     private byte* _start;
     private int _length;
 
-    public AlignedBuffer(int length)
-    {
-        _length = (int)RoundUp(length);
-        _start = (byte*)NativeMemory.AlignedAlloc((nuint)_length, Alignment);
-    }
+    public AlignedBuffer(int length) => _start = Allocate(length, out _length);
 
     ~AlignedBuffer() => Free();
 
@@ -35,8 +34,7 @@ internal sealed unsafe class AlignedBuffer : IDisposable
             return;
         }
 
-        var grown = (int)RoundUp(Math.Max(length, Math.Min((long)_length * 2, 1 << 30)));
-        var start = (byte*)NativeMemory.AlignedAlloc((nuint)grown, Alignment);
+        var start = Allocate((int)Math.Max(length, Math.Min((long)_length * 2, 1 << 30)), out var grown);
         Span[..kept].CopyTo(new Span<byte>(start, grown));
         NativeMemory.AlignedFree(_start);
         _start = start;
@@ -47,6 +45,20 @@ internal sealed unsafe class AlignedBuffer : IDisposable
     {
         Free();
         GC.SuppressFinalize(this);
+    }
+
+    private static byte* Allocate(int lengthMin, out int length)
+    {
+        var isHuge = lengthMin > SmallBytesMax;
+        var unit = isHuge ? HugePages.PageBytes : Alignment;
+        length = (lengthMin + unit - 1) & -unit;
+        var start = (byte*)NativeMemory.AlignedAlloc((nuint)length, (nuint)unit);
+        if (isHuge)
+        {
+            HugePages.Advise(start, length);
+        }
+
+        return start;
     }
 
     private void Free()
