@@ -196,11 +196,18 @@ internal sealed class LogReadView
             return false;
         }
 
-        var chunk = Math.Clamp(bytesMax - bytes, ChunkBytesMin, ChunkBytesMax);
-        var cursor = new SegmentCursor(file, position, segment.Length, (int)chunk, buffers);
+        var cursor = new SegmentCursor(file, position, segment.Length, ChunkBytesMin, buffers);
         while (cursor.Position < segment.Length)
         {
             var at = cursor.Position;
+            if (into.Count > 0 && bytes + LogEntry.OverheadBytes + cursor.NextPayloadBytes > bytesMax)
+            {
+                // It is left unread. Whoever reads so much comes back for what follows.
+                file.ReadSoon(at, ChunkFor(bytesMax));
+                return false;
+            }
+
+            cursor.ChunkBytes = ChunkFor(bytesMax - bytes);
             var result = cursor.TryNext(out var header, out var payload);
             if (result != RecordReadResult.Ok || !segment.Holds(header, at))
             {
@@ -224,8 +231,6 @@ internal sealed class LogReadView
             bytes += entry.SizeBytes;
             if (bytes > bytesMax && into.Count > 0)
             {
-                // Whoever reads so much comes back for what follows.
-                file.ReadSoon(at, chunk);
                 return false;
             }
 
@@ -234,6 +239,8 @@ internal sealed class LogReadView
 
         return true;
     }
+
+    private static int ChunkFor(long bytes) => (int)Math.Clamp(bytes, ChunkBytesMin, ChunkBytesMax);
 
     // Removed, or damaged and made anew: whatever is found now is no news.
     private bool IsGone => _progress.Removed || _progress.Generation != _generation;

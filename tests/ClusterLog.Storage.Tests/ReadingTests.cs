@@ -42,6 +42,22 @@ public sealed class ReadingTests
         CheckReads(machine.Engine.OpenLog(new GroupId(1)), entries, machine.Random);
     }
 
+    [Fact]
+    public void ReadFromOffset_TheNextEntryDoesNotFit_LeavesItOnTheDisk()
+    {
+        var machine = new Machine(6, static options => (options.WalFileBytes, options.SegmentBytesMax) = (4 << 20, 4 << 20));
+        var log = machine.Engine.OpenLog(new GroupId(1));
+        LogEntry[] entries = [.. Enumerable.Range(0, 10).Select(static i => Entries.Make((ulong)i + 1, 1, i, bytes: 250 << 10))];
+        log.Append(entries);
+        machine.Engine.Submit(Submissions.Of(machine.Completion, 1, entries));
+        log.CommitTo(log.LastIndex);
+        machine.RunAll();
+
+        machine.Disk.BytesRead = 0;
+        Entries.AssertSame(entries[..4], log.ColdView().ReadFromOffset(0, log.LastIndex, 1 << 20));
+        Assert.Equal(1 << 20, machine.Disk.BytesRead);
+    }
+
     private static void CheckReads(PartitionLog log, List<LogEntry> entries, Random random)
     {
         var end = new LogIndex(10_000);

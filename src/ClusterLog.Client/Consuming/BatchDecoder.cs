@@ -23,7 +23,9 @@ internal sealed class BatchDecoder
 
         using var span = ClientTracing.IsOn ? ClientTracing.StartReceive(batch.Cursor.Id) : null;
         using var plain = new RecordMemory();
-        var validation = RecordBatchReader.TryOpen(batch.Bytes, plain, out var reader);
+        var validation = batch.IsValidated
+            ? RecordBatchReader.TryOpenValidated(batch.Bytes, plain, out var reader)
+            : RecordBatchReader.TryOpen(batch.Bytes, plain, out reader);
         if (!validation.IsValid)
         {
             throw Unreadable(batch, validation.Error, validation.Message);

@@ -144,7 +144,7 @@ internal sealed partial class FetchLoop
                 // Of a compacted batch there may be nothing left but the offsets that it takes.
                 var hasRecords = !header.Attributes.IsControl && header.RecordCount > 0;
                 taken.Add(hasRecords
-                    ? new FetchedBatch(cursor, bytes, cursor.NextOffset, header.NextOffset, frame)
+                    ? new FetchedBatch(cursor, bytes, cursor.NextOffset, header.NextOffset, frame, IsValidated: true)
                     : new FetchedBatch(cursor, default, cursor.NextOffset, header.NextOffset));
                 if (hasRecords)
                 {

@@ -65,11 +65,14 @@ internal ref struct RecordBatchReader
     {
         reader = default;
         var validation = RecordBatchValidator.ValidateStored(batch.Span);
-        if (!validation.IsValid || !RecordBatchHeader.TryRead(batch.Span, out var header))
-        {
-            return validation;
-        }
+        return validation.IsValid ? TryOpenValidated(batch, memory, out reader) : validation;
+    }
 
+    /// <summary>The same for a batch that has passed <see cref="RecordBatchValidator.ValidateStored"/>.</summary>
+    public static BatchValidation TryOpenValidated(ReadOnlyMemory<byte> batch, RecordMemory? memory, out RecordBatchReader reader)
+    {
+        reader = default;
+        _ = RecordBatchHeader.TryRead(batch.Span, out var header);
         if (!DeliveryBlock.TryRead(batch.Span, header, out var deliveries, out var problem))
         {
             return new(ErrorCode.InvalidBatch, problem);
@@ -82,7 +85,7 @@ internal ref struct RecordBatchReader
         }
 
         reader = new RecordBatchReader(records, deliveries, header);
-        return validation;
+        return BatchValidation.Valid;
     }
 
     /// <summary>Reads the next record. False after the last, and at damage: then <see cref="Error"/> is set.</summary>

@@ -35,6 +35,9 @@ internal readonly record struct RecordHeader(
     /// <summary>Bytes of a whole record: header, payload, zeros up to a multiple of 8.</summary>
     public static int RecordBytes(int payloadLength) => (SizeBytes + payloadLength + 7) & ~7;
 
+    /// <summary>What a header says of the length of its payload, which may be damaged.</summary>
+    public static int PayloadLengthOf(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt32LittleEndian(header[4..]);
+
     public static RecordHeader ForEntry(LogEntry entry, GroupId group, ulong epoch, ulong sequence) => new(
         RecordType.Entry,
         epoch,
@@ -86,7 +89,7 @@ internal readonly record struct RecordHeader(
             return RecordReadResult.NeedMore;
         }
 
-        payloadLength = BinaryPrimitives.ReadInt32LittleEndian(source[4..]);
+        payloadLength = PayloadLengthOf(source);
         if (payloadLength < 0 || payloadLength > PayloadBytesMax || source[8] is 0 or > (byte)RecordType.Run)
         {
             problem = $"payload length {payloadLength} and record type {source[8]}";

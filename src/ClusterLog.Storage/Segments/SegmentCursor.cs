@@ -11,7 +11,6 @@ internal sealed class SegmentCursor
 {
     private readonly IStorageFile _file;
     private readonly long _end;
-    private readonly int _chunkBytes;
     private readonly ReadBuffers? _buffers;
     private byte[] _buffer = [];
     private int _start;
@@ -23,8 +22,14 @@ internal sealed class SegmentCursor
         _file = file;
         Position = position;
         _end = end;
-        _chunkBytes = chunkBytes;
+        ChunkBytes = chunkBytes;
     }
+
+    /// <summary>How much the next read of the file takes; more where a record and the header behind it are longer.</summary>
+    public int ChunkBytes { get; set; }
+
+    /// <summary>The length of the next record's payload, not verified yet; 0 where its header has not been read.</summary>
+    public int NextPayloadBytes => _count < RecordHeader.SizeBytes ? 0 : RecordHeader.PayloadLengthOf(_buffer.AsSpan(_start));
 
     /// <summary>Where the next record starts.</summary>
     public long Position { get; private set; }
@@ -69,7 +74,7 @@ internal sealed class SegmentCursor
             return false;
         }
 
-        var length = (int)Math.Min(Math.Max(wanted, _chunkBytes), left);
+        var length = (int)Math.Min(Math.Max(wanted + RecordHeader.SizeBytes, ChunkBytes), left);
         var buffer = _buffers?.Rent(length) ?? GC.AllocateUninitializedArray<byte>(length);
         _buffer.AsSpan(_start, _count).CopyTo(buffer);
         var read = _file.ReadAt(Position + _count, buffer.AsSpan(_count, length - _count));

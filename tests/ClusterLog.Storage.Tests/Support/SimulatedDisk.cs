@@ -31,6 +31,8 @@ internal sealed class SimulatedDisk : IStorageDisk
     /// <summary>Called with the path at the start of each write or sync; throws to make it fail.</summary>
     public Action<string, string> Before { get; set; } = (_, _) => { };
 
+    public long BytesRead { get; set; }
+
     public string? BootId => _knowsBoots ? $"boot {_boots}" : null;
 
     public long FreeBytes => Capacity - Used;
@@ -196,6 +198,7 @@ internal sealed class SimulatedDisk : IStorageDisk
         public int ReadAt(long position, Span<byte> buffer)
         {
             _disk.CheckPower();
+            _disk.BytesRead += buffer.Length;
             return _inode.Read(position, buffer);
         }
 
