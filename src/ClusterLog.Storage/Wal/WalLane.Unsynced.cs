@@ -79,6 +79,8 @@ internal sealed partial class WalLane
 
     private void WriteBlock(WalFile file)
     {
+        // So long a block would be synced before the next one anyhow: the way through the page cache would only add a copy.
+        _mustSync |= _block.Length >= Math.Max(_options.UnsyncedBytesMax, Disk.DirectPages.BytesMin);
         if (_mustSync)
         {
             SyncWritten();
