@@ -25,13 +25,19 @@ internal sealed partial class PartitionLog
     /// <summary>
     /// Lets go of this log's entries that are in segments and older than the budget, while memory is over it; and of those
     /// that are much older than the budget in any case: what came with them is gone, and they would keep whole blocks of
-    /// memory for themselves.
+    /// memory for themselves. Entries whose turn to leave comes soon are sent to segments, however few they are.
     /// </summary>
     public void EvictOld()
     {
         var budget = _engine.Options.TailBytesMax;
         Evict(budget, budget);
         Evict(long.MinValue, (2 * budget) + BlocksBytes);
+
+        // Of many busy logs none may have enough for a segment write before all together have filled the memory.
+        if (_waitingBytes > 0 && _engine.Counters.TailArrived - _waitingArrival >= Math.Max(budget / 4 * 3, BlocksBytes))
+        {
+            HandOver();
+        }
     }
 
     // Whoever drives the logs evicts the oldest of all once they have taken in what has come (EvictOld). This one holds the

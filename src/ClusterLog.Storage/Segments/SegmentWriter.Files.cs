@@ -8,32 +8,6 @@ internal sealed partial class SegmentWriter
     // What a crash makes the next start scan of one segment, at most.
     private const long IndexSaveBytes = 32L << 20;
 
-    private void WriteBuffer(GroupId group, SegmentBuilder builder, long position, bool isNew, bool isFirst)
-    {
-        var folder = SegmentSnapshot.FolderOf(group);
-        var path = builder.ToSnapshot().Path;
-        if (isFirst)
-        {
-            _disk.CreateDirectory(folder);
-            _disk.SyncDirectory(StorageLayout.SegmentsFolder);
-        }
-
-        using var file = _disk.Open(path, isNew ? FileUse.Create : FileUse.Write);
-        if (!isNew && file.Length > position)
-        {
-            // A torn end that recovery dropped: gone before anything stands behind it.
-            file.SetLength(position);
-        }
-
-        file.WriteAt(position, _buffer.Span[_first.._count]);
-        file.Sync();
-        if (isNew)
-        {
-            _disk.SyncDirectory(folder);
-            _closed.Remove(group);
-        }
-    }
-
     private void EndSegmentWhenFull(GroupProgress progress, SegmentBuilder builder, long position)
     {
         var isFull = builder.Length >= BytesMaxOf(progress);

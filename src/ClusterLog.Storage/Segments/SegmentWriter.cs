@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Records;
@@ -52,7 +51,7 @@ internal sealed partial class SegmentWriter : IDisposable
         ILogger logger)
     {
         (_disk, _options, _counters, _stores, _groups) = (disk, options, counters, stores, groups);
-        (_time, _logger) = (time, logger);
+        (_time, _logger, _syncs) = (time, logger, new SyncThreads(disk.SyncsAtOnceMax));
     }
 
     /// <summary>Called after each change of what segments hold: the WAL may have a file to recycle.</summary>
@@ -75,7 +74,7 @@ internal sealed partial class SegmentWriter : IDisposable
         Wake();
     }
 
-    /// <summary>Does one write or removal; false when there is nothing to do, or nothing before the next retry.</summary>
+    /// <summary>Does the next writes, or a removal; false when there is nothing to do, or nothing before the next retry.</summary>
     public bool RunOnce()
     {
         if (_stores.Tidy(_groups))
@@ -83,15 +82,10 @@ internal sealed partial class SegmentWriter : IDisposable
             return true;
         }
 
-        LinkedListNode<SegmentWrite> head;
-        lock (_gate)
+        var together = PeekTogether();
+        if (together.Count == 0)
         {
-            if (_queue.First is not { } first)
-            {
-                return false;
-            }
-
-            head = first;
+            return false;
         }
 
         if (_fullSince is { } since && _time.GetElapsedTime(since) < TimeSpan.FromSeconds(1))
@@ -99,29 +93,34 @@ internal sealed partial class SegmentWriter : IDisposable
             return FreeRoom();
         }
 
-        var write = head.Value;
         try
         {
-            Do(write);
+            together.ForEach(write => Do(write.Value));
+            SyncAppends();
             _fullSince = null;
         }
         catch (DiskFullException error)
         {
-            if (write.Entries is not null)
-            {
-                CutBack(write.Progress);
-            }
-
-            SegmentLog.DiskFull(_logger, error, write.Progress.Group);
+            TakeAppends().ForEach(append => CutBack(append.Progress));
+            SegmentLog.DiskFull(_logger, error, together[0].Value.Progress.Group);
             _fullSince = _time.GetTimestamp();
             return FreeRoom();
         }
+        finally
+        {
+            // After any other failure nothing is synced again.
+            TakeAppends();
+        }
 
-        Complete(head);
+        together.ForEach(Complete);
         return true;
     }
 
-    public void Dispose() => _buffer.Dispose();
+    public void Dispose()
+    {
+        _syncs.Dispose();
+        _buffer.Dispose();
+    }
 
     private void Complete(LinkedListNode<SegmentWrite> done)
     {
@@ -199,6 +198,10 @@ internal sealed partial class SegmentWriter : IDisposable
         for (var next = 0; next < (write.Entries?.Count ?? 0);)
         {
             next = WriteSome(progress, write.Entries!, next);
+            if (next < write.Entries!.Count)
+            {
+                SyncAppends();
+            }
         }
     }
 
@@ -234,12 +237,8 @@ internal sealed partial class SegmentWriter : IDisposable
             next = AddNext(progress, builder, entries, next, bytesMax);
         }
 
-        var started = Stopwatch.GetTimestamp();
-        WriteBuffer(progress.Group, builder, position, isNew, isFirst: list.Items.Count == 0);
-        _counters.SegmentWritten(_count - _first, Stopwatch.GetElapsedTime(started));
-        _active[progress.Group] = builder;
-        progress.Segments = list.With(builder.ToSnapshot());
-        EndSegmentWhenFull(progress, builder, position);
+        _unsynced.Add(new SegmentAppend(progress, builder, position));
+        _unsynced[^1].Write(_disk, _buffer.Span[_first.._count]);
         return next;
     }
 
@@ -280,6 +279,7 @@ internal sealed partial class SegmentWriter : IDisposable
         _count += size;
         builder.Add(header, entry.Payload, size);
     }
+
     private static void Check(SegmentBuilder builder, in RecordHeader header)
     {
         if (builder.Refuse(header) is { } problem)

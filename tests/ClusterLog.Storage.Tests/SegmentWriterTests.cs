@@ -1,0 +1,94 @@
+using ClusterLog.Raft;
+using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Tests.Support;
+
+namespace ClusterLog.Storage.Tests;
+
+/// <summary>Many groups have something for their segments at the same time.</summary>
+public sealed class SegmentWriterTests
+{
+    private const int FlushedBytes = 5 << 10;
+
+    [Fact]
+    public void RunOnce_SeveralGroupsWait_WritesAllThenSyncsAllAndOnlyThenTells()
+    {
+        var machine = new Machine(1);
+        var logs = CommitToEach(machine, groups: 3, FlushedBytes);
+        var calls = new List<string>();
+        OnSegments(machine, call =>
+        {
+            calls.Add(call);
+            Assert.All(logs, static log => Assert.Equal(LogIndex.Zero, log.ColdView().LastIndex));
+        });
+        machine.RunAll();
+
+        Assert.Equal(["create", "write", "create", "write", "create", "write", "sync", "sync", "sync"], calls);
+        Assert.All(logs, static log => Assert.Equal(log.LastIndex, log.ColdView().LastIndex));
+    }
+
+    [Theory]
+    [InlineData("write")]
+    [InlineData("sync")]
+    public void RunOnce_DiskIsFullForTheSecondOfThree_WritesEachEntryOnceWhenThereIsRoom(string failing)
+    {
+        var machine = new Machine(2);
+        var logs = CommitToEach(machine, groups: 3, FlushedBytes);
+        machine.RunAll();
+        CommitToEach(machine, logs, FlushedBytes);
+        var count = 0;
+        OnSegments(machine, call =>
+        {
+            if (call == failing && ++count == 2)
+            {
+                throw new DiskFullException("full");
+            }
+        });
+        machine.RunAll();
+        Assert.All(logs, static log => Assert.Equal(new LogIndex(1), log.ColdView().LastIndex));
+
+        machine.Time.Advance(TimeSpan.FromSeconds(1));
+        machine.RunAll();
+        machine.Restart(powerLost: true);
+        Assert.All(logs, log => Entries.AssertSame(
+            [Entries.Make(1, 1, 0, bytes: FlushedBytes), Entries.Make(2, 1, 1, bytes: FlushedBytes)],
+            machine.Engine.OpenLog(log.Group).ColdView().ReadFromIndex(new LogIndex(1), new LogIndex(2), int.MaxValue)));
+    }
+
+    [Fact]
+    public void EvictOld_ManyLogsOfWhichNoneHasEnoughForAWrite_KeepsThemWithinTheBudget()
+    {
+        var machine = new Machine(3, static options =>
+            (options.WalFileBytes, options.SegmentFlushBytes, options.TailBytesMax) = (4 << 20, 1 << 20, 34 << 20));
+        var logs = CommitToEach(machine, groups: 72, 512 << 10);
+        logs.ForEach(static log => log.EvictOld());
+        machine.RunAll();
+        logs.ForEach(static log => log.EvictOld());
+
+        Assert.InRange(machine.Engine.Counters.TailBytes, 1, machine.Options.TailBytesMax);
+        Assert.Equal(LogIndex.Zero, logs[^1].ColdView().LastIndex);
+    }
+
+    private static void OnSegments(Machine machine, Action<string> before) => machine.Disk.Before = (call, path) =>
+    {
+        if (path.EndsWith(".log", StringComparison.Ordinal))
+        {
+            before(call);
+        }
+    };
+
+    private static List<PartitionLog> CommitToEach(Machine machine, int groups, int bytes) =>
+        CommitToEach(machine, [.. Enumerable.Range(1, groups).Select(group => machine.Engine.OpenLog(new GroupId((ulong)group)))], bytes);
+
+    private static List<PartitionLog> CommitToEach(Machine machine, List<PartitionLog> logs, int bytes)
+    {
+        foreach (var log in logs)
+        {
+            var entry = Entries.Make(log.LastIndex.Next.Value, 1, log.NextOffset, bytes: bytes);
+            log.Append([entry]);
+            machine.Engine.Submit(Submissions.Of(machine.Completion, log.Group.Value, entry));
+            log.CommitTo(entry.Index);
+        }
+
+        return logs;
+    }
+}

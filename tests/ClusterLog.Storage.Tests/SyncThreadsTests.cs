@@ -1,0 +1,33 @@
+using ClusterLog.Storage.Disk;
+
+namespace ClusterLog.Storage.Tests;
+
+public sealed class SyncThreadsTests
+{
+    [Fact]
+    public void Run_AsManyAsItMay_HasAllUnderWayAtOnceOffThePool()
+    {
+        using var threads = new SyncThreads(4);
+        using var all = new Barrier(4);
+        threads.Run([1, 2, 3, 4], _ =>
+        {
+            Assert.False(Thread.CurrentThread.IsThreadPoolThread);
+            Assert.True(all.SignalAndWait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
+        });
+        Assert.Equal(1, all.CurrentPhaseNumber);
+    }
+
+    [Fact]
+    public void Run_OneFindsTheDiskFullAndOneFails_ThrowsTheFailureOnceAllAreDone()
+    {
+        using var threads = new SyncThreads(2);
+        List<IOException> errors = [new DiskFullException("full"), new IOException("failed"), new DiskFullException("full")];
+        var done = 0;
+        var thrown = Assert.Throws<IOException>(() => threads.Run(errors, error =>
+        {
+            Interlocked.Increment(ref done);
+            throw error;
+        }));
+        Assert.Equal(("failed", 3), (thrown.Message, done));
+    }
+}
