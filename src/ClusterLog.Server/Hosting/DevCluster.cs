@@ -44,6 +44,6 @@ internal static class DevCluster
         HttpListen = new ListenAddress(Host, member.Port + 1),
         DataDirectory = Path.Combine(dataDirectory, $"broker-{member.BrokerId}"),
         Shards = Math.Clamp(Environment.ProcessorCount / Brokers, 1, 4),
-        Storage = { TailBytesMax = 64L << 20, WalFileBytes = 32L << 20, WalSpareFilesMax = 1 },
+        Storage = { WalFileBytes = 32L << 20, WalSpareFilesMax = 1 },
     };
 }

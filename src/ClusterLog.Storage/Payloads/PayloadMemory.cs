@@ -23,6 +23,9 @@ internal sealed class PayloadMemory
 
     // The one that came back first is used first: should anyone still read it, that is seen the sooner by poison.
     private readonly Queue<PayloadBlock> _free = new();
+
+    // Those beyond what is kept: used again until the collector has them, so that a load that swings does not pile up garbage.
+    private readonly Stack<WeakReference<PayloadBlock>> _surplus = new();
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
@@ -106,6 +109,10 @@ internal sealed class PayloadMemory
             {
                 _free.Enqueue(block);
             }
+            else
+            {
+                _surplus.Push(new(block));
+            }
         }
     }
 
@@ -121,7 +128,7 @@ internal sealed class PayloadMemory
         var full = _open;
         (_open, _filled) = (null, 0);
         full?.Leave();
-        if (!_free.TryDequeue(out var block))
+        if (TakeFree() is not { } block)
         {
             if (UsedBytes + BlockBytes > _bytesMax)
             {
@@ -140,5 +147,16 @@ internal sealed class PayloadMemory
         block.Open();
         _open = block;
         return true;
+    }
+
+    private PayloadBlock? TakeFree()
+    {
+        _free.TryDequeue(out var block);
+        while (block is null && _surplus.TryPop(out var surplus))
+        {
+            surplus.TryGetTarget(out block);
+        }
+
+        return block;
     }
 }

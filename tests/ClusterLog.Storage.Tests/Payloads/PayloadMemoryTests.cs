@@ -25,6 +25,18 @@ public sealed class PayloadMemoryTests
         Assert.Equal(-1, second.Span.IndexOfAnyExcept((byte)2));
     }
 
+    [Fact]
+    public void Rent_AfterMoreCameBackThanIsKept_UsesWhatTheCollectorHasLeft()
+    {
+        var memory = new PayloadMemory(bytesMax: 4 * BlockBytes, freeBytesMax: 0, BlockBytes);
+        Memory<byte>[] rented = [memory.Rent(SliceBytes), memory.Rent(SliceBytes)];
+        var first = rented[0].Span;
+        Array.ForEach(rented, static bytes => PayloadSlice.Discard(bytes));
+
+        Assert.True(memory.Rent(SliceBytes).Span == first);
+        GC.KeepAlive(rented);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData((BlockBytes / 2) + 1)]
