@@ -48,6 +48,21 @@ internal ref partial struct MessagePackReader
     /// <summary>Reads bytes as a slice of the input.</summary>
     public ReadOnlySequence<byte> ReadBinary() => ReadPayload(MessagePackType.Binary);
 
+    /// <summary>
+    /// Passes over bytes and tells how many they are, which end at <see cref="Consumed"/>; 0 in a failed reader. Whoever has the input in
+    /// one piece slices that faster than a sequence.
+    /// </summary>
+    public int SkipBinary()
+    {
+        if (!TryPeekPayload(MessagePackType.Binary, out var header))
+        {
+            return 0;
+        }
+
+        _reader.Advance(header.ValueSize);
+        return (int)header.Length;
+    }
+
     /// <summary>Reads an extension of any type; its data are a slice of the input.</summary>
     public (sbyte Type, ReadOnlySequence<byte> Data) ReadExtension()
     {

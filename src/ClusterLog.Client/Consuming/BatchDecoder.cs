@@ -7,7 +7,6 @@ namespace ClusterLog.Client.Consuming;
 /// <summary>Takes batches apart, one after the other, into an array that is used again. One thread at a time.</summary>
 internal sealed class BatchDecoder
 {
-    private readonly RecordCopies _copies = new();
     private ConsumedRecord[] _records = new ConsumedRecord[64];
 
     /// <summary>The records of the last batch; the first as many as <see cref="Decode"/> returned.</summary>
@@ -31,6 +30,7 @@ internal sealed class BatchDecoder
             throw Unreadable(batch, validation.Error, validation.Message);
         }
 
+        var copies = new RecordCopies(reader.Records.Span);
         var count = 0;
         while (reader.TryRead(out var record))
         {
@@ -44,13 +44,14 @@ internal sealed class BatchDecoder
                 Array.Resize(ref _records, count * 2);
             }
 
+            copies.Take(reader.Encoded.Span);
             _records[count++] = new ConsumedRecord(
                 batch.Cursor.Id,
                 new Offset(record.Offset),
                 DateTimeOffset.FromUnixTimeMilliseconds(record.Timestamp),
-                _copies.Copy(record.Key),
-                _copies.Copy(record.Value),
-                ToHeaders(record.Headers))
+                copies.Of(record.Key),
+                copies.Of(record.Value),
+                ToHeaders(record.Headers, copies))
             {
                 Delivery = record.Delivery,
             };
@@ -71,8 +72,16 @@ internal sealed class BatchDecoder
         return count;
     }
 
-    private RecordHeader[] ToHeaders(Protocol.Batches.RecordHeader[] headers) =>
-        headers.Length == 0 ? [] : Array.ConvertAll(headers, header => new RecordHeader(header.Key, _copies.Copy(header.Value)));
+    private static RecordHeader[] ToHeaders(Protocol.Batches.RecordHeader[] headers, in RecordCopies copies)
+    {
+        var copied = headers.Length == 0 ? [] : new RecordHeader[headers.Length];
+        for (var i = 0; i < headers.Length; i++)
+        {
+            copied[i] = new RecordHeader(headers[i].Key, copies.Of(headers[i].Value));
+        }
+
+        return copied;
+    }
 
     private static ClusterLogException Unreadable(in FetchedBatch batch, ErrorCode code, string detail) => new(
         code,

@@ -1,43 +1,41 @@
 namespace ClusterLog.Client.Consuming;
 
 /// <summary>
-/// Memory for what callers may keep of what was fetched: small pieces, so that a record which is kept holds few others, and the
-/// collector soon has those back that are not. One thread at a time.
+/// Memory for what callers may keep of a batch: small pieces, so that a record which is kept holds few others, and the collector soon
+/// has those back that are not. A piece is copied at once, with whatever stands between its values: that is faster than value by value.
 /// </summary>
-internal sealed class RecordCopies
+/// <param name="records">The records of the batch, as they are encoded.</param>
+internal ref struct RecordCopies(ReadOnlySpan<byte> records)
 {
     private const int PieceBytes = 32 << 10;
 
-    private Memory<byte> _rest;
+    private readonly ReadOnlySpan<byte> _records = records;
+    private byte[] _piece = [];
+    private int _pieceAt;
 
-    /// <summary>A copy of these bytes; null of null.</summary>
-    public ReadOnlyMemory<byte>? Copy(ReadOnlyMemory<byte>? bytes)
+    /// <summary>The next record, which is behind those before, is in the piece from now on.</summary>
+    public void Take(ReadOnlySpan<byte> encoded)
     {
-        if (bytes is not { } given)
+        var at = PositionOf(encoded);
+        if (at + encoded.Length > _pieceAt + _piece.Length)
+        {
+            var length = encoded.Length > PieceBytes / 4 ? encoded.Length : Math.Min(PieceBytes, _records.Length - at);
+            (_piece, _pieceAt) = (GC.AllocateUninitializedArray<byte>(length), at);
+            _records.Slice(at, length).CopyTo(_piece);
+        }
+    }
+
+    /// <summary>The copy of a part of the record that was taken last; null of null.</summary>
+    public readonly ReadOnlyMemory<byte>? Of(ReadOnlyMemory<byte>? part)
+    {
+        if (part is not { } bytes)
         {
             return null;
         }
 
-        return Copy(given);
+        return bytes.IsEmpty ? ReadOnlyMemory<byte>.Empty : new(_piece, PositionOf(bytes.Span) - _pieceAt, bytes.Length);
     }
 
-    private ReadOnlyMemory<byte> Copy(ReadOnlyMemory<byte> bytes)
-    {
-        if (bytes.Length > PieceBytes / 4)
-        {
-            var own = GC.AllocateUninitializedArray<byte>(bytes.Length);
-            bytes.CopyTo(own);
-            return own;
-        }
-
-        if (bytes.Length > _rest.Length)
-        {
-            _rest = GC.AllocateUninitializedArray<byte>(PieceBytes);
-        }
-
-        var copy = _rest[..bytes.Length];
-        bytes.CopyTo(copy);
-        _rest = _rest[bytes.Length..];
-        return copy;
-    }
+    private readonly int PositionOf(ReadOnlySpan<byte> part) =>
+        _records.Overlaps(part, out var at) ? at : throw new ArgumentException("These bytes are not of the batch.", nameof(part));
 }

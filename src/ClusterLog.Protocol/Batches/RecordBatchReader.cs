@@ -23,7 +23,6 @@ internal ref struct RecordBatchReader
 {
     private const int FieldCount = 4;
 
-    private readonly ReadOnlyMemory<byte> _records;
     private readonly DeliveryBlock _deliveries;
     private MessagePackReader _reader;
     private int _read;
@@ -31,13 +30,16 @@ internal ref struct RecordBatchReader
 
     private RecordBatchReader(ReadOnlyMemory<byte> records, DeliveryBlock deliveries, scoped in RecordBatchHeader header)
     {
-        (_records, _deliveries) = (records, deliveries);
+        (Records, _deliveries) = (records, deliveries);
         _reader = new MessagePackReader(records);
         Header = header;
     }
 
     /// <summary>The header of the batch.</summary>
     public RecordBatchHeader Header { get; }
+
+    /// <summary>All records as they are encoded, and not compressed: keys and values are parts of it.</summary>
+    public ReadOnlyMemory<byte> Records { get; }
 
     /// <summary>What is wrong with the records, or null as long as nothing is.</summary>
     public string? Error { get; private set; }
@@ -151,7 +153,7 @@ internal ref struct RecordBatchReader
         var headers = ReadHeaders();
         var delta = isCompacted ? ReadOffsetDelta() : _read;
         WireArray.SkipFields(ref _reader, UnknownFields);
-        Encoded = _reader.Ok ? _records[start..(int)_reader.Consumed] : default;
+        Encoded = _reader.Ok ? Records[start..(int)_reader.Consumed] : default;
         _lastDelta = delta;
         var record = new BatchRecord(Header.BaseOffset + delta, timestamp, key, value, headers);
         return _deliveries.IsEmpty ? record : record with { Delivery = _deliveries[_read] };
@@ -175,8 +177,8 @@ internal ref struct RecordBatchReader
             return null;
         }
 
-        // The batch is one piece of memory, and so is each slice of it.
-        return _reader.ReadBinary().First;
+        var length = _reader.SkipBinary();
+        return Records.Slice((int)_reader.Consumed - length, length);
     }
 
     private RecordHeader[] ReadHeaders()

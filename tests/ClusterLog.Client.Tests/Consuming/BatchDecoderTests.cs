@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -6,6 +7,31 @@ namespace ClusterLog.Client.Tests.Consuming;
 
 public sealed class BatchDecoderTests
 {
+    [Theory]
+    [InlineData(0)]
+    [InlineData(77)]
+    public void Decode_RecordsOfManySizes_OutliveTheBatchAndKeepLittleOfIt(int from)
+    {
+        var random = new Random(1);
+        int[] sizes = [0, 1, 100, 3_000, 8_000, 9_000, 40_000];
+        byte[][] values = [.. Enumerable.Range(0, 200).Select(_ => random.GetItems<byte>([1, 2, 3], sizes[random.Next(sizes.Length)]))];
+        using var builder = new RecordBatchBuilder();
+        Array.ForEach(values, value => builder.Append(0, null, value, [new("h", "last"u8.ToArray())]));
+        var bytes = builder.Build();
+        var cursor = new PartitionCursor(new TopicPartition("t", 0), StartPosition.Earliest);
+        var decoder = new BatchDecoder();
+        Assert.Equal(values.Length - from, decoder.Decode(new FetchedBatch(cursor, bytes, from, values.Length)));
+
+        bytes.Span.Clear();
+        foreach (var (value, record) in values[from..].Zip(decoder.Records))
+        {
+            Assert.Equal((false, "last"), (record.Key.HasValue, record.GetHeader("h")));
+            Assert.Equal(value, record.Value!.Value.ToArray());
+            Assert.True(MemoryMarshal.TryGetArray(record.Value.Value, out var kept));
+            Assert.InRange(kept.Array!.Length, 0, Math.Max(32 << 10, value.Length + 32));
+        }
+    }
+
     // Reads by key and by time have no other check.
     [Fact]
     public void Decode_DamagedOnItsWay_ThrowsCorruptBatch()
