@@ -132,8 +132,7 @@ internal sealed class FetchHandler(ClientServices services)
         {
             var (wanted, partition, work) = asked[i];
             var read = work is null ? Unknown(wanted) : await work.Read;
-            fetched[i] = await FillAsync(wanted, partition, read, bytesLeft, bytesLeft == bytesMax, memory);
-            bytesLeft -= (int)SizeBytes(fetched[i]);
+            (fetched[i], bytesLeft) = await FillAsync(wanted, partition, read, bytesLeft, bytesLeft == bytesMax, memory);
         }
 
         return fetched;
@@ -156,8 +155,11 @@ internal sealed class FetchHandler(ClientServices services)
         return work;
     }
 
-    /// <summary>Takes whole batches up to the bytes left; the first of all is taken whatever its size.</summary>
-    private async Task<FetchedPartition> FillAsync(
+    /// <summary>
+    /// Takes whole batches up to the bytes left; the first of all is taken whatever its size. One that does not fit ends the answer: each
+    /// further partition might be read from disk only to find the same.
+    /// </summary>
+    private async ValueTask<(FetchedPartition Fetched, int BytesLeft)> FillAsync(
         FetchPartition wanted, PartitionInfo? partition, PartitionRead read, int bytesLeft, bool isFirst, ReadBuffers memory)
     {
         memory.Keep(read.Held);
@@ -186,8 +188,7 @@ internal sealed class FetchHandler(ClientServices services)
             }
         }
 
-        return new FetchedPartition(
-            wanted.Topic, wanted.Partition, read.Code, read.HighWatermark, read.FirstOffset, batches);
+        return (new FetchedPartition(wanted.Topic, wanted.Partition, read.Code, read.HighWatermark, read.FirstOffset, batches), bytesLeft);
     }
 
     private PartitionRead Unknown(FetchPartition wanted)

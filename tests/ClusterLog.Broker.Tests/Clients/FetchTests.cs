@@ -42,6 +42,22 @@ public sealed class FetchTests(DefaultBroker broker) : IClassFixture<DefaultBrok
     }
 
     [Fact]
+    public async Task Fetch_WhereABatchDoesNotFit_ReadsNoFurtherPartition()
+    {
+        await broker.Cluster.CreateTopicAsync("full", partitions: 3, replicas: 1, Cancelled);
+        await using var client = await broker.Cluster.OpenRawAsync(1, Cancelled);
+        foreach (var (partition, bytes) in new[] { (0, 1), (1, 2_000), (2, 1) })
+        {
+            await broker.Cluster.LeaderOfAsync("full", partition, Cancelled);
+            await client.ProduceAsync("full", partition, RawFrames.Batch(new string('v', bytes)));
+        }
+
+        var response = await client.AskAsync<FetchRequest, FetchResponse>(
+            new(0, 1, 1_000, [.. Enumerable.Range(0, 3).Select(static partition => new FetchPartition("full", partition, 0, 1_000))]));
+        Assert.Equal([(1, 1L), (0, 1L), (0, 1L)], response.Partitions.Select(static one => (one.Batches.Count, one.HighWatermark)));
+    }
+
+    [Fact]
     public async Task Fetch_WithNothingToCome_IsAnsweredWhenItsWaitIsOver()
     {
         await using var client = await broker.Cluster.OpenRawAsync(1, Cancelled);
