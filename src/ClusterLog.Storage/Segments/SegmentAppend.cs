@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Segments;
@@ -14,10 +13,7 @@ internal sealed record SegmentAppend(GroupProgress Progress, SegmentBuilder Buil
     /// <summary>The group's segments without it.</summary>
     public SegmentList Before { get; } = Progress.Segments;
 
-    /// <summary>When it began, by <see cref="Stopwatch"/>.</summary>
-    public long StartedAt { get; } = Stopwatch.GetTimestamp();
-
-    public bool IsNew => Position == 0;
+    private bool IsNew => Position == 0;
 
     private string Folder => SegmentSnapshot.FolderOf(Progress.Group);
 

@@ -16,6 +16,7 @@ internal sealed partial class SegmentWriter
 
     private readonly List<SegmentAppend> _unsynced = [];
     private readonly SyncThreads _syncs;
+    private long _unsyncedSince;
 
     // The head of the queue; where that is a write of entries, those right behind it too, unless room is short.
     private List<LinkedListNode<SegmentWrite>> PeekTogether()
@@ -38,13 +39,21 @@ internal sealed partial class SegmentWriter
         }
     }
 
+    private void WriteBuffer(SegmentAppend append)
+    {
+        _unsyncedSince = _unsynced.Count == 0 ? Stopwatch.GetTimestamp() : _unsyncedSince;
+        _unsynced.Add(append);
+        append.Write(_disk, _buffer.Span[_first.._count]);
+    }
+
     private void SyncAppends()
     {
         _syncs.Run(_unsynced, append => append.Sync(_disk));
+        var timeOfEach = Stopwatch.GetElapsedTime(_unsyncedSince) / Math.Max(1, _unsynced.Count);
         foreach (var append in TakeAppends())
         {
             var (progress, builder, position) = append;
-            _counters.SegmentWritten((int)(builder.FileLength - position), Stopwatch.GetElapsedTime(append.StartedAt));
+            _counters.SegmentWritten((int)(builder.FileLength - position), timeOfEach);
             _closed.Remove(progress.Group);
             _active[progress.Group] = builder;
             progress.Segments = append.Before.With(builder.ToSnapshot());

@@ -237,8 +237,7 @@ internal sealed partial class SegmentWriter : IDisposable
             next = AddNext(progress, builder, entries, next, bytesMax);
         }
 
-        _unsynced.Add(new SegmentAppend(progress, builder, position));
-        _unsynced[^1].Write(_disk, _buffer.Span[_first.._count]);
+        WriteBuffer(new SegmentAppend(progress, builder, position));
         return next;
     }
 
