@@ -33,7 +33,6 @@ x-settings: &settings
   CLUSTERLOG__ClusterName: compose
   CLUSTERLOG__Cluster: 1=broker-1:9401,2=broker-2:9401,3=broker-3:9401
   # Three brokers share the machine.
-  CLUSTERLOG__Storage__TailBytesMax: 64 MiB
   CLUSTERLOG__Storage__WalFileBytes: 32 MiB
 
 services:

@@ -13,7 +13,6 @@ configMapGenerator:
   - name: clusterlog-settings
     behavior: merge
     literals:
-      - CLUSTERLOG__Storage__TailBytesMax=64 MiB
       - CLUSTERLOG__Storage__WalFileBytes=32 MiB
 
 patches:
