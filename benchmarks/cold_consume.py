@@ -21,8 +21,8 @@ RECORD_BYTES = 1024
 
 
 def forget_cached(folder):
-    """The page cache lets go of every segment."""
-    for path in folder.glob("broker-*/segments/*/*.log"):
+    """The page cache lets go of every segment, and of the files of the write-ahead log that segments name."""
+    for path in [*folder.glob("broker-*/segments/*/*.log"), *folder.glob("broker-*/wal/*.store")]:
         descriptor = os.open(path, os.O_RDONLY)
         os.fsync(descriptor)
         os.posix_fadvise(descriptor, 0, 0, os.POSIX_FADV_DONTNEED)

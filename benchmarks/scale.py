@@ -8,26 +8,22 @@ Beside the figures stands what the disk takes of synced writes when nothing else
 write. All processes share this machine.
 """
 import argparse
-import mmap
 import os
 import pathlib
 import statistics
 import sys
-import tempfile
 import time
-from multiprocessing import Pool
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
+import bare  # noqa: E402
 import cluster as harness  # noqa: E402
 from cluster import Cluster, say  # noqa: E402
 from process import cpu_seconds, resident_mib  # noqa: E402
 
-SECONDS = 8
-USUAL = {"brokers": 3, "partitions": 12, "connections": 1, "cores": os.cpu_count(), "batch": "256KiB", "config": ()}
+SECONDS = 6
+USUAL = {"brokers": 3, "partitions": 12, "connections": 1, "cores": os.cpu_count()}
 POINTS = {
     "as usual": {},
-    "batches of 1 MiB": {"batch": "1MiB"},
-    "durability=memory": {"config": ("--config", "durability=memory")},
     "1 partition": {"partitions": 1},
     "100 partitions": {"partitions": 100},
     "1,000 partitions": {"partitions": 1000},
@@ -38,37 +34,13 @@ POINTS = {
     "1 core": {"cores": 1},
 }
 
-# What three brokers write to their logs at a time, at full speed.
-WRITE_BYTES = 512 << 10
-WRITERS = 3
-FILE_BYTES = 256 << 20
-
-
-def write_synced(path):
-    """Fills a new file past the page cache, each write synced; returns the bytes a second."""
-    block = mmap.mmap(-1, WRITE_BYTES)
-    block.write(os.urandom(WRITE_BYTES))
-    file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_DIRECT | os.O_DSYNC)
-    os.posix_fallocate(file, 0, FILE_BYTES)
-    started = time.monotonic()
-    for position in range(0, FILE_BYTES, WRITE_BYTES):
-        os.pwrite(file, block, position)
-    os.close(file)
-    return FILE_BYTES / (time.monotonic() - started)
-
-
-def measure_disk():
-    """MB/s of synced writes by as many processes as there are brokers."""
-    with tempfile.TemporaryDirectory() as folder, Pool(WRITERS) as writers:
-        return sum(writers.map(write_synced, [f"{folder}/{writer}" for writer in range(WRITERS)])) / 1e6
-
 
 def load(cluster, point, *options):
     """Runs one load; returns its result, and the processor time that each broker took a second."""
     def used():
         return [cpu_seconds(process) for process in cluster.processes.values()]
     command = ("bench", "produce", "--topic", "scale", "--record-size", "1024", "--connections", str(point["connections"]))
-    cluster.cli(*command, "--duration", "3s", *options)
+    cluster.cli(*command, "--duration", f"{SECONDS}s", *options)
     before, started = used(), time.monotonic()
     result = cluster.cli(*command, "--duration", f"{SECONDS}s", *options)
     seconds = time.monotonic() - started
@@ -78,17 +50,17 @@ def load(cluster, point, *options):
 def measure(point):
     """One row: full speed, and a paced load."""
     cores = os.sched_getaffinity(0)
-    disk = measure_disk()
+    disk = bare.disk()
     os.sched_setaffinity(0, sorted(cores)[:point["cores"]])
     try:
         with Cluster(size=point["brokers"]) as cluster:
             replicas = min(3, point["brokers"])
-            cluster.cli("topic", "create", "scale", "--partitions", str(point["partitions"]), "--replicas", str(replicas), *point["config"])
+            cluster.cli("topic", "create", "scale", "--partitions", str(point["partitions"]), "--replicas", str(replicas))
             paced, paced_cpu = load(cluster, point, "--rate", "1000", "--linger", "0")
-            full, full_cpu = load(cluster, point, "--batch-bytes", point["batch"])
+            full, full_cpu = load(cluster, point)
             return {
                 "MB/s": full["mbPerSecond"],
-                "of the disk": 0 if point["config"] else 100 * replicas * full["mbPerSecond"] / disk,
+                "% of the disk": 100 * replicas * full["mbPerSecond"] / disk,
                 "CPU s/GB, each broker": 1000 * full_cpu / full["mbPerSecond"],
                 "MiB, largest broker": max(map(resident_mib, cluster.processes.values())),
                 "p50 at 1,000/s": paced["latencyMs"]["p50"],
