@@ -78,7 +78,7 @@ public sealed partial class Admin
         {
             // First: a letter that is given up can free no key later.
             await originals.DropAsync(taken, cancellationToken).ConfigureAwait(false);
-            await worker.AckAsync(taken, cancellationToken).ConfigureAwait(false);
+            await DeadLetterQueue.FinishAsync(worker, taken, cancellationToken).ConfigureAwait(false);
             count += taken.Count;
         }
 

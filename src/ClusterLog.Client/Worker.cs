@@ -67,7 +67,10 @@ public sealed class Worker : IAsyncDisposable
     /// <summary>These are done, for good.</summary>
     /// <param name="records">Records that were received; from any worker of the subscription.</param>
     /// <param name="cancellationToken">Ends the waiting; the records may be settled all the same.</param>
-    /// <exception cref="LeaseLostException">Some are not the caller's any more. The others are settled.</exception>
+    /// <exception cref="LeaseLostException">
+    /// Some are not the caller's any more. The others are settled. With <see cref="ClusterLogException.IsOutcomeUnknown"/> an answer was lost,
+    /// and most likely this very call has settled them all.
+    /// </exception>
     /// <exception cref="ClusterLogException">
     /// No broker has answered within the client's request timeout. The worker goes on trying, so the records may be settled all the same.
     /// </exception>
@@ -196,14 +199,15 @@ public sealed class Worker : IAsyncDisposable
                 error);
         }
 
-        if (call.Lost is { Count: > 0 } lost)
-        {
-            throw new LeaseLostException(lost);
-        }
-
+        // First: who hears of lost leases takes all other records for settled.
         if (call.Failure is { } failure)
         {
             throw failure;
+        }
+
+        if (call.Lost is { Count: > 0 } lost)
+        {
+            throw new LeaseLostException(lost) { IsOutcomeUnknown = call.MayBeDone };
         }
     }
 }

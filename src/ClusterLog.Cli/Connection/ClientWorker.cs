@@ -10,8 +10,17 @@ internal sealed class ClientWorker(Worker worker) : IWorker
         worker.ReceiveAsync(recordsMax, wait, cancellationToken);
 
     /// <inheritdoc/>
-    public Task AckAsync(IReadOnlyList<LeasedRecord> records, CancellationToken cancellationToken) =>
-        worker.AckAsync(records, cancellationToken);
+    public async Task AckAsync(IReadOnlyList<LeasedRecord> records, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await worker.AckAsync(records, cancellationToken);
+        }
+        catch (LeaseLostException error) when (error.IsOutcomeUnknown)
+        {
+            // An answer was lost, which is no reason to end. At worst they are printed once more.
+        }
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => worker.DisposeAsync();

@@ -30,6 +30,19 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
             ? topic
             : null;
 
+    /// <summary>These letters are dealt with.</summary>
+    public static async Task FinishAsync(Worker worker, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await worker.AckAsync(letters, cancellationToken).ConfigureAwait(false);
+        }
+        catch (LeaseLostException error) when (error.IsOutcomeUnknown)
+        {
+            // An answer was lost. At worst they are dealt with once more.
+        }
+    }
+
     /// <summary>Reads them, and leaves them as they are.</summary>
     public async IAsyncEnumerable<ConsumedRecord> PeekAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -65,7 +78,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         while (await worker.ReceiveAsync(recordsMax, TimeSpan.Zero, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
             var byOwner = received.ToLookup(letter => IsOurs(letter.Record));
-            await worker.AckAsync([.. byOwner[false]], cancellationToken).ConfigureAwait(false);
+            await FinishAsync(worker, [.. byOwner[false]], cancellationToken).ConfigureAwait(false);
             if (byOwner[true].Any())
             {
                 return [.. byOwner[true]];

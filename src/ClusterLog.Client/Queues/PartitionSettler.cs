@@ -98,14 +98,18 @@ internal sealed class PartitionSettler(ClusterAccess access, string subscription
             }
             catch (ClusterLogException error) when (error.IsTransient)
             {
-                batch.MayBeDone |= error.IsOutcomeUnknown;
-                last = error;
+                if (error.IsOutcomeUnknown)
+                {
+                    batch.NoteUnanswered();
+                }
+
+                last = error.After(last);
                 failures++;
                 QueuesLog.NotSettled(access.Logger, subscription, partition, error.Message);
             }
             catch (ClusterLogException error)
             {
-                batch.Fail(error);
+                batch.Fail(error.After(last));
             }
             catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
             {

@@ -21,7 +21,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             var done = await (options.Copies
                 ? CopyAsync(chosen, cancellationToken)
                 : _originals.RedeliverAsync(chosen, cancellationToken)).ConfigureAwait(false);
-            await worker.AckAsync(done, cancellationToken).ConfigureAwait(false);
+            await DeadLetterQueue.FinishAsync(worker, done, cancellationToken).ConfigureAwait(false);
             _redriven += done.Count;
             _gone += chosen.Length - done.Count;
             if (options.Rate is { } rate)

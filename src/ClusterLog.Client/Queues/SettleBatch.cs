@@ -19,8 +19,8 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
     /// <summary>Those that the broker cannot settle now, and may later: they hold up nothing else.</summary>
     public List<SettlingRecord> Busy { get; } = [];
 
-    /// <summary>Whether a request without an answer may have been served: then a lease that is lost was most likely ended by that.</summary>
-    public bool MayBeDone { get; set; }
+    /// <summary>The last request has got no answer, and may have been served.</summary>
+    public void NoteUnanswered() => _open.ForEach(static record => record.Call.NoteUnanswered());
 
     /// <summary>The items of the next request.</summary>
     public IReadOnlyList<SettledItem> ToItems()
@@ -52,11 +52,6 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
             var records = _open.GetRange(next, item.Count);
             next += item.Count;
             var error = i < errors.Count ? errors[i] : ErrorCode.Internal;
-            if (error == ErrorCode.LeaseLost && MayBeDone && item.Verb != SettleVerb.Extend)
-            {
-                error = ErrorCode.None;
-            }
-
             if (ErrorCodes.IsTransient(error))
             {
                 Busy.AddRange(records);

@@ -34,6 +34,12 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
     /// <summary>The records that were refused since they are not the client's any more.</summary>
     public IReadOnlyList<LeasedRecord> Lost => [.. Records.Where((_, i) => _errors[i] == ErrorCode.LeaseLost)];
 
+    /// <summary>Whether leases that are <see cref="Lost"/> may have been ended by this very call: brokers cannot tell.</summary>
+    public bool MayBeDone { get; private set; }
+
+    /// <summary>A request about some of the records has got no answer, and may have been served.</summary>
+    public void NoteUnanswered() => MayBeDone = Verb != SettleVerb.Extend;
+
     /// <summary>Takes the answer for one record.</summary>
     public void Answer(int index, ErrorCode error)
     {

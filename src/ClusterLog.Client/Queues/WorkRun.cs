@@ -125,7 +125,8 @@ internal sealed class WorkRun : IDisposable
     private async Task SettleAsync(LeasedRecord record, SettleVerb verb, string reason)
     {
         var call = await _worker.SettleAsync([record], verb, verb == SettleVerb.Fail ? -1 : 0, reason).ConfigureAwait(false);
-        if (call.Errors[0] != ErrorCode.None && verb != SettleVerb.Release)
+        var isLikelyDone = call.Errors[0] == ErrorCode.None || (call.Errors[0] == ErrorCode.LeaseLost && call.MayBeDone);
+        if (!isLikelyDone && verb != SettleVerb.Release)
         {
             QueuesLog.Refused(
                 _access.Logger,

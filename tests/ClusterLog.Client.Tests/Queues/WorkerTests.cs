@@ -173,22 +173,9 @@ public sealed class WorkerTests : QueueTest
 
         var error = await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync(records, Cancelled));
         Assert.Equal([3, 7], Values(error.Records));
+        Assert.False(error.IsOutcomeUnknown);
         Assert.Contains("offset 3 of t/0", error.Message, StringComparison.Ordinal);
         Assert.Equal([0L, 1, 2, 4, 5, 6, 8, 9], Subscription.Queue().Acked.Order());
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Ack_ConnectionBreaks_IsSentAgainAndIsDone(bool isServed)
-    {
-        await ProduceAsync(4, partitions: 1);
-        await using var worker = Client.OpenWorker("s");
-        var records = await ReceiveAllAsync(worker, 4);
-        Subscription.SettleFaults.Enqueue(isServed ? ProduceFault.DropAfter : ProduceFault.DropBefore);
-        await worker.AckAsync(records, Cancelled);
-        Assert.Equal(4, Subscription.Queue().Acked.Count);
-        Assert.Equal(2, Settled.Count());
     }
 
     [Fact]

@@ -1,0 +1,51 @@
+using ClusterLog.Client.Tests.Support;
+
+namespace ClusterLog.Client.Tests.Queues;
+
+/// <summary>Workers whose requests or answers get lost, or whose brokers are away.</summary>
+public sealed class WorkerFaultTests : QueueTest
+{
+    [Fact]
+    public async Task Ack_RequestIsLost_IsSentAgainAndIsDone()
+    {
+        await using var worker = Client.OpenWorker("s");
+        var records = await ReceiveFourAsync(worker);
+        Subscription.SettleFaults.Enqueue(ProduceFault.DropBefore);
+        await worker.AckAsync(records, Cancelled);
+        Assert.Equal(4, Subscription.Queue().Acked.Count);
+        Assert.Equal(2, Settled.Count());
+    }
+
+    [Fact]
+    public async Task Ack_AnswerIsLost_IsDoneAndSaysThatItCannotKnow()
+    {
+        await using var worker = Client.OpenWorker("s");
+        var records = await ReceiveFourAsync(worker);
+        Subscription.SettleFaults.Enqueue(ProduceFault.DropAfter);
+        var error = await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync(records, Cancelled));
+        Assert.True(error.IsOutcomeUnknown);
+        Assert.Equal(4, Subscription.Queue().Acked.Count);
+    }
+
+    [Fact]
+    public async Task Ack_RequestAndOneLeaseAreLost_SettlesTheOthersAndNamesThatOne()
+    {
+        await using var worker = Client.OpenWorker("s");
+        var records = await ReceiveFourAsync(worker);
+        lock (Cluster.Gate)
+        {
+            Subscription.Queue().GiveToAnother(2);
+        }
+
+        Subscription.SettleFaults.Enqueue(ProduceFault.DropBefore);
+        var error = await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync(records, Cancelled));
+        Assert.Equal([2], Values(error.Records));
+        Assert.Equal([0L, 1, 3], Subscription.Queue().Acked.Order());
+    }
+
+    private async Task<IReadOnlyList<LeasedRecord>> ReceiveFourAsync(Worker worker)
+    {
+        await ProduceAsync(4, partitions: 1);
+        return await worker.ReceiveAsync(100, TimeSpan.FromMinutes(5), Cancelled);
+    }
+}
