@@ -32,9 +32,14 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
             }
         }
 
-        return new BrokerException(
+        return RefuseUntilCaughtUp(services) ?? new BrokerException(
             ErrorCode.UnknownSubscription, $"Topic \"{topic}\" has no subscription \"{subscription}\" that this broker knows of.");
     }
+
+    /// <summary>Null once this broker can say that a subscription does not exist: workers give up when they hear that.</summary>
+    public static BrokerException? RefuseUntilCaughtUp(ClientServices services) => services.Metadata.HasCaughtUp
+        ? null
+        : new BrokerException(ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the subscriptions yet.");
 
     /// <summary>As <see cref="TryFind"/>.</summary>
     /// <exception cref="BrokerException">Why nothing can be done here.</exception>

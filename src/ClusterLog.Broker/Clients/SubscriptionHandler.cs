@@ -47,6 +47,11 @@ internal sealed class SubscriptionHandler(ClientServices services)
 
     public async Task DescribeAsync(ClientRequest request, DescribeSubscriptionsRequest body)
     {
+        if (SubscribedPartition.RefuseUntilCaughtUp(services) is { } refusal)
+        {
+            throw refusal;
+        }
+
         var known = services.Metadata.Snapshot.Subscriptions;
         SubscriptionInfo[] asked = body.Names.Count == 0
             ? [.. known.Values]

@@ -28,7 +28,7 @@ internal sealed partial class LeasePoller
             return;
         }
 
-        asked.ForEach(static partition => partition.Failures = 0);
+        asked.ForEach(static partition => (partition.Failures, partition.UnknownFailures) = (0, 0));
         if (poll.Given is null)
         {
             asked.ForEach(partition => partition.EmptyAt = poll.StartedAt);
@@ -92,10 +92,12 @@ internal sealed partial class LeasePoller
     private void Pause(List<PolledPartition> partitions, ClusterLogException error)
     {
         var failures = partitions.Max(static partition => partition.Failures) + 1;
+        var unknown = error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition
+            ? partitions.Max(static partition => partition.UnknownFailures) + 1
+            : 0;
 
         // Of a pattern, one topic more or less says nothing about the subscription.
-        var isNewOne = error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition
-            && (failures < UnknownFailuresMax || _topics.IsPattern);
+        var isNewOne = unknown > 0 && (unknown < UnknownFailuresMax || _topics.IsPattern);
         if (!error.IsTransient && !isNewOne)
         {
             throw error;
@@ -105,7 +107,7 @@ internal sealed partial class LeasePoller
         var pause = _access.Backoff.After(failures, error.RetryAfter);
         foreach (var partition in partitions)
         {
-            partition.Failures = failures;
+            (partition.Failures, partition.UnknownFailures) = (failures, unknown);
             partition.StaleLeader = partition.Leader ?? partition.StaleLeader;
             partition.PausedUntil = _access.Time.GetTimestampIn(pause);
         }

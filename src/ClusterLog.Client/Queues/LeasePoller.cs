@@ -104,6 +104,11 @@ internal sealed partial class LeasePoller : IAsyncDisposable
             var now = _access.Time.GetTimestamp();
             _readers.Serve();
             _readers.SendAway(reader => IsInVain(reader, now));
+            if (_lastError is { } error)
+            {
+                _readers.Fail(endedBy: now - _access.Time.ToTimestamps(_access.Options.RequestTimeout), error);
+            }
+
             LookForTopics(now, cancellationToken);
             StartPolls(now);
             Arm(now);
@@ -111,22 +116,9 @@ internal sealed partial class LeasePoller : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether a reader's time is over, and there is nothing for it. Fails if that cannot be found out.</summary>
-    private bool IsInVain(LeaseReader reader, long now)
-    {
-        if (now < reader.EndsAt)
-        {
-            return false;
-        }
-
-        if (_lastError is { } error && now >= reader.EndsAt + _access.Time.ToTimestamps(_access.Options.RequestTimeout))
-        {
-            throw error;
-        }
-
-        return _leases.Count >= _options.InFlightMax
-            || _topics.WereEmptyAt(reader.StartedAt);
-    }
+    /// <summary>Whether a reader's time is over, and there is nothing for it.</summary>
+    private bool IsInVain(LeaseReader reader, long now) =>
+        now >= reader.EndsAt && (_leases.Count >= _options.InFlightMax || _topics.WereEmptyAt(reader.StartedAt));
 
     private void Arm(long now)
     {

@@ -91,6 +91,19 @@ internal sealed class LeaseReaders(LeaseTable leases, int ahead)
         }
     }
 
+    /// <summary>Tells those whose time was over at a timestamp why nobody knows whether there are records. They may ask again.</summary>
+    public void Fail(long endedBy, ClusterLogException error)
+    {
+        lock (_gate)
+        {
+            foreach (var reader in _readers.FindAll(reader => reader.EndsAt <= endedBy))
+            {
+                _readers.Remove(reader);
+                reader.Leases.SetException(error);
+            }
+        }
+    }
+
     /// <summary>
     /// Nobody has come to records that waited: until somebody wants the next, none are to wait.
     /// </summary>

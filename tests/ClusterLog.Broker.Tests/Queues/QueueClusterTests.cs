@@ -48,6 +48,20 @@ public sealed class QueueClusterTests
     }
 
     [Fact]
+    public async Task Describe_AtABrokerThatHasNotCaughtUp_DeniesNoSubscription()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        foreach (var id in cluster.Ids)
+        {
+            await cluster.StopBrokerAsync(id, abruptly: true);
+        }
+
+        await cluster.StartBrokerAsync(1, Cancelled);
+        await using var worker = await cluster.OpenRawAsync(1, Cancelled);
+        Assert.Equal(ErrorCode.MetadataNotAvailable, (await worker.TryAskAsync(new DescribeSubscriptionsRequest(["jobs"]))).Error);
+    }
+
+    [Fact]
     public async Task DeadLetters_OfAllBrokers_GetIntoTheirTopic()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

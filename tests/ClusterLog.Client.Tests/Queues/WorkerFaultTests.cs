@@ -1,4 +1,5 @@
 using ClusterLog.Client.Tests.Support;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Tests.Queues;
 
@@ -41,6 +42,32 @@ public sealed class WorkerFaultTests : QueueTest
         var error = await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync(records, Cancelled));
         Assert.Equal([2], Values(error.Records));
         Assert.Equal([0L, 1, 3], Subscription.Queue().Acked.Order());
+    }
+
+    [Fact]
+    public async Task Receive_AfterManyFailuresABrokerDoesNotKnowTheSubscriptionYet_GoesOn()
+    {
+        var asked = new int[Partitions];
+        Subscription.RefuseReceive = request => ++asked[request.Partitions[0].Partitions[0]] switch
+        {
+            < 10 => ErrorCode.NotLeader,
+            10 => ErrorCode.UnknownSubscription,
+            _ => ErrorCode.None,
+        };
+        await using var worker = Client.OpenWorker("s");
+        Assert.Equal(4, (await ReceiveFourAsync(worker)).Count);
+    }
+
+    [Fact]
+    public async Task Receive_AfterOneThatFoundNoLeader_GetsRecords()
+    {
+        await using var client = Cluster.CreateClient(requestTimeout: TimeSpan.FromSeconds(5));
+        await using var worker = client.OpenWorker("s");
+        Subscription.RefuseReceive = static _ => ErrorCode.NotLeader;
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => worker.ReceiveAsync(1, TimeSpan.Zero, Cancelled));
+        Assert.True(error.IsTransient);
+        Subscription.RefuseReceive = static _ => ErrorCode.None;
+        Assert.Equal(4, (await ReceiveFourAsync(worker)).Count);
     }
 
     private async Task<IReadOnlyList<LeasedRecord>> ReceiveFourAsync(Worker worker)

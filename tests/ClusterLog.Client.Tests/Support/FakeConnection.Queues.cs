@@ -66,7 +66,12 @@ internal sealed partial class FakeConnection
             return (ErrorCode.UnknownSubscription, null);
         }
 
-        var error = ErrorCode.None;
+        var error = subscription.RefuseReceive(request);
+        if (error != ErrorCode.None)
+        {
+            return (error, null);
+        }
+
         foreach (var (topic, number) in request.Partitions.SelectMany(static one => one.Partitions.Select(number => (one.Topic, number))))
         {
             if (Find(topic, number, out var partition) is var found && found != ErrorCode.None)

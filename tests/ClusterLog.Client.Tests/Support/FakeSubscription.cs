@@ -26,6 +26,9 @@ internal sealed class FakeSubscription(CreateSubscriptionRequest request)
     /// <summary>One is taken by each Settle; without any they succeed.</summary>
     public ConcurrentQueue<ProduceFault> SettleFaults { get; } = new();
 
+    /// <summary>What a receive is refused with, if anything. Called under the cluster's lock.</summary>
+    public Func<ReceiveRequest, ErrorCode> RefuseReceive { get; set; } = static _ => ErrorCode.None;
+
     /// <summary>What was asked for, in the order of its arrival.</summary>
     public List<ReceiveRequest> Receives { get; } = [];
 
