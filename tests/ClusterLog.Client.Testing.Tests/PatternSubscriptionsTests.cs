@@ -66,6 +66,39 @@ public sealed class PatternSubscriptionsTests
     }
 
     [Fact]
+    public async Task Ack_OfARecordOfATopicThatWasMadeAnew_SettlesNoneOfTheNewOne()
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateSubscriptionAsync("work", "a.*", cancellationToken: Cancelled);
+        var old = await LeaseInANewTopicAsync();
+        await client.Admin.DeleteTopicAsync("a.1", Cancelled);
+        var fresh = await LeaseInANewTopicAsync();
+
+        await using var late = client.OpenWorker("work");
+        await Assert.ThrowsAsync<LeaseLostException>(() => late.AckAsync(old, Cancelled));
+        await late.AckAsync(fresh, Cancelled);
+
+        // The same steps, so that both topics have the lease at the same place of their logs.
+        async Task<List<LeasedRecord>> LeaseInANewTopicAsync()
+        {
+            await using var other = cluster.CreateClient();
+            await other.Admin.CreateTopicAsync("a.1", partitions: 1, cancellationToken: Cancelled);
+            await using (var producer = other.CreateProducer())
+            {
+                await producer.ProduceAsync(new ProducerRecord("a.1", null), Cancelled);
+            }
+
+            await using var worker = other.OpenWorker("work");
+            var leased = await ReceiveAsync(worker, 1);
+
+            // Without its connections the worker gives nothing back.
+            await other.DisposeAsync();
+            return leased;
+        }
+    }
+
+    [Fact]
     public async Task Redrive_ATopicIsDeleted_BringsBackTheRecordsOfTheOthers()
     {
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["a.1", "a.2"], PartitionsDefault = 2 }, Cancelled);

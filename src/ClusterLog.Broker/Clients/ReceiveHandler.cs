@@ -203,8 +203,7 @@ internal sealed class ReceiveHandler(ClientServices services)
             partition.Partition,
             LeaseMs(body, subscription),
             read.Batches,
-            [.. read.Leases.Select(static lease => new LeasedRecords(
-                lease.First, lease.Count, lease.Token, lease.Deliveries, lease.Failures))]));
+            [.. read.Leases.Select(asked.ToClient)]));
     }
 
     /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>

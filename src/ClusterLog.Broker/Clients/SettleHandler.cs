@@ -11,7 +11,7 @@ internal sealed class SettleHandler(ClientServices services)
     {
         var found = SubscribedPartition.Find(services, body.Subscription, body.Topic, body.Partition);
         var (partition, subscription) = found;
-        var work = new SettleWork(partition, subscription, body.Items, services.RandomOf(partition.Group))
+        var work = new SettleWork(partition, subscription, found.FromClient(body.Items), services.RandomOf(partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + Timeout(services, body.TimeoutMs),
         };

@@ -1,13 +1,21 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Clients;
 
 /// <summary>A partition, and the subscription whose queue there a request is about.</summary>
 internal readonly record struct SubscribedPartition(PartitionInfo Partition, SubscriptionInfo Subscription)
 {
+    /// <summary>
+    /// What the tokens of clients are above the indexes of their entries. A subscription to a pattern outlives its topics, and one that is
+    /// made anew has the same offsets and indexes again, but other groups. Tokens stay below 2^53, for languages that have only doubles.
+    /// </summary>
+    private ulong TokenBase => Subscription.Patterns is null ? 0 : (Partition.Group.Value % (1 << 20)) << 32;
+
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>
     /// Null where they are found; else why nothing can be done here: one of them does not exist, this broker has no replica, or its
@@ -45,6 +53,15 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
     /// <exception cref="BrokerException">Why nothing can be done here.</exception>
     public static SubscribedPartition Find(ClientServices services, string subscription, string topic, int partition) =>
         TryFind(services, subscription, topic, partition, out var found) is { } refusal ? throw refusal : found;
+
+    /// <summary>A lease as clients are told of it.</summary>
+    public LeasedRecords ToClient(QueueLease lease) =>
+        new(lease.First, lease.Count, TokenBase + lease.Token, lease.Deliveries, lease.Failures);
+
+    /// <summary>What a client says, with tokens as the queue has them. Those of an earlier topic become 0, which no lease has.</summary>
+    public IReadOnlyList<SettledItem> FromClient(IReadOnlyList<SettledItem> items) => TokenBase is > 0 and var least
+        ? [.. items.Select(item => item with { Token = Math.Max(item.Token, least) - least })]
+        : items;
 
     /// <summary>Brings a request to the partition's shard.</summary>
     /// <exception cref="BrokerException">ShuttingDown: the broker is stopping.</exception>
