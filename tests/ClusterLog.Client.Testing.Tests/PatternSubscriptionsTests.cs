@@ -111,6 +111,7 @@ public sealed class PatternSubscriptionsTests
         await client.Admin.DeleteTopicAsync("a.1", Cancelled);
         Assert.Equal(new RedriveResult(4, 4), await client.Admin.RedriveAsync("work", cancellationToken: Cancelled));
         Assert.Equal(["a.2"], TopicsOf(await ReceiveAsync(worker, 4)));
+        Assert.Equal(new RedriveResult(0, 4), await client.Admin.RedriveAsync("work", new RedriveOptions { Copies = true }, Cancelled));
         Assert.Equal(4, await client.Admin.PurgeDeadLettersAsync("work", Cancelled));
     }
 

@@ -94,6 +94,29 @@ public sealed class QueuesTests
         Assert.Empty(await PeekAsync(client));
     }
 
+    [Theory]
+    [InlineData(false, "1h", 0, "invoice-1")]
+    [InlineData(true, "0", 1, "invoice-1")]
+    [InlineData(true, "1h", 1, null)]
+    public async Task Redrive_OfARecordWithAMessageId_KeepsItUnlessItWouldBeADuplicate(bool copies, string window, long offset, string? id)
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Cancelled);
+        await using var client = cluster.CreateClient();
+        var config = new Dictionary<string, string> { [TopicSetting.DeduplicationWindow] = window };
+        await client.Admin.CreateTopicAsync("payments", new CreateTopicOptions { Partitions = 1, Config = config }, Cancelled);
+        await client.Admin.CreateSubscriptionAsync("work", "payments", cancellationToken: Cancelled);
+        await using var producer = client.CreateProducer();
+        await producer.ProduceAsync(new ProducerRecord("payments", null) { MessageId = "invoice-1" }, Cancelled);
+        await using var worker = client.OpenWorker("work");
+        await worker.RejectAsync(await worker.ReceiveAsync(1, cancellationToken: Cancelled), "no", Cancelled);
+        await EventuallyAsync(async () => (await PeekAsync(client)).Count == 1);
+        Assert.Equal("invoice-1", (await PeekAsync(client))[0].GetHeader("clusterlog.failed.message.id"));
+
+        await client.Admin.RedriveAsync("work", new RedriveOptions { Copies = copies }, Cancelled);
+        var again = Assert.Single(await worker.ReceiveAsync(1, cancellationToken: Cancelled)).Record;
+        Assert.Equal((offset, id), (again.Offset.Value, again.MessageId));
+    }
+
     private static async Task ProduceAsync(ClusterLogClient client)
     {
         await using var producer = client.CreateProducer();

@@ -42,6 +42,7 @@ internal static class DeadLetter
             Text("last", ToText(unixNow)),
             Text("timestamp", $"{record.Timestamp}"),
             Text("id", $"{subscription.Name}/{subscription.NumberOf(from)}/{letter}"),
+            .. record.Delivery.MessageId is { Length: > 0 } id ? [Text("message.id", id)] : Array.Empty<RecordHeader>(),
         ];
         var kept = record.Headers.Where(header => !added.Any(known => known.Key == header.Key));
         using var builder = new RecordBatchBuilder();

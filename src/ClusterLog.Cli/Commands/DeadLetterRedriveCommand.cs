@@ -56,7 +56,7 @@ internal static class DeadLetterRedriveCommand
         var result = await cluster.RedriveAsync(name, options, cancellationToken);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new DeadLettersRedrivenJson(name, result.Redriven, result.Gone))
-            : DeadLetterText.Redriven(name, result);
+            : DeadLetterText.Redriven(name, result, options.Copies);
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

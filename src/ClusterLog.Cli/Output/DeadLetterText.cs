@@ -27,10 +27,10 @@ internal static class DeadLetterText
     }
 
     /// <summary>What has come of a redrive.</summary>
-    public static string Redriven(string subscription, RedriveResult result)
+    public static string Redriven(string subscription, RedriveResult result, bool areCopies)
     {
-        var gone = result.Gone == 0
-            ? string.Empty
+        var gone = result.Gone == 0 ? string.Empty
+            : areCopies ? $"There is no topic any more for {HumanFormat.Count(result.Gone, "other")}: their letters stay.\n"
             : $"Retention has deleted {HumanFormat.Count(result.Gone, "other")}: their letters stay, and --copies produces them anew.\n";
         return $"{HumanFormat.Count(result.Redriven, "record")} of {subscription} will be worked on again.\n{gone}";
     }

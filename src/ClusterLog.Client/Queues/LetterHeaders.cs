@@ -12,4 +12,5 @@ internal static class LetterHeaders
     public const string Offset = Prefix + "offset";
     public const string Attempts = Prefix + "attempts";
     public const string Subscription = Prefix + "subscription";
+    public const string MessageId = Prefix + "message.id";
 }

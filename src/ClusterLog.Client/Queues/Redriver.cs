@@ -40,20 +40,10 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     private async Task<IReadOnlyList<LeasedRecord>> CopyAsync(LeasedRecord[] letters, CancellationToken cancellationToken)
     {
-        var producer = new Producer(access, new ProducerOptions());
-        await using var closing = producer.ConfigureAwait(false);
-        await Task.WhenAll(letters.Select(letter => producer.ProduceAsync(ToCopy(letter), cancellationToken))).ConfigureAwait(false);
+        var copied = await new LetterCopies(access).ProduceAsync(letters, cancellationToken).ConfigureAwait(false);
 
         // Or it would hold back its copy.
-        await _originals.DropAsync(letters, cancellationToken).ConfigureAwait(false);
-        return letters;
+        await _originals.DropAsync(copied, cancellationToken).ConfigureAwait(false);
+        return copied;
     }
-
-    private static ProducerRecord ToCopy(LeasedRecord letter) => new(LetterOriginals.PartitionOf(letter).Topic, letter.Record.Value)
-    {
-        Key = letter.Record.Key,
-        Partition = LetterOriginals.PartitionOf(letter).Partition,
-        Delivery = letter.Record.Delivery.OfCopy(),
-        Headers = [.. letter.Record.Headers.Where(static header => !header.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal))],
-    };
 }

@@ -70,6 +70,14 @@ public sealed class DeadLetterQueueTests : QueueTest
     }
 
     [Fact]
+    public async Task Redrive_CopiesWhosePartitionIsGone_GoToAnother()
+    {
+        await DieAsync(1, partition: Partitions);
+        Assert.Equal(new RedriveResult(1, 0), await Client.Admin.RedriveAsync("s", new RedriveOptions { Copies = true }, Cancelled));
+        Assert.Equal(2, Topic.Sum(static partition => partition.NextOffset));
+    }
+
+    [Fact]
     public async Task Redrive_WithARate_GoesOnUntilAllAreDone()
     {
         await DieAsync(30);
