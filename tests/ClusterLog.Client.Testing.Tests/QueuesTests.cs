@@ -94,6 +94,26 @@ public sealed class QueuesTests
         Assert.Empty(await PeekAsync(client));
     }
 
+    [Fact]
+    public async Task Letter_OfARecordThatFailedForSeveralReasons_TellsThemAll()
+    {
+        await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["payments"] }, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateSubscriptionAsync("work", "payments", cancellationToken: Cancelled);
+        await using var producer = client.CreateProducer();
+        await producer.ProduceAsync(new ProducerRecord("payments", null), Cancelled);
+        await using var worker = client.OpenWorker("work");
+        foreach (var reason in (string[])["no route", "busy", "no route", "busy", "no card"])
+        {
+            await worker.FailAsync(await worker.ReceiveAsync(1, cancellationToken: Cancelled), reason, TimeSpan.Zero, Cancelled);
+        }
+
+        await EventuallyAsync(async () => (await PeekAsync(client)).Count == 1);
+        var letter = (await PeekAsync(client))[0];
+        Assert.Equal("no card", letter.GetHeader("clusterlog.failed.reason"));
+        Assert.Equal("no route\nbusy\nno card", letter.GetHeader("clusterlog.failed.reasons"));
+    }
+
     [Theory]
     [InlineData(false, "1h", 0, "invoice-1")]
     [InlineData(true, "0", 1, "invoice-1")]

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol.Messages;
@@ -14,6 +15,7 @@ internal sealed class SettleHandler(ClientServices services)
         var work = new SettleWork(partition, subscription, found.FromClient(body.Items), services.RandomOf(partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + Timeout(services, body.TimeoutMs),
+            KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
         };
         found.Post(services, work);
         request.Succeed(new SettleResponse(await work.Answer));

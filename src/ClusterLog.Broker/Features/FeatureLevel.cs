@@ -19,6 +19,7 @@ namespace ClusterLog.Broker.Features;
 /// 7      subscriptions (metadata commands 50 to 52; partition command 5; what they leave in states)
 /// 8      record batches with a delivery block, and subscriptions that sort and filter records
 /// 9      message ids; limits of depth; subscriptions on patterns of topics, and ones that are sought
+/// 10     queues remember why records have failed before, for their dead letters
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -58,8 +59,11 @@ internal static class FeatureLevel
     /// <summary>From here on records have message ids, queues have limits, and a subscription seeks, and takes patterns of topics.</summary>
     public const int QueueControl = 9;
 
+    /// <summary>From here on queues keep the reasons of earlier failures: a replica that did not would have another state.</summary>
+    public const int Reasons = 10;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, QueueControl);
+    public static FeatureLevels Spoken { get; } = new(First, Reasons);
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch

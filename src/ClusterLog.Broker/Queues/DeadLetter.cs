@@ -32,6 +32,7 @@ internal static class DeadLetter
         RecordHeader[] added =
         [
             Text("reason", dead.Reason),
+            Text("reasons", ReasonList.Add(dead.EarlierReasons, dead.Reason, bytesMax: int.MaxValue)),
             Text("topic", from.Topic),
             Text("partition", $"{from.Partition}"),
             Text("offset", $"{record.Offset}"),

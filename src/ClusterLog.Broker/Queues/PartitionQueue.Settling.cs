@@ -124,7 +124,8 @@ internal sealed partial class PartitionQueue
                 break;
             case SettleVerb.Fail when !Dies(run, change.FailuresMax):
                 _counts += new QueueCounts(Failed: run.Count);
-                Runs.Add(Failed(run, now) with { State = RunState.Waiting, Token = 0, At = change.At });
+                var reasons = change.KeepsReason ? ReasonList.Add(run.EarlierReasons, change.Reason) : run.EarlierReasons;
+                Runs.Add(Failed(run, now) with { State = RunState.Waiting, Token = 0, At = change.At, EarlierReasons = reasons });
                 break;
             case SettleVerb.Fail or SettleVerb.Reject:
                 _counts += new QueueCounts(Failed: run.Count);

@@ -73,7 +73,11 @@ internal sealed record ShedChange(LogIndex Subscription, long Below, long Waitin
 /// <param name="Reason">Of Fail and Reject: in words, of at most <see cref="QueueRun.ReasonBytesMax"/>; else empty.</param>
 internal sealed record SettleChange(
     LogIndex Subscription, long First, int Count, ulong Token, SettleVerb Verb, long At, int FailuresMax, string Reason)
-    : QueueChange(Subscription);
+    : QueueChange(Subscription)
+{
+    /// <summary>Of Fail: whether the reason becomes one of the <see cref="QueueRun.EarlierReasons"/> where the records come again.</summary>
+    public bool KeepsReason { get; init; }
+}
 
 /// <summary>A dead letter is in its topic: the record is done. Changes nothing where no record has that letter.</summary>
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>

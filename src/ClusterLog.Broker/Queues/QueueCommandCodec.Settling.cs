@@ -11,7 +11,7 @@ internal static partial class QueueCommandCodec
 
     private static void WriteSettle(ref MessagePackWriter writer, SettleChange settle)
     {
-        var optional = settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
+        var optional = settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
         WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
         writer.Write(settle.First);
         writer.Write(settle.Count);
@@ -31,11 +31,16 @@ internal static partial class QueueCommandCodec
         {
             writer.Write(settle.Reason);
         }
+
+        if (optional > 3)
+        {
+            writer.Write(settle.KeepsReason);
+        }
     }
 
     private static SettleChange ReadSettle(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, SettleFieldCountMin + 3);
+        known = Math.Min(count, SettleFieldCountMin + 4);
         var change = new SettleChange(
             subscription,
             ReadNumber(ref reader),
@@ -44,7 +49,10 @@ internal static partial class QueueCommandCodec
             (SettleVerb)reader.ReadByte(),
             known > SettleFieldCountMin ? ReadNumber(ref reader) : 0,
             known > SettleFieldCountMin + 1 ? ReadInt(ref reader) : 0,
-            known > SettleFieldCountMin + 2 ? reader.ReadString() : string.Empty);
+            known > SettleFieldCountMin + 2 ? reader.ReadString() : string.Empty)
+        {
+            KeepsReason = known > SettleFieldCountMin + 3 && reader.ReadBoolean(),
+        };
         if (reader.Ok && (!Enum.IsDefined(change.Verb) || change.First > long.MaxValue - change.Count))
         {
             reader.Fail("a verb of 1 to 7 and offsets of 64 bits", $"{change}");

@@ -15,7 +15,7 @@ namespace ClusterLog.Broker.Queues;
 /// change   [0 Open,   subscription, start]
 ///          [1 Close,  subscription]
 ///          [2 Lease,  subscription, recordsMax, leaseMs, failuresMax, outstandingMax, [gap, count, key ...]?]
-///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?]
+///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?, keepsReason?]
 ///          [4 Copied, subscription, letter, isParked?, offset?]
 ///          [5 Sort,   subscription, first, end, [gap, count ...]]
 ///          [6 Seek,   subscription, offset, skipsEarlier]

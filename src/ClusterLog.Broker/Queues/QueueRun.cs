@@ -30,6 +30,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>Of dead and parked ones why they failed last, in words; else empty.</summary>
     public string Reason { get; init; } = string.Empty;
 
+    /// <summary>What workers have said of the failures after which they came again, as a <see cref="ReasonList"/>.</summary>
+    public string EarlierReasons { get; init; } = string.Empty;
+
     /// <summary>
     /// The hash of the key that all of them have, which nobody else gets records of meanwhile; 0 for none, and where the queue does
     /// not go by keys.

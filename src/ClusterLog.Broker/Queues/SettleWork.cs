@@ -32,6 +32,9 @@ internal sealed class SettleWork(
     /// </exception>
     public Task<ErrorCode[]> Answer => _answer.Task;
 
+    /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
+    public bool KeepsReasons { get; init; } = true;
+
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
@@ -179,7 +182,10 @@ internal sealed class SettleWork(
                     SettleVerb.Fail,
                     unixNow + pause,
                     subscription.Settings.FailuresMax,
-                    reason));
+                    reason)
+                {
+                    KeepsReason = KeepsReasons && reason.Length > 0,
+                });
                 first = end;
             }
         }
