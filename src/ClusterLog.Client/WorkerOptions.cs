@@ -18,6 +18,9 @@ public sealed record WorkerOptions
     /// <summary>How many records the client has at a time, about; default 1,000. Each broker may give one more.</summary>
     public int InFlightMax { get; init; } = 1_000;
 
+    /// <summary>How many bytes of records a broker gives at a time, about; default 4 MiB. A larger record comes by itself.</summary>
+    public int ReceiveBytesMax { get; init; } = 4 * 1024 * 1024;
+
     /// <summary>
     /// How long a record stays with this client if nothing is heard of it any more, up to 12 h; default null, for that of the subscription.
     /// As long as the client runs it extends the leases of what it works on, so this is no limit for the work.
@@ -39,6 +42,7 @@ public sealed record WorkerOptions
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Workers, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(InFlightMax, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(ReceiveBytesMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Lease ?? LeaseMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Lease ?? LeaseMax, LeaseMax);
         ArgumentNullException.ThrowIfNull(ShouldRetry);

@@ -7,8 +7,6 @@ namespace ClusterLog.Client.Queues;
 /// <content>Who is asked, and for how much.</content>
 internal sealed partial class LeasePoller
 {
-    private const int AnswerBytesMax = 4 * 1024 * 1024;
-
     // Who stops waits for so long: a broker that is being asked may still lease records, which must not be lost until their leases are over.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(500);
 
@@ -112,7 +110,7 @@ internal sealed partial class LeasePoller
             (int?)_options.Lease?.TotalMilliseconds ?? -1,
             (int)wait.TotalMilliseconds,
             recordsMax,
-            AnswerBytesMax);
+            _options.ReceiveBytesMax);
         _running.Add(PollAsync(poll, request, wait + _access.Options.RequestTimeout));
     }
 

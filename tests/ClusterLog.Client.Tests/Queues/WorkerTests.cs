@@ -98,6 +98,17 @@ public sealed class WorkerTests : QueueTest
     }
 
     [Fact]
+    public async Task Receive_WithLimitsOfItsOwn_TellsThemToBrokers()
+    {
+        await using (var worker = Client.OpenWorker("s", new WorkerOptions { ReceiveBytesMax = 500, Lease = TimeSpan.FromHours(12) }))
+        {
+            await worker.ReceiveAsync(1, TimeSpan.Zero, Cancelled);
+        }
+
+        Assert.Equal([(500, 43_200_000)], Subscription.Receives.Select(static one => (one.MaxBytes, one.LeaseMs)).Distinct());
+    }
+
+    [Fact]
     public async Task Receive_AsMuchAsMayBeIsInFlight_WaitsForRoom()
     {
         await ProduceAsync(9, partitions: 1);
