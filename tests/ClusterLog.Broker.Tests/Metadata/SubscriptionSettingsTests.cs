@@ -80,6 +80,12 @@ public sealed class SubscriptionSettingsTests
     public void PauseAfter_WithAFixedJitter_AddsUpToIt_WithinTheLongestPause(int failures, double random, long expected) =>
         Assert.Equal(expected, (Usable with { JitterMs = 100 }).PauseAfter(failures, random));
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(9, 0.999999)]
+    public void PauseAfter_WithoutJitterAndRoomToGrow_IsFixed(int failures, double random) =>
+        Assert.Equal(5_000, (Usable with { BackoffMs = 5_000, BackoffMaxMs = 5_000, JitterMs = 0 }).PauseAfter(failures, random));
+
     [Fact]
     public void PauseAfter_OfTheShortestAndLongestBackoff_ReachesTheLongestPause()
     {
