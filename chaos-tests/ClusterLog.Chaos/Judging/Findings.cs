@@ -21,4 +21,8 @@ internal sealed class Findings
             _examples.Add(what.ToString(CultureInfo.InvariantCulture));
         }
     }
+
+    /// <summary>What they mean for a promise; it is undecided where nothing was recorded to hold it against.</summary>
+    public CheckResult Conclude(string name, string promise, FormattableString judged, long recorded) => CheckResult.Of(
+        name, promise, judged.ToString(CultureInfo.InvariantCulture), Count, Examples, CheckResult.DoubtsIfNone(recorded));
 }

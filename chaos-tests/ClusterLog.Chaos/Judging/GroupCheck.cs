@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterLog.Checking.Histories;
 
 namespace ClusterLog.Chaos.Judging;
@@ -22,30 +21,19 @@ internal static class GroupCheck
         var commits = history.Partitions.Values.Sum(static partition => partition.Commits.Count);
         return
         [
-            Conclude(
+            missed.Conclude(
                 "Group: at least once",
                 "Every record is processed by a member of the group.",
                 $"{runs.Sum(static run => run.Next - run.From):N0} records, {members:N0} members",
-                runs.Length,
-                missed),
-            Conclude("Group: one owner", "No two members have a partition under one epoch.", $"{grants:N0} grants", grants, shared),
-            Conclude(
+                runs.Length),
+            shared.Conclude("Group: one owner", "No two members have a partition under one epoch.", $"{grants:N0} grants", grants),
+            forgotten.Conclude(
                 "Group: commits",
                 "Whoever gets a partition begins no earlier than what was committed before.",
                 $"{commits:N0} commits",
-                commits,
-                forgotten),
+                commits),
         ];
     }
-
-    private static CheckResult Conclude(string name, string promise, FormattableString judged, long recorded, Findings findings) =>
-        CheckResult.Of(
-            name,
-            promise,
-            judged.ToString(CultureInfo.InvariantCulture),
-            findings.Count,
-            findings.Examples,
-            CheckResult.DoubtsIfNone(recorded));
 
     private static void FindMissed(string name, PartitionHistory partition, Findings findings)
     {

@@ -19,6 +19,9 @@ internal sealed class PartitionHistory
 
     public List<GroupCommit> Commits { get; } = [];
 
+    /// <summary>What has become of the records as work.</summary>
+    public QueueHistory Queue { get; } = new();
+
     /// <summary>When records were acknowledged, in microseconds of the run, in that order.</summary>
     public List<long> AcknowledgedAt { get; } = [];
 
@@ -34,6 +37,7 @@ internal sealed class PartitionHistory
         Reset(Produces);
         Reset(Polls);
         Reset(FinalReads);
+        Reset(Queue.Events);
     }
 
     private static void Reset<T>(List<T> list)

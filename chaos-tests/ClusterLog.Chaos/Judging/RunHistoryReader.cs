@@ -65,6 +65,16 @@ internal sealed class RunHistoryReader
                 var offset = Value<CommittedOffset>(operation);
                 Partition(operation).Commits.Add(new GroupCommit(operation.Process, offset.Epoch, offset.Next, operation.Outcome));
                 break;
+            case RunFunctions.Lease or RunFunctions.Ack or RunFunctions.Release or RunFunctions.Retry or RunFunctions.Reject
+                or RunFunctions.Extend:
+                AddToQueue(operation);
+                break;
+            case RunFunctions.Done:
+                Partition(operation).Queue.DoneBelow = Value<long>(operation);
+                break;
+            case RunFunctions.Letters:
+                Partition(operation).Queue.Letters = Value<QueuedRecord[]>(operation);
+                break;
             case "read" or "write":
                 Count(operation);
                 var isTopic = operation.Key?.StartsWith(RunFunctions.TopicPrefix, StringComparison.Ordinal) == true;
@@ -78,6 +88,18 @@ internal sealed class RunHistoryReader
                 AddToLog(operation);
                 break;
         }
+    }
+
+    private void AddToQueue(HistoryOperation operation)
+    {
+        // Workers use old leases on purpose: to be refused is no error that a fault has caused.
+        if (operation.Outcome != Outcome.Failed)
+        {
+            Count(operation);
+        }
+
+        Partition(operation).Queue.Events.AddRange(Value<QueuedRecord[]>(operation).Select(record =>
+            new QueueEvent(operation.Function, record, operation.Outcome, operation.Invoked, operation.Completed ?? long.MaxValue)));
     }
 
     private void AddToLog(HistoryOperation operation)

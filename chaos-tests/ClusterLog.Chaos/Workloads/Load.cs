@@ -46,7 +46,7 @@ internal sealed class Load : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the load, in three steps: nothing more is written, and everything gets its outcome; readers and group come to the end; all
+    /// Ends the load, in three steps: nothing more is written, and everything gets its outcome; readers, group and workers come to the end; all
     /// partitions are read once more. To be called when all faults are healed. What does not succeed is in the history.
     /// </summary>
     /// <param name="patience">How long each step may take.</param>
@@ -81,6 +81,7 @@ internal sealed class Load : IAsyncDisposable
             Config = new Dictionary<string, string> { [TopicSetting.Cleanup] = "compact" },
         };
         await client.Admin.CreateTopicAsync(run.RegistersTopic, registers, cancellationToken);
+        await client.Admin.CreateSubscriptionAsync(run.Subscription, run.RecordsTopic, QueueWork.Options, cancellationToken);
     }
 
     private async Task StepAsync(
@@ -110,6 +111,7 @@ internal sealed class Load : IAsyncDisposable
         _reading.Add(new ReaderWork(_run, 11, restarts: null));
         _reading.Add(new ReaderWork(_run, 12, _run.NewRandom(12)));
         _reading.Add(new GroupWork(_run));
+        _reading.Add(new QueueWork(_run));
         _reading.Add(new LeaderWatch(_run));
     }
 }

@@ -16,6 +16,9 @@ internal sealed record RunContext(LoadSettings Settings, HistoryFile History, st
     /// <summary>The compacted topic whose keys are registers.</summary>
     public string RegistersTopic => $"{Name}.registers";
 
+    /// <summary>The subscription that hands out the numbered records as work.</summary>
+    public string Subscription => $"{Name}.work";
+
     /// <summary>What the history calls a partition of <see cref="RecordsTopic"/>.</summary>
     public static string PartitionKey(int partition) => $"records/{partition}";
 

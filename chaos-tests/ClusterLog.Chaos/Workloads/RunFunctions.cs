@@ -10,6 +10,10 @@ namespace ClusterLog.Chaos.Workloads;
 /// fail    a client gave up what it should go on with by itself; the key is who, the value why
 /// handle  a member of the group has processed a run of records: {"epoch":3,"from":100,"next":180}
 /// commit  it has committed an offset: {"epoch":3,"next":180}
+/// lease   a worker has got records: [{"offset":100,"token":57,"value":301}]
+/// ack, release, retry, reject, extend   it has said so of records, written alike; retry is what the client calls a failure
+/// done    below which offset the queue calls everything done, in the end: 180
+/// letters the dead letters of the partition, read after that: [{"offset":100,"token":0,"value":301}]
 /// </code>
 /// </summary>
 internal static class RunFunctions
@@ -19,6 +23,14 @@ internal static class RunFunctions
     public const string Fail = "fail";
     public const string Handle = "handle";
     public const string Commit = "commit";
+    public const string Lease = "lease";
+    public const string Ack = "ack";
+    public const string Release = "release";
+    public const string Retry = "retry";
+    public const string Reject = "reject";
+    public const string Extend = "extend";
+    public const string Done = "done";
+    public const string Letters = "letters";
 
     /// <summary>Keys of registers whose writes are records of a compacted topic, and whose reads ask for the latest one.</summary>
     public const string RegisterPrefix = "register/";
@@ -40,3 +52,9 @@ internal sealed record HandledRun(long Epoch, long From, long Next);
 /// <param name="Epoch">That of the partition's grant.</param>
 /// <param name="Next">The first offset that is not processed.</param>
 internal sealed record CommittedOffset(long Epoch, long Next);
+
+/// <summary>A record as work.</summary>
+/// <param name="Offset">Where it is in its partition.</param>
+/// <param name="Token">That of its lease; 0 for a dead letter.</param>
+/// <param name="Value">Its number, see <see cref="Payload"/>.</param>
+internal readonly record struct QueuedRecord(long Offset, long Token, long Value);

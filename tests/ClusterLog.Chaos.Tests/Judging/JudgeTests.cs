@@ -57,7 +57,7 @@ public class JudgeTests
     [Fact]
     public void Run_GoodRun_EverythingHeldAndTheFiguresAreRight()
     {
-        using var run = RecordedRun.Good(static run => run
+        using var run = RecordedRun.Good(static run => run.WorkOnTwo().EndWork(3, letters: 2)
             .Produce(1, 13, null, Outcome.Unknown).Produce(1, 14, null, Outcome.Failed).Fault("kill", "broker 2", 1, 3));
         var verdict = run.Judge();
         Assert.True(verdict.IsGood);

@@ -59,6 +59,18 @@ internal sealed class RecordedRun : IDisposable
     public RecordedRun Commit(long member, long epoch, long next, Outcome outcome = Outcome.Ok) =>
         Add(RunFunctions.Commit, Partition, new CommittedOffset(epoch, next), member, outcome);
 
+    /// <summary>A worker gets a record, or says something of it. Its value is that of <see cref="Good"/> unless given.</summary>
+    public RecordedRun Work(string function, long offset, long token, Outcome outcome = Outcome.Ok, long? value = null) =>
+        Add<QueuedRecord[]>(function, Partition, [new(offset, token, value ?? 10 + offset)], outcome: outcome);
+
+    /// <summary>The first two records are leased and acked.</summary>
+    public RecordedRun WorkOnTwo() =>
+        Work(RunFunctions.Lease, 0, 1).Work(RunFunctions.Lease, 1, 1).Work(RunFunctions.Ack, 0, 1).Work(RunFunctions.Ack, 1, 1);
+
+    /// <summary>How far the queue has come in the end, and the offsets that its dead letters name.</summary>
+    public RecordedRun EndWork(long doneBelow, params long[] letters) => Add(RunFunctions.Done, Partition, doneBelow)
+        .Add(RunFunctions.Letters, Partition, letters.Select(static offset => new QueuedRecord(offset, 0, 10 + offset)));
+
     public RecordedRun Write(string register, long value) => Touch(register, RegisterInput.Write(value), default);
 
     public RecordedRun Read(string register, long? value) => Touch(register, RegisterInput.Read, new RegisterOutput(value));

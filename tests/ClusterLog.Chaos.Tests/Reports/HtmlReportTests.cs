@@ -11,7 +11,7 @@ public class HtmlReportTests
     [Fact]
     public void Write_GoodRun_ShowsWhatTheSummarySays()
     {
-        using var run = RecordedRun.Good(static run => run.Fault("kill", "broker 2", 1, 3).Fault("cut", "1 to 3", 2, 2));
+        using var run = RecordedRun.Good(static run => run.WorkOnTwo().EndWork(3, letters: 2).Fault("kill", "broker 2", 1, 3).Fault("cut", "1 to 3", 2, 2));
         var page = Write(run, run.Judge());
         Assert.Contains("Every promise held", page, StringComparison.Ordinal);
         Assert.Contains("<strong>3</strong><span>records acknowledged</span>", page, StringComparison.Ordinal);
