@@ -174,6 +174,9 @@ internal sealed partial class PartitionQueues
         return subscription.Settings.OutstandingMax is > 0 and var wanted ? Math.Min(wanted, share) : share;
     }
 
+    /// <summary>Whether a queue has at most a tenth of its share outstanding: with reasons for all, the state might not fit into a frame.</summary>
+    public bool HasRoomForReasons(PartitionQueue queue) => queue.Runs.Records * Table.Count <= Replica.Services.QueueRecordsMax / 10;
+
     private bool IsServing => _partition.IsServing;
 
     private void LookSoon()

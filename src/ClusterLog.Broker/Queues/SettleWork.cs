@@ -25,6 +25,7 @@ internal sealed class SettleWork(
 
     // For each change, the item that it is of.
     private readonly List<int> _itemOf = new(items.Count);
+    private bool _hasRoomForReasons;
 
     /// <summary>The error of each item, in their order; none for those that are settled.</summary>
     /// <exception cref="BrokerException">
@@ -39,6 +40,7 @@ internal sealed class SettleWork(
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         var queue = queues.Table.Find(subscription.Id);
+        _hasRoomForReasons = queue is not null && queues.HasRoomForReasons(queue);
         for (var i = 0; i < items.Count; i++)
         {
             var before = changes.Count;
@@ -184,7 +186,7 @@ internal sealed class SettleWork(
                     subscription.Settings.FailuresMax,
                     reason)
                 {
-                    KeepsReason = KeepsReasons && reason.Length > 0,
+                    KeepsReason = KeepsReasons && _hasRoomForReasons && reason.Length > 0,
                 });
                 first = end;
             }

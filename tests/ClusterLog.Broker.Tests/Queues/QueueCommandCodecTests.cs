@@ -24,6 +24,7 @@ public sealed class QueueCommandCodecTests
             (Settle(23, 1, SettleVerb.Release, Now), "9703cd012c17015a02" + GoldenNow),
             (Settle(24, 1, SettleVerb.Fail, Now, 5), "9803cd012c18015a03" + GoldenNow + "05"),
             (Settle(25, 1, SettleVerb.Reject, reason: "no"), "9903cd012c19015a040000a26e6f"),
+            (Settle(25, 1, SettleVerb.Fail, reason: "no") with { KeepsReason = true }, "9a03cd012c19015a030000a26e6fc3"),
             (new CopiedChange(Subscription, 9), "9304cd012c09"),
             (Settle(26, 1, SettleVerb.Drop), "9603cd012c1a015a07"),
             (new CopiedChange(Subscription, 9, IsParked: true), "9404cd012c09c3"),
@@ -32,7 +33,7 @@ public sealed class QueueCommandCodecTests
             (new ShedChange(Subscription, 20, 100), "9407cd012c1464"),
         ];
         var bytes = QueueCommandCodec.Encode(new QueueCommand(Now, [.. golden.Select(pair => pair.Change)]));
-        Assert.Equal("9305" + GoldenNow + "9d" + string.Concat(golden.Select(pair => pair.Bytes)), Convert.ToHexStringLower(bytes.Span));
+        Assert.Equal("9305" + GoldenNow + "9e" + string.Concat(golden.Select(pair => pair.Bytes)), Convert.ToHexStringLower(bytes.Span));
         var decoded = Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _));
         Assert.Equal(Now, decoded.Now);
         Assert.Equal(golden.Select(pair => pair.Change), decoded.Changes);
@@ -86,7 +87,7 @@ public sealed class QueueCommandCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem()
     {
         var decoded = PartitionCommandCodec.Decode(
-            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9a03070a015a010000" + "a0" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
+            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9b03070a015a010000" + "a0c2" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
         Assert.Null(error);
         Assert.Equal(
             [

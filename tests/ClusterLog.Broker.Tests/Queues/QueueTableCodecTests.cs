@@ -55,6 +55,15 @@ public sealed class QueueTableCodecTests
     }
 
     [Fact]
+    public void Read_OfGoldenBytesWithEarlierReasons_GivesThemAndWritesTheSame()
+    {
+        const string bytes = "91" + "94070a00" + "91" + "9b0101020000020205" + "a000" + "a3610a62";
+        var table = QueueTableHex.Read(bytes, startOffset: 0, out _);
+        Assert.Equal("a\nb", table.Queues.Single().Runs.InOrder.Single().EarlierReasons);
+        Assert.Equal(bytes, QueueTableHex.Of(table));
+    }
+
+    [Fact]
     public void Read_OfRunsThatCouldBeOne_JoinsThem()
     {
         var table = QueueTableHex.Read("91" + "94070a00" + "92" + "980002015a07010000" + "980003015a07010000", 0, out _);
@@ -64,7 +73,7 @@ public sealed class QueueTableCodecTests
     [Fact]
     public void Read_OfFieldsAppendedLater_PassesOverThem()
     {
-        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9b0002015a07010000" + "a000c0" + "90c0", 0, out _);
+        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9c0002015a07010000" + "a000a0c0" + "90c0", 0, out _);
         Assert.Equal("91" + "94070a00" + "91" + "980002015a07010000", QueueTableHex.Of(table));
     }
 
