@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterLog.Client.Testing.Tests;
 
 /// <summary>The sample, as a process of its own: what people copy must work.</summary>
@@ -10,7 +8,7 @@ public sealed class OrdersSampleTests
     [Fact]
     public async Task Orders_ByItself_AddsUp()
     {
-        var (exitCode, output, errors) = await RunAsync();
+        var (exitCode, output, errors) = await Sample.RunAsync("Orders");
         Assert.Equal((0, string.Empty), (exitCode, errors));
         Assert.EndsWith("Every order was done once by each.\n", output, StringComparison.Ordinal);
     }
@@ -19,7 +17,7 @@ public sealed class OrdersSampleTests
     public async Task Orders_OnAClusterThatRuns_AddsUpAndLeavesNothing()
     {
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Brokers = 3 }, Cancelled);
-        var (exitCode, _, errors) = await RunAsync("--bootstrap", string.Join(',', cluster.Bootstrap));
+        var (exitCode, _, errors) = await Sample.RunAsync("Orders", "--bootstrap", string.Join(',', cluster.Bootstrap));
         Assert.Equal((0, string.Empty), (exitCode, errors));
         await using var client = cluster.CreateClient();
         Assert.DoesNotContain(await client.Admin.ListTopicsAsync(Cancelled), static topic => topic.Name.StartsWith("orders", StringComparison.Ordinal));
@@ -29,29 +27,8 @@ public sealed class OrdersSampleTests
     [Fact]
     public async Task Orders_WithOtherArguments_SaysWhatItTakes()
     {
-        var (exitCode, _, errors) = await RunAsync("--help");
+        var (exitCode, _, errors) = await Sample.RunAsync("Orders", "--help");
         Assert.Equal(2, exitCode);
         Assert.StartsWith("Usage: ", errors, StringComparison.Ordinal);
-    }
-
-    private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] args)
-    {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Orders.dll"), .. args])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        try
-        {
-            var output = process.StandardOutput.ReadToEndAsync(Cancelled);
-            var errors = process.StandardError.ReadToEndAsync(Cancelled);
-            await process.WaitForExitAsync(Cancelled);
-            return (process.ExitCode, await output, await errors);
-        }
-        finally
-        {
-            process.Kill();
-        }
     }
 }
