@@ -98,7 +98,8 @@ internal sealed class PartitionSettler(ClusterAccess access, string subscription
             }
             catch (ClusterLogException error) when (error.IsTransient)
             {
-                if (error.IsOutcomeUnknown)
+                // Also a replica that stops, or whose disk fails, may have passed the entry on before.
+                if (error.IsOutcomeUnknown || error.Code is not (ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable))
                 {
                     batch.NoteUnanswered();
                 }

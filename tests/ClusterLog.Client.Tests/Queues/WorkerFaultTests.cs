@@ -28,6 +28,17 @@ public sealed class WorkerFaultTests : QueueTest
         Assert.Equal(4, Subscription.Queue().Acked.Count);
     }
 
+    [Theory]
+    [InlineData(ErrorCode.StorageFailed)]
+    [InlineData(ErrorCode.ShuttingDown)]
+    public async Task Ack_IsCommittedThoughItsLeaderStops_SaysThatItCannotKnow(ErrorCode code)
+    {
+        await using var worker = Client.OpenWorker("s");
+        var records = await ReceiveFourAsync(worker);
+        Subscription.SettleFaults.Enqueue(new ProduceFault(code));
+        Assert.True((await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync(records, Cancelled))).IsOutcomeUnknown);
+    }
+
     [Fact]
     public async Task Ack_RequestAndOneLeaseAreLost_SettlesTheOthersAndNamesThatOne()
     {
