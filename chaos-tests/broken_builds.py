@@ -27,6 +27,7 @@ BUILDS = {
     "06-earlier-term-committed-by-counting": "stale-leaders",
     "24-producers-remembered-by-leaders-only": "lost-answers,kill-leader",
     "38-uncommitted-records-served": "cut-leader",
+    "41-token-not-fenced": "kill-leader,one-way",
 }
 
 
