@@ -40,15 +40,19 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
     public int BytesLeft => (int)Math.Clamp(bytesMax - _bytes, 1, int.MaxValue);
 
     /// <summary>Takes from committed entries, in their order, what is leased of them.</summary>
-    public void Take(IReadOnlyList<LogEntry> entries)
+    /// <returns>Whether any was taken as it is, so that their memory is still needed.</returns>
+    public bool Take(IReadOnlyList<LogEntry> entries)
     {
+        var isNeeded = false;
         for (var i = 0; i < entries.Count && Offset is { } first; i++)
         {
             if (entries[i].Kind == EntryKind.Data && entries[i].NextOffset > first)
             {
-                Take(entries[i], first);
+                isNeeded |= Take(entries[i], first);
             }
         }
+
+        return isNeeded;
     }
 
     /// <summary>Passes over records below an offset, which are deleted.</summary>
@@ -74,22 +78,24 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
 
     private static long End(in QueueLease lease) => lease.First + lease.Count;
 
-    private void Take(LogEntry entry, long first)
+    private bool Take(LogEntry entry, long first)
     {
-        // From the first to the last one that is leased of this batch.
-        var (lease, end) = (_next, first);
-        for (; lease < leases.Count && leases[lease].First < entry.NextOffset; lease++)
+        List<(long First, long End)> leased = [];
+        var end = first;
+        for (var lease = _next; lease < leases.Count && leases[lease].First < entry.NextOffset; lease++)
         {
             end = Math.Min(End(leases[lease]), entry.NextOffset);
+            leased.Add((Math.Max(first, leases[lease].First), end));
         }
 
         // To cut takes the batch apart, and perhaps its decompression: whole ones leave as they are stored.
-        var isWhole = 2 * (end - first) >= entry.NextOffset - entry.BaseOffset;
-        ReadOnlyMemory<byte> batch = (isWhole ? null : CompactedBatch.TryExtract(entry.Payload, first, end)) ?? entry.Payload;
+        var isWhole = 2 * leased.Sum(static range => range.End - range.First) >= entry.NextOffset - entry.BaseOffset;
+        var cut = isWhole ? null : CompactedBatch.TryExtract(entry.Payload, leased);
+        ReadOnlyMemory<byte> batch = cut ?? entry.Payload;
         if (_batches.Count > 0 && batch.Length > BytesLeft)
         {
             _isFull = true;
-            return;
+            return false;
         }
 
         _batches.Add(new ReadOnlySequence<byte>(batch));
@@ -98,6 +104,8 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         {
             Pass((int)Math.Min(end - next, leases[_next].Count - _passed), _given);
         }
+
+        return cut is null;
     }
 
     private void Pass(int count, List<QueueLease>? into)

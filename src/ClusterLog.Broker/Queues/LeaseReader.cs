@@ -32,11 +32,17 @@ internal sealed class LeaseReader(
         while (cursor.Offset is { } offset)
         {
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
-            var (start, entries) = await ReadFromAsync(partition, offset, bytes, memory);
+            var part = new ReadBuffers();
+            memory.Keep(part);
+            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part);
 
             // Retention goes before work.
             cursor.PassTo(start);
-            cursor.Take(entries);
+            if (!cursor.Take(entries))
+            {
+                // A small answer may be cut out of thousands of batches.
+                part.Dispose();
+            }
         }
 
         return cursor.ToRead();

@@ -96,7 +96,10 @@ internal static class CompactedBatch
     /// <param name="batch">A stored batch.</param>
     /// <param name="first">The offset of the first record to keep.</param>
     /// <param name="end">The offset behind the last one.</param>
-    public static byte[]? TryExtract(ReadOnlyMemory<byte> batch, long first, long end)
+    public static byte[]? TryExtract(ReadOnlyMemory<byte> batch, long first, long end) => TryExtract(batch, [(first, end)]);
+
+    /// <summary>The same for the records of several ranges of offsets, which ascend and do not overlap.</summary>
+    public static byte[]? TryExtract(ReadOnlyMemory<byte> batch, IReadOnlyList<(long First, long End)> ranges)
     {
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
@@ -107,17 +110,29 @@ internal static class CompactedBatch
         // A large batch may be asked for record by record: each is to cost no more than the way to it.
         var header = reader.Header;
         var recordBytes = (header.RecordsBytes / Math.Max(1, header.RecordCount)) + DeltaBytesMax;
-        var records = new ArrayBufferWriter<byte>((int)Math.Clamp((end - first) * recordBytes, 1, header.RecordsBytes + 1L));
+        var wanted = ranges.Sum(static range => range.End - range.First);
+        var records = new ArrayBufferWriter<byte>((int)Math.Clamp(wanted * recordBytes, 1, header.RecordsBytes + 1L));
         var deliveries = new DeliveryBlockBuilder();
         var kept = 0;
-        while (reader.TryRead(out var record) && record.Offset < end)
+        for (var next = 0; next < ranges.Count;)
         {
+            reader.SkipTowards(ranges[next].First);
+            if (!reader.TryRead(out var record) || record.Offset >= ranges[^1].End)
+            {
+                break;
+            }
+
+            while (record.Offset >= ranges[next].End)
+            {
+                next++;
+            }
+
             if (reader.UnknownFields > 0)
             {
                 return null;
             }
 
-            if (record.Offset >= first)
+            if (record.Offset >= ranges[next].First)
             {
                 Copy(reader.Encoded.Span, (int)(record.Offset - header.BaseOffset), records);
                 deliveries.Add(kept++, record.Delivery);
@@ -125,7 +140,7 @@ internal static class CompactedBatch
         }
 
         return reader.Error is null
-            ? Assemble(batch.Span, header, kept, deliveries, records.WrittenSpan, CompressionType.None)
+            ? Assemble(batch.Span, header, kept, deliveries, records.WrittenSpan, CompressionType.None, reader.Deliveries)
             : null;
     }
 
@@ -197,14 +212,15 @@ internal static class CompactedBatch
         int kept,
         DeliveryBlockBuilder deliveries,
         ReadOnlySpan<byte> records,
-        CompressionType compression)
+        CompressionType compression,
+        DeliveryBlock? original = null)
     {
         var isCompacted = header.Attributes.IsCompacted;
         using var memory = new RecordMemory();
         var plainBytes = memory.Compress(compression, ref records);
 
         // A batch that had a block keeps one: partitions remember where the first one was, and all replicas have to say the same.
-        byte[] deliveryBlock = DeliveryBlock.TryRead(batch, header, out var original, out _) && !original.IsEmpty
+        byte[] deliveryBlock = (original is not null || DeliveryBlock.TryRead(batch, header, out original, out _)) && !original.IsEmpty
             ? deliveries.BuildAnew(kept, original, original.ProducedCount)
             : [];
         var compacted = new byte[RecordsAt + deliveryBlock.Length + records.Length];

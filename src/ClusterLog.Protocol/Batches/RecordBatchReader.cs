@@ -23,8 +23,8 @@ internal ref struct RecordBatchReader
 {
     private const int FieldCount = 4;
 
-    private readonly ReadOnlyMemory<byte> _records;
     private readonly DeliveryBlock _deliveries;
+    private ReadOnlyMemory<byte> _records;
     private MessagePackReader _reader;
     private int _read;
     private int _lastDelta = -1;
@@ -38,6 +38,9 @@ internal ref struct RecordBatchReader
 
     /// <summary>The header of the batch.</summary>
     public RecordBatchHeader Header { get; }
+
+    /// <summary>What its records say about their delivery.</summary>
+    public readonly DeliveryBlock Deliveries => _deliveries;
 
     /// <summary>What is wrong with the records, or null as long as nothing is.</summary>
     public string? Error { get; private set; }
@@ -114,6 +117,25 @@ internal ref struct RecordBatchReader
 
         _read++;
         return true;
+    }
+
+    /// <summary>Passes over records below an offset, as long as each is a <see cref="PlainRecord"/>: the next may still be below it.</summary>
+    public void SkipTowards(long offset)
+    {
+        var count = Math.Min(offset - Header.BaseOffset, Header.RecordCount);
+        if (_read >= count || Error is not null || Header.Attributes.IsCompacted)
+        {
+            return;
+        }
+
+        var rest = _records.Span[(int)_reader.Consumed..];
+        for (; _read < count && PlainRecord.SizeOf(rest) is > 0 and var size; _read++)
+        {
+            rest = rest[size..];
+        }
+
+        _records = _records[^rest.Length..];
+        _reader = new MessagePackReader(_records);
     }
 
     private static BatchValidation? Decompress(
