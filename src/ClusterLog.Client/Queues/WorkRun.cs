@@ -6,6 +6,10 @@ namespace ClusterLog.Client.Queues;
 /// <summary>One call that gives a subscription's records to a handler, until it is cancelled.</summary>
 internal sealed class WorkRun : IDisposable
 {
+    // What has become of records is on its way while the next are worked on: that of so many for each handler. With fewer than it gets
+    // in one go, a quick handler waits for a commit after each record.
+    private const int SettlingPerHandler = 4;
+
     private readonly TaskCompletionSource _halted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _halting = new();
     private readonly CancellationTokenSource _aborting;
@@ -13,8 +17,6 @@ internal sealed class WorkRun : IDisposable
     private readonly Worker _worker;
     private readonly Func<LeasedRecord, CancellationToken, Task> _handler;
     private readonly Func<LeasedRecord, Exception, CancellationToken, Task<SettleVerb>> _judge;
-
-    // What has become of records is on its way while the next are worked on: that of one record for each handler.
     private readonly Task[] _settling;
     private Exception? _failure;
 
@@ -30,14 +32,15 @@ internal sealed class WorkRun : IDisposable
     {
         (_access, _worker, _handler, _judge) = (access, worker, handler, judge ?? JudgeAsync);
         _aborting = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
-        _settling = new Task[worker.Options.Workers];
+        _settling = new Task[worker.Options.Workers * SettlingPerHandler];
         Array.Fill(_settling, Task.CompletedTask);
     }
 
     /// <summary>Runs until cancelled, and disposes the worker. When it ends, no handler runs any more.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var handling = Task.WhenAll(Enumerable.Range(0, _settling.Length).Select(i => Task.Run(() => RunHandlerAsync(i), CancellationToken.None)));
+        var handling = Task.WhenAll(
+            Enumerable.Range(0, _worker.Options.Workers).Select(i => Task.Run(() => RunHandlerAsync(i), CancellationToken.None)));
         using (cancellationToken.Register(Halt))
         {
             await _halted.Task.ConfigureAwait(false);
@@ -80,14 +83,14 @@ internal sealed class WorkRun : IDisposable
 
     private async Task ProcessAsync(int number, CancellationToken cancellationToken)
     {
-        while (true)
+        for (var place = number; ; place = (place + _worker.Options.Workers) % _settling.Length)
         {
             var lease = (await _worker.TakeAsync(1, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false))[0];
             var (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
-            var before = _settling[number];
+            var before = _settling[place];
             await Task.WhenAny(before, _halted.Task).ConfigureAwait(false);
             var settling = SettleAsync(lease.Record, verb, reason);
-            _settling[number] = before.IsCompleted ? settling : Task.WhenAll(before, settling);
+            _settling[place] = before.IsCompleted ? settling : Task.WhenAll(before, settling);
         }
     }
 

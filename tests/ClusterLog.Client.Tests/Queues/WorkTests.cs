@@ -60,22 +60,22 @@ public sealed class WorkTests : QueueTest
     }
 
     [Fact]
-    public async Task Work_AnswerToAnAckIsLate_GoesOnWithTheNextRecord()
+    public async Task Work_AnswerToAnAckIsLate_GoesOnWithTheNextRecords()
     {
-        await ProduceAsync(2, partitions: 1);
+        await ProduceAsync(5, partitions: 1);
         var gate = new TaskCompletionSource();
         Subscription.SettleGate = gate.Task;
         await WorkUntilAsync(
             (record, _) =>
             {
-                if (Value(record) == 1)
+                if (Value(record) == 4)
                 {
                     gate.SetResult();
                 }
 
                 return Task.CompletedTask;
             },
-            () => AckedCount == 2);
+            () => AckedCount == 5);
         Assert.True(gate.Task.IsCompleted);
     }
 
