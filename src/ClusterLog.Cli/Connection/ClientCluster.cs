@@ -140,6 +140,11 @@ internal sealed class ClientCluster : ICluster
         new ClientWorker(_client.OpenWorker(subscription, options));
 
     /// <inheritdoc/>
+    public Task WorkAsync(
+        string subscription, Func<LeasedRecord, CancellationToken, Task> handler, WorkerOptions options, CancellationToken cancellationToken) =>
+        _client.WorkAsync(subscription, handler, options, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken) =>
         _client.Admin.ListDeadLettersAsync(cancellationToken);
 

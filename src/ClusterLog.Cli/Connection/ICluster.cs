@@ -104,6 +104,10 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>A worker for a subscription.</summary>
     IWorker OpenWorker(string subscription, WorkerOptions options);
 
+    /// <summary>Gives records of a subscription to a handler, and acknowledges them, until cancelled: then it completes.</summary>
+    Task WorkAsync(
+        string subscription, Func<LeasedRecord, CancellationToken, Task> handler, WorkerOptions options, CancellationToken cancellationToken);
+
     /// <summary>How many dead letters are left, of each subscription.</summary>
     Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken);
 

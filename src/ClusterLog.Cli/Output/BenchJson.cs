@@ -75,7 +75,7 @@ internal sealed record BenchConsumeJson(
 
 /// <summary>
 /// What `bench latency` writes. Both latencies count from the moment at which a record should have been handed over: to its
-/// acknowledgement, and to the consumer that read it.
+/// acknowledgement, and to the consumer that read it, or to one of the workers if there are any.
 /// </summary>
 internal sealed record BenchLatencyJson(
     string Topic,
@@ -85,6 +85,7 @@ internal sealed record BenchLatencyJson(
     string? Durability,
     int RecordSizeBytes,
     int Connections,
+    int? Workers,
     double RateRecordsPerSecond,
     double LingerMs,
     long Records,
@@ -117,5 +118,20 @@ internal sealed record BenchGroupJson(
     double FirstRecordMs,
     double AllPartitionsMs,
     IReadOnlyList<long> RecordsByMember,
+    IReadOnlyList<RateJson> ThroughputOverTime,
+    BenchSetupJson Setup);
+
+/// <summary>What `bench work` writes. Batch is null where the workers are handlers.</summary>
+internal sealed record BenchWorkJson(
+    string Topic,
+    int Partitions,
+    int Replicas,
+    int Workers,
+    int? Batch,
+    long Records,
+    long Bytes,
+    double Seconds,
+    double RecordsPerSecond,
+    double MbPerSecond,
     IReadOnlyList<RateJson> ThroughputOverTime,
     BenchSetupJson Setup);

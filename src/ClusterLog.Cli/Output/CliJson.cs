@@ -24,6 +24,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(BenchConsumeJson))]
 [JsonSerializable(typeof(BenchLatencyJson))]
 [JsonSerializable(typeof(BenchGroupJson))]
+[JsonSerializable(typeof(BenchWorkJson))]
 [JsonSerializable(typeof(StatusJson))]
 [JsonSerializable(typeof(BrokerListJson))]
 [JsonSerializable(typeof(BrokerAddJson))]

@@ -98,6 +98,7 @@ public sealed class UsageTests
     [InlineData("bench consume")]
     [InlineData("bench latency")]
     [InlineData("bench group")]
+    [InlineData("bench work")]
     [InlineData("completion")]
     public async Task RunAsync_Help_ShowsExamplesThatParse(string command)
     {

@@ -23,6 +23,24 @@ internal sealed partial class MemoryCluster
         return new MemoryWorker(this, FindSubscription(subscription).Topic);
     }
 
+    public async Task WorkAsync(
+        string subscription, Func<LeasedRecord, CancellationToken, Task> handler, WorkerOptions options, CancellationToken cancellationToken)
+    {
+        WorkerOptions = options;
+        try
+        {
+            await foreach (var record in ConsumeAsync(new ConsumeOptions { Topic = FindSubscription(subscription).Topic }, cancellationToken))
+            {
+                await handler(new LeasedRecord(record, 1, 1, 0), cancellationToken);
+                Acked.Add(record);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // As the client does, it completes.
+        }
+    }
+
     public Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<DeadLetterSummary>>(
             [.. Subscriptions.Keys.Select(name => new DeadLetterSummary(name, $"{name}.dead", DeadLetters.Count))]);

@@ -19,5 +19,6 @@ internal static class BenchCommand
         BenchConsumeCommand.Create(host),
         BenchLatencyCommand.Create(host),
         BenchGroupCommand.Create(host),
+        BenchWorkCommand.Create(host),
     };
 }

@@ -15,6 +15,7 @@ internal static class BenchLatencyCommand
         new(
             "Under load, with charts",
             "clusterlog bench latency --topic bench --rate 50000 --duration 60s --warm-up 5s --svg latency.svg"),
+        new("To the workers of a queue", "clusterlog bench latency --topic bench --workers 64"),
     ];
 
     /// <summary>Builds the command.</summary>
@@ -33,9 +34,12 @@ internal static class BenchLatencyCommand
                 + "back meanwhile. Both latencies count from the moment at which a record should have been handed over, so that "
                 + "a stall counts for all that it delayed. Creates the topic if it does not exist.",
         };
+        var workers = Options.Integer(
+            "--workers", "So many handlers of a new subscription get the records, not a consumer", 1, BenchWorkCommand.WorkersMax);
         options.AddTo(command);
+        command.Options.Add(workers);
         command.SetAction((parse, cancellationToken) =>
-            new BenchLatencyRun(new CommandContext(host, parse), options.Read(parse)).RunAsync(cancellationToken));
+            new BenchLatencyRun(new CommandContext(host, parse), options.Read(parse), parse.GetValue(workers)).RunAsync(cancellationToken));
         return command;
     }
 }

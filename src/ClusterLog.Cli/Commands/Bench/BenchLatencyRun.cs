@@ -1,19 +1,24 @@
 using System.Text;
 using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Commands.Bench;
 
-/// <summary>One run of `bench latency`: an even load, and a consumer that reads it at the topic's end.</summary>
+/// <summary>One run of `bench latency`: an even load, and a consumer or workers that get it at the topic's end.</summary>
 internal sealed class BenchLatencyRun
 {
     private static readonly TimeSpan ArrivalMax = TimeSpan.FromSeconds(30);
 
     private readonly CommandContext _context;
     private readonly BenchRequest _request;
+    private readonly int? _workers;
 
     /// <summary>A run that has not begun.</summary>
-    public BenchLatencyRun(CommandContext context, BenchRequest request) => (_context, _request) = (context, request);
+    public BenchLatencyRun(CommandContext context, BenchRequest request, int? workers) =>
+        (_context, _request, _workers) = (context, request, workers);
+
+    private string Reader => _workers is null ? "consumer" : "worker";
 
     /// <summary>Measures. The token ends the load; what was measured until then is still reported.</summary>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
@@ -24,8 +29,12 @@ internal sealed class BenchLatencyRun
 
         // The start of the clock tells the runs in a topic apart, and the measured records from those of the warm-up.
         var run = _context.Time.GetTimestamp();
-        await using var tail = await BenchTail.StartAsync(
-            producers.Cluster, _request.Topic.Name, run, _context.Time, cancellationToken);
+        await using var subscription = _workers is null
+            ? null
+            : await BenchSubscription.CreateAsync(_context, producers.Cluster, _request.Topic.Name, StartPosition.Latest, cancellationToken);
+        await using var tail = subscription is not null
+            ? new BenchTail((onRecord, ending) => subscription.HandleAsync(_workers!.Value, onRecord, ending), run, _context.Time)
+            : await BenchTail.StartAsync(producers.Cluster, _request.Topic.Name, run, _context.Time, cancellationToken);
         await producers.WarmUpAsync(producer => ValuesOf(producer, ~run), cancellationToken);
         var span = await producers.MeasureAsync(producer => ValuesOf(producer, run), tally, cancellationToken);
         var areAllConsumed = cancellationToken.IsCancellationRequested
@@ -65,7 +74,7 @@ internal sealed class BenchLatencyRun
             [$"acknowledged {setup.Acknowledged(_request.Options.Acks)}", .. setup.Notes(span.ClientCores)],
             span,
             ("to the acknowledgement", tally.Latencies),
-            ("to the consumer", tail.Latencies));
+            ($"to the {Reader}", tail.Latencies));
     }
 
     private BenchLatencyJson ToJson(
@@ -77,6 +86,7 @@ internal sealed class BenchLatencyRun
         setup.Durability,
         _request.RecordBytes,
         _request.Connections,
+        _workers,
         _request.Amount.Rate!.Value,
         _request.Options.Linger.TotalMilliseconds,
         tally.Acknowledged,
@@ -94,7 +104,7 @@ internal sealed class BenchLatencyRun
     {
         var text = new StringBuilder().Append(what).Append(" for ").Append(HumanFormat.Duration(span.Elapsed)).Append("\n\n");
         BenchText.AppendLatencies(text, "to ack", tally.Latencies);
-        BenchText.AppendLatencies(text, "to consumer", tail.Latencies);
+        BenchText.AppendLatencies(text, $"to {Reader}", tail.Latencies);
         text.Append("  acks        ").Append(setup.Acknowledged(_request.Options.Acks)).Append('\n');
         setup.AppendTo(text, span.ClientCores);
         return text.ToString();

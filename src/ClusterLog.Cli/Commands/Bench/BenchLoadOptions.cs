@@ -13,8 +13,7 @@ internal sealed class BenchLoadOptions
     private readonly Option<int?> _size;
     private readonly Option<long?> _count = Options.Long("--count", "Stop after so many records", 1);
     private readonly Option<TimeSpan?> _duration = Options.Duration("--duration", "Stop after so long");
-    private readonly Option<TimeSpan?> _warmUp = Options.Duration(
-        "--warm-up", "Run the same load for so long before, uncounted; not at all when left out");
+    private readonly Option<TimeSpan?> _warmUp = WarmUpOption();
 
     private readonly Option<int?> _partitions = Options.Integer(
         "--partitions", "Partitions of the topic, if it has to be created", 1, 100_000);
@@ -57,6 +56,10 @@ internal sealed class BenchLoadOptions
     /// <summary>The option that has charts written.</summary>
     public static Option<string?> SvgOption() => Options.Text(
         "--svg", "FILE", "Write charts there: latency by percentile, and throughput over time");
+
+    /// <summary>The option that has the load run before it is measured.</summary>
+    public static Option<TimeSpan?> WarmUpOption() => Options.Duration(
+        "--warm-up", "Run the same load for so long before, uncounted; not at all when left out");
 
     /// <summary>Adds them to the command, in the order of its help.</summary>
     public void AddTo(Command command)

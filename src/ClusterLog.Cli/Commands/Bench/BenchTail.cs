@@ -15,10 +15,11 @@ internal sealed class BenchTail : IAsyncDisposable
     private readonly Task _reading;
     private long _expected = long.MaxValue;
 
-    private BenchTail(ICluster cluster, ConsumeOptions options, long run, TimeProvider time)
+    /// <summary>Measures the records that <paramref name="read"/> tells of until it is cancelled.</summary>
+    public BenchTail(Func<Action<ConsumedRecord>, CancellationToken, Task> read, long run, TimeProvider time)
     {
         (_time, _run) = (time, run);
-        _reading = Task.Run(() => ReadAsync(cluster, options));
+        _reading = Task.Run(() => read(Count, _ending.Token));
     }
 
     /// <summary>From each record's intended start to this reader.</summary>
@@ -39,7 +40,7 @@ internal sealed class BenchTail : IAsyncDisposable
             Topic = topic,
             FromOffsets = ends.ToDictionary(static end => end.Partition.Partition, static end => end.Offset ?? Offset.Zero),
         };
-        return new BenchTail(cluster, options, run, time);
+        return new BenchTail((onRecord, ending) => ReadAsync(cluster, options, onRecord, ending), run, time);
     }
 
     /// <summary>Waits until so many records have come; false when they have not after this time.</summary>
@@ -67,15 +68,21 @@ internal sealed class BenchTail : IAsyncDisposable
         _ending.Dispose();
     }
 
-    private async Task ReadAsync(ICluster cluster, ConsumeOptions options)
+    private static async Task ReadAsync(
+        ICluster cluster, ConsumeOptions options, Action<ConsumedRecord> onRecord, CancellationToken cancellationToken)
     {
-        await foreach (var record in cluster.ConsumeAsync(options, _ending.Token))
+        await foreach (var record in cluster.ConsumeAsync(options, cancellationToken))
         {
-            if (record.Value is { } value && StampedValues.TryRead(value.Span, _run, out var intendedStart))
-            {
-                Latencies.Record(_time.GetElapsedTime(intendedStart));
-                SignalIfComplete();
-            }
+            onRecord(record);
+        }
+    }
+
+    private void Count(ConsumedRecord record)
+    {
+        if (record.Value is { } value && StampedValues.TryRead(value.Span, _run, out var intendedStart))
+        {
+            Latencies.Record(_time.GetElapsedTime(intendedStart));
+            SignalIfComplete();
         }
     }
 
