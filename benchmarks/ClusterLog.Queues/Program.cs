@@ -1,12 +1,20 @@
 using System.Globalization;
 using ClusterLog.Queues;
 
-if (args.Length is < 2 or > 3)
+if (args is not ([_, "urgent", _] or [_, "keys" or "delayed", _, _]))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Queues BROKERS RECORDS [plain]");
+    Console.Error.WriteLine("Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS)");
     return 2;
 }
 
-await using var run = new QueueRun(args[0].Split(','), int.Parse(args[1], CultureInfo.InvariantCulture), TimeProvider.System);
-await run.RunAsync(isPlain: args.Length > 2);
-return 0;
+CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
+var time = TimeProvider.System;
+var numbers = Array.ConvertAll(args[2..], static text => int.Parse(text, CultureInfo.InvariantCulture));
+await using var queues = new FilledQueues(args[0].Split(','), time);
+var isRight = await (args[1] switch
+{
+    "urgent" => new UrgentRun(queues, numbers[0], time).RunAsync(),
+    "keys" => new KeyOrderRun(queues, numbers[0], TimeSpan.FromMilliseconds(numbers[1]), time).RunAsync(),
+    _ => new DelayedRun(queues, numbers[0], TimeSpan.FromSeconds(numbers[1]), time).RunAsync(),
+});
+return isRight ? 0 : 1;
