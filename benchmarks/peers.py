@@ -20,6 +20,9 @@ PACKAGES = ("nats-server", "redis-server", "rabbitmq-server")
 RABBITMQ = pathlib.Path("/usr/lib/rabbitmq/bin")
 START_SECONDS = 90
 
+# Work queues: one for each server to lead.
+QUEUES = {"partitions": 3, "record_size": 1024}
+
 # Debian keeps servers where only root looks for programs.
 os.environ["PATH"] += ":/usr/sbin"
 
@@ -113,6 +116,10 @@ class Peer:
             sys.exit(f"FAILED: {' '.join(command[2:])}\n{done.stdout}{done.stderr}")
         return json.loads(done.stdout)
 
+    def measure_queues(self, kind, **load):
+        """The figures of work queues by their names; none where it is not measured as one."""
+        return {}
+
 
 class Nats(Peer):
     kinds = {"nats": "majority, in its page cache"}
@@ -191,6 +198,18 @@ cluster_formation.peer_discovery_backend = classic_config
     def ports(self, kind):
         return [self.port(server, 1 if kind == "rabbitmq-stream" else 0) for server in range(3)]
 
+    def measure_queues(self, kind, **load):
+        """One consumer for each queue, at its leader. What it acknowledges is gone, so the queues are filled each time."""
+        if kind != "rabbitmq-quorum":
+            return {}
+        batches, single = {"ack_every": 1000, "prefetch": 2000}, {"ack_every": 1, "prefetch": 300}
+        run = {}
+        for name, shape in (("work-batches", batches), ("work-single", single)):
+            filled = self.measure(kind, "produce", **QUEUES, duration=load["duration"], warm_up=0)
+            run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"])
+        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **load)
+        return run
+
     def clean_up(self):
         """Erlang's directory of nodes is a process of its own, which the first node has started."""
         subprocess.run(["epmd", "-kill"], env={**os.environ, **self.environment(0, self.folder)}, stdout=subprocess.DEVNULL)
@@ -210,8 +229,18 @@ class ClusterLog(Cluster):
         if workload == "consume":
             return self.cli("bench", "consume", "--topic", topic, "--count", str(options["count"]))
         wanted = [f"--{name.replace('_', '-')}={value}{'s' if name in ('duration', 'warm_up') else ''}" for name, value in options.items()]
+        if workload == "work":
+            return self.cli("bench", "work", "--topic", topic, *wanted)
         return self.cli("bench", workload, "--topic", topic, "--partitions", str(partitions), "--replicas", "3",
                         "--record-size", str(record_size), *wanted)
+
+    def measure_queues(self, kind, **load):
+        self.measure(kind, "produce", **QUEUES, duration=load["duration"])
+        return {
+            "work-batches": self.measure(kind, "work", **QUEUES, workers=6, batch=1000, **load),
+            "work-single": self.measure(kind, "work", **QUEUES, workers=64, **load),
+            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **load),
+        }
 
 
 SYSTEMS = (ClusterLog, Nats, RabbitMq, Redis)

@@ -19,10 +19,12 @@ var window = new Option<int>("--window") { Description = "Records that wait for 
 var batch = new Option<int>("--batch-bytes") { Description = "Bytes of a batch, where there are batches", DefaultValueFactory = _ => 128 * 1024 };
 var count = new Option<long>("--count") { Description = "Records to consume" };
 var replicas = new Option<int>("--wait-for") { Description = "Replicas that Redis waits for" };
+var ackEvery = new Option<int>("--ack-every") { Description = "Deliveries of a quorum queue that are acknowledged at a time" };
+var prefetch = new Option<int>("--prefetch") { Description = "Deliveries of a quorum queue that may wait for that" };
 
 var command = new RootCommand("Puts the load of `clusterlog bench` on another system.")
 {
-    workload, system, ports, partitions, size, duration, warmUp, rate, window, batch, count, replicas,
+    workload, system, ports, partitions, size, duration, warmUp, rate, window, batch, count, replicas, ackEvery, prefetch,
 };
 command.SetAction(async (parse, _) =>
 {
@@ -30,7 +32,7 @@ command.SetAction(async (parse, _) =>
     IPeer peer = parse.GetRequiredValue(system) switch
     {
         "nats" => new NatsPeer(numbers, numbers.Length),
-        "rabbitmq-quorum" => new QuorumQueuePeer(numbers),
+        "rabbitmq-quorum" => new QuorumQueuePeer(numbers, parse.GetValue(ackEvery), parse.GetValue(prefetch)),
         "rabbitmq-stream" => new StreamPeer(numbers),
         _ => new RedisPeer(numbers[0], parse.GetValue(replicas)),
     };

@@ -41,21 +41,25 @@ internal static class Workloads
         return PeerJson.From(flight.Latencies.Count, load.RecordBytes, span, flight.Latencies, consumed);
     }
 
-    /// <summary>Reads so many records from the start of the partitions.</summary>
+    /// <summary>Reads so many records from the start of the partitions. To connect is not measured, unless records come meanwhile.</summary>
     public static async Task<PeerJson> ConsumeAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         long count = 0;
-        var span = await MeasuredSpan.OfAsync(time, () => Interlocked.Read(ref count), () =>
+        var subscribing = Task.Run(() => peer.Subscribe(load.Partitions, _ =>
         {
-            peer.Subscribe(load.Partitions, _ =>
+            begun.TrySetResult();
+            if (Interlocked.Increment(ref count) == records)
             {
-                if (Interlocked.Increment(ref count) == records)
-                {
-                    done.SetResult();
-                }
-            });
-            return done.Task;
+                done.SetResult();
+            }
+        }));
+        await await Task.WhenAny(begun.Task, subscribing);
+        var span = await MeasuredSpan.OfAsync(time, () => Interlocked.Read(ref count), async () =>
+        {
+            await subscribing;
+            await done.Task;
         });
         return PeerJson.From(records, load.RecordBytes, span);
     }

@@ -26,6 +26,8 @@ internal enum AmqpMethod
     QueueDeclareOk = (50 << 16) + 11,
     QueueDelete = (50 << 16) + 40,
     QueueDeleteOk = (50 << 16) + 41,
+    BasicQos = (60 << 16) + 10,
+    BasicQosOk = (60 << 16) + 11,
     BasicConsume = (60 << 16) + 20,
     BasicPublish = (60 << 16) + 40,
     BasicDeliver = (60 << 16) + 60,
@@ -118,6 +120,18 @@ internal sealed class AmqpConnection
 
     /// <summary>From here on methods are read on a thread of their own.</summary>
     public void Start(AmqpHandler onMethod) => Reader.Start(Wire, () => ReadOne(onMethod));
+
+    /// <summary>The same for a handler that writes: that is sent whenever all is read that has come. Nobody else may write.</summary>
+    public void StartAnswering(AmqpHandler onMethod) => Reader.Start(Wire, () =>
+    {
+        var isRead = ReadOne(onMethod);
+        if (!isRead)
+        {
+            Wire.Send();
+        }
+
+        return isRead;
+    });
 
     /// <summary>Writes a method that has no answer.</summary>
     public void Write(int channel, AmqpMethod method, Arguments arguments)

@@ -10,7 +10,10 @@ namespace ClusterLog.Peers.RabbitMq;
 /// RabbitMQ's quorum queues, with publisher confirms. A partition is a queue, led by the node whose connection declares it, and
 /// published and consumed there on a channel of its own.
 /// </summary>
-internal sealed class QuorumQueuePeer(int[] ports) : IPeer
+/// <param name="ports">Those of the nodes.</param>
+/// <param name="ackEvery">How many deliveries a consumer acknowledges at a time; 0 for no acknowledgements.</param>
+/// <param name="prefetch">How many the consumer of each queue may have that it has not acknowledged; 0 for no limit.</param>
+internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) : IPeer
 {
     private const int SendBytes = 64 * 1024;
 
@@ -54,7 +57,14 @@ internal sealed class QuorumQueuePeer(int[] ports) : IPeer
         var connections = ports.Select(static port => new AmqpConnection(port)).ToArray();
         for (var i = 0; i < partitions; i++)
         {
-            OpenChannel(connections[i % connections.Length], i + 1);
+            var connection = connections[i % connections.Length];
+            OpenChannel(connection, i + 1);
+            connection.Call(i + 1, AmqpMethod.BasicQos, AmqpMethod.BasicQosOk, (ref BigEndianWriter frame) =>
+            {
+                frame.U32(0);
+                frame.U16(prefetch);
+                frame.U8(0);
+            });
         }
 
         for (var i = 0; i < partitions; i++)
@@ -66,24 +76,38 @@ internal sealed class QuorumQueuePeer(int[] ports) : IPeer
                 frame.U16(0);
                 frame.Text(name, 1);
                 frame.Text("c" + name, 1);
-                frame.U8(NoAcknowledgements | NoAnswer);
+                frame.U8(ackEvery > 0 ? NoAnswer : (byte)(NoAcknowledgements | NoAnswer));
                 frame.U32(0);
             });
         }
 
+        // The deliveries of a channel have the tags from 1 on.
+        var tags = new long[partitions + 1];
         foreach (var connection in connections)
         {
             connection.Wire.Send();
-            connection.Start((_, method, content) =>
+            connection.StartAnswering((channel, method, content) =>
             {
                 // Values are smaller than a frame, so that each is one.
                 if (method == AmqpMethod.Body)
                 {
                     onRecord(content);
+                    if (ackEvery > 0 && ++tags[channel] % ackEvery == 0)
+                    {
+                        Acknowledge(connection, channel, tags[channel]);
+                    }
                 }
             });
         }
     }
+
+    /// <summary>[tag: 8][multiple: 1]</summary>
+    private void Acknowledge(AmqpConnection connection, int channel, long tag) =>
+        connection.Write(channel, AmqpMethod.BasicAck, (ref BigEndianWriter frame) =>
+        {
+            frame.U64(tag);
+            frame.U8(ackEvery > 1 ? (byte)1 : (byte)0);
+        });
 
     private static string Name(int partition) => string.Create(CultureInfo.InvariantCulture, $"p{partition}");
 
