@@ -38,8 +38,11 @@ internal ref struct RecordBatchReader
     /// <summary>The header of the batch.</summary>
     public RecordBatchHeader Header { get; }
 
-    /// <summary>All records as they are encoded, and not compressed: keys and values are parts of it.</summary>
-    public ReadOnlyMemory<byte> Records { get; }
+    /// <summary>The records that were not skipped, as they are encoded and not compressed: keys and values are parts of it.</summary>
+    public ReadOnlyMemory<byte> Records { get; private set; }
+
+    /// <summary>What its records say about their delivery.</summary>
+    public readonly DeliveryBlock Deliveries => _deliveries;
 
     /// <summary>What is wrong with the records, or null as long as nothing is.</summary>
     public string? Error { get; private set; }
@@ -119,6 +122,25 @@ internal ref struct RecordBatchReader
 
         _read++;
         return true;
+    }
+
+    /// <summary>Passes over records below an offset, as long as each is a <see cref="PlainRecord"/>: the next may still be below it.</summary>
+    public void SkipTowards(long offset)
+    {
+        var count = Math.Min(offset - Header.BaseOffset, Header.RecordCount);
+        if (_read >= count || Error is not null || Header.Attributes.IsCompacted)
+        {
+            return;
+        }
+
+        var rest = Records.Span[(int)_reader.Consumed..];
+        for (; _read < count && PlainRecord.SizeOf(rest) is > 0 and var size; _read++)
+        {
+            rest = rest[size..];
+        }
+
+        Records = Records[^rest.Length..];
+        _reader = new MessagePackReader(Records);
     }
 
     private static BatchValidation? Decompress(
