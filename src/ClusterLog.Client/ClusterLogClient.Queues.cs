@@ -5,7 +5,7 @@ namespace ClusterLog.Client;
 /// <content>Work on the records of subscriptions.</content>
 public sealed partial class ClusterLogClient
 {
-    // So many records wait for each handler, so that it has the next one when it ends.
+    // So many records wait for each handler at least, so that it has the next one when it ends.
     private const int AheadPerWorker = 2;
 
     /// <summary>

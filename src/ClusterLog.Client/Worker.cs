@@ -28,12 +28,12 @@ public sealed class Worker : IAsyncDisposable
     /// <param name="access">The cluster.</param>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="options">The settings.</param>
-    /// <param name="ahead">How many records are to be there before anybody asks for them.</param>
+    /// <param name="ahead">How many records are to be there before anybody asks for them, at least.</param>
     internal Worker(ClusterAccess access, string subscription, WorkerOptions options, int ahead = 0)
     {
         (_access, Subscription, Options) = (access, subscription, options);
         _leases = new LeaseTable(access.Time);
-        _readers = new LeaseReaders(_leases, ahead);
+        _readers = new LeaseReaders(_leases, new Prefetch(ahead, access.Time));
         _sender = new SettleSender(access, subscription);
         _keeper = new LeaseKeeper(access, subscription, _leases, _sender, _readers.StopAhead);
         _poller = new LeasePoller(access, subscription, options, _leases, _readers, _keeper.Look);

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -9,7 +10,7 @@ internal sealed class LeaseDecoder
 {
     private readonly BatchDecoder _decoder = new();
 
-    /// <summary>The records by offset, but the most urgent first. Fails where a batch is damaged.</summary>
+    /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Fails where a batch is damaged.</summary>
     public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer)
     {
         var id = new TopicPartition(answer.Topic, answer.Partition);
@@ -33,6 +34,11 @@ internal sealed class LeaseDecoder
                     records.Add(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures));
                 }
             }
+        }
+
+        if (answer.Batches.Count > 0)
+        {
+            FrameMemory.Return(answer.Batches[0].First);
         }
 
         // Answers have them by offset, also those that were chosen for their priority.

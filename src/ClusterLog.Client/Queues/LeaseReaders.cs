@@ -3,7 +3,7 @@ namespace ClusterLog.Client.Queues;
 /// <summary>Those who wait for records to work on: first come, first served. Thread safe.</summary>
 /// <param name="leases">Where the records are.</param>
 /// <param name="ahead">How many records are to wait while nobody wants any.</param>
-internal sealed class LeaseReaders(LeaseTable leases, int ahead)
+internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
 {
     private readonly Lock _gate = new();
     private readonly List<LeaseReader> _readers = [];
@@ -17,7 +17,7 @@ internal sealed class LeaseReaders(LeaseTable leases, int ahead)
         {
             lock (_gate)
             {
-                return _readers.Sum(static reader => (long)reader.RecordsMax) + (_isAheadOff ? 0 : ahead) - leases.WaitingCount;
+                return _readers.Sum(static reader => (long)reader.RecordsMax) + (_isAheadOff ? 0 : ahead.Records) - leases.WaitingCount;
             }
         }
     }
@@ -28,7 +28,7 @@ internal sealed class LeaseReaders(LeaseTable leases, int ahead)
         lock (_gate)
         {
             return _readers.Where(reader => reader.EndsAt > now).Select(static reader => (long?)reader.EndsAt)
-                .Append(_isAheadOff || ahead == 0 ? null : long.MaxValue).Min();
+                .Append(_isAheadOff || ahead.Records == 0 ? null : long.MaxValue).Min();
         }
     }
 
@@ -72,6 +72,7 @@ internal sealed class LeaseReaders(LeaseTable leases, int ahead)
         {
             while (_readers.Count > 0 && leases.Take(_readers[0].RecordsMax) is { Count: > 0 } taken)
             {
+                ahead.OnTaken(taken.Count);
                 _readers[0].Leases.SetResult(taken);
                 _readers.RemoveAt(0);
             }
