@@ -20,6 +20,9 @@ PACKAGES = ("nats-server", "redis-server", "rabbitmq-server")
 RABBITMQ = pathlib.Path("/usr/lib/rabbitmq/bin")
 START_SECONDS = 90
 
+# At a low rate it takes longer until a runtime has compiled what is used often.
+PACED = {"warm_up": 5}
+
 # Work queues: one for each server to lead.
 QUEUES = {"partitions": 3, "record_size": 1024}
 
@@ -207,7 +210,7 @@ cluster_formation.peer_discovery_backend = classic_config
         for name, shape in (("work-batches", batches), ("work-single", single)):
             filled = self.measure(kind, "produce", **QUEUES, duration=load["duration"], warm_up=0)
             run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"])
-        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **load)
+        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **(load | PACED))
         return run
 
     def clean_up(self):
@@ -239,7 +242,7 @@ class ClusterLog(Cluster):
         return {
             "work-batches": self.measure(kind, "work", **QUEUES, workers=6, batch=1000, **load),
             "work-single": self.measure(kind, "work", **QUEUES, workers=64, **load),
-            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **load),
+            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **(load | PACED)),
         }
 
 
