@@ -10,8 +10,8 @@ public sealed record WorkerOptions
     private static readonly TimeSpan LeaseMax = TimeSpan.FromHours(12);
 
     /// <summary>
-    /// How many handlers run at the same time; default 1. Up to twice as many records wait for them; those that wait for long go back to
-    /// other workers.
+    /// How many handlers run at the same time; default 1. Up to twice as many records wait for them, eight times as many for quick
+    /// ones; those that wait for long go back to other workers.
     /// </summary>
     public int Workers { get; init; } = 1;
 
