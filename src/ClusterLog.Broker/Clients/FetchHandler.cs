@@ -27,10 +27,10 @@ internal sealed class FetchHandler(ClientServices services)
         {
             var waiter = new FetchWaiter();
             var memory = new ReadBuffers();
-            var partitions = await ReadAllAsync(body, bytesMax, waiter, memory);
+            var (partitions, isFull) = await ReadAllAsync(body, bytesMax, waiter, memory);
             var bytes = partitions.Sum(SizeBytes);
             var waited = services.Time.GetElapsedTime(request.StartedAt);
-            if (bytes >= body.MinBytes || waited >= wait || services.IsStopping
+            if (isFull || bytes >= body.MinBytes || waited >= wait || services.IsStopping
                 || partitions.Any(partition => partition.Error != ErrorCode.None))
             {
                 waiter.Wake();
@@ -114,7 +114,7 @@ internal sealed class FetchHandler(ClientServices services)
         }
     }
 
-    private async Task<FetchedPartition[]> ReadAllAsync(
+    private async Task<(FetchedPartition[] Partitions, bool IsFull)> ReadAllAsync(
         FetchRequest body, int bytesMax, FetchWaiter waiter, ReadBuffers memory)
     {
         var snapshot = services.Metadata.Snapshot;
@@ -135,7 +135,7 @@ internal sealed class FetchHandler(ClientServices services)
             (fetched[i], bytesLeft) = await FillAsync(wanted, partition, read, bytesLeft, bytesLeft == bytesMax, memory);
         }
 
-        return fetched;
+        return (fetched, bytesLeft <= 0);
     }
 
     private FetchWork? Ask(

@@ -42,7 +42,7 @@ public sealed class FetchTests(DefaultBroker broker) : IClassFixture<DefaultBrok
     }
 
     [Fact]
-    public async Task Fetch_WhereABatchDoesNotFit_ReadsNoFurtherPartition()
+    public async Task Fetch_WhereABatchDoesNotFit_IsAnsweredWithoutFurtherPartitions()
     {
         await broker.Cluster.CreateTopicAsync("full", partitions: 3, replicas: 1, Cancelled);
         await using var client = await broker.Cluster.OpenRawAsync(1, Cancelled);
@@ -53,7 +53,8 @@ public sealed class FetchTests(DefaultBroker broker) : IClassFixture<DefaultBrok
         }
 
         var response = await client.AskAsync<FetchRequest, FetchResponse>(
-            new(0, 1, 1_000, [.. Enumerable.Range(0, 3).Select(static partition => new FetchPartition("full", partition, 0, 1_000))]));
+            new(LongMs, 500, 1_000, [.. Enumerable.Range(0, 3).Select(static partition => new FetchPartition("full", partition, 0, 1_000))]))
+            .WaitAsync(TimeSpan.FromMilliseconds(LongMs / 2), TimeProvider.System, Cancelled);
         Assert.Equal([(1, 1L), (0, 1L), (0, 1L)], response.Partitions.Select(static one => (one.Batches.Count, one.HighWatermark)));
     }
 
