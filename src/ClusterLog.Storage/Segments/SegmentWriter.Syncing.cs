@@ -14,28 +14,27 @@ internal sealed partial class SegmentWriter
     private const int WritesTogetherMax = 64;
     private const long BytesTogetherMax = 32L << 20;
 
+    private readonly List<LinkedListNode<SegmentWrite>> _together = [];
     private readonly List<SegmentAppend> _unsynced = [];
     private readonly SyncThreads _syncs;
     private long _unsyncedSince;
 
     // The head of the queue; where that is a write of entries, those right behind it too, unless room is short.
-    private List<LinkedListNode<SegmentWrite>> PeekTogether()
+    private void PeekTogether()
     {
         lock (_gate)
         {
-            var together = new List<LinkedListNode<SegmentWrite>>();
+            _together.Clear();
             long bytes = 0;
-            for (var node = _queue.First; node is not null && together.Count < WritesTogetherMax; node = node.Next)
+            for (var node = _queue.First; node is not null && _together.Count < WritesTogetherMax; node = node.Next)
             {
-                together.Add(node);
+                _together.Add(node);
                 bytes += node.Value.Bytes;
                 if (node.Value.Entries is null || node.Next?.Value.Entries is null || bytes >= BytesTogetherMax || _fullSince is not null)
                 {
                     break;
                 }
             }
-
-            return together;
         }
     }
 

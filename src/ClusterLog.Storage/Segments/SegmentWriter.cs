@@ -82,8 +82,8 @@ internal sealed partial class SegmentWriter : IDisposable
             return true;
         }
 
-        var together = PeekTogether();
-        if (together.Count == 0)
+        PeekTogether();
+        if (_together.Count == 0)
         {
             return false;
         }
@@ -95,14 +95,14 @@ internal sealed partial class SegmentWriter : IDisposable
 
         try
         {
-            together.ForEach(write => Do(write.Value));
+            _together.ForEach(write => Do(write.Value));
             SyncAppends();
             _fullSince = null;
         }
         catch (DiskFullException error)
         {
             TakeAppends().ForEach(append => CutBack(append.Progress));
-            SegmentLog.DiskFull(_logger, error, together[0].Value.Progress.Group);
+            SegmentLog.DiskFull(_logger, error, _together[0].Value.Progress.Group);
             _fullSince = _time.GetTimestamp();
             return FreeRoom();
         }
@@ -112,7 +112,7 @@ internal sealed partial class SegmentWriter : IDisposable
             TakeAppends();
         }
 
-        together.ForEach(Complete);
+        _together.ForEach(Complete);
         return true;
     }
 
