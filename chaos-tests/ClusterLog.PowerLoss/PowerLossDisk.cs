@@ -35,6 +35,8 @@ internal sealed partial class PowerLossDisk : IStorageDisk
 
     public long FreeBytes => _disk.FreeBytes;
 
+    public int SyncsAtOnceMax => _disk.SyncsAtOnceMax;
+
     /// <summary>The machine is this process: when it is killed, the cache is gone.</summary>
     public string? BootId { get; } = Guid.NewGuid().ToString();
 
