@@ -13,12 +13,15 @@ import sys
 import tempfile
 import urllib.request
 
-from cluster import PORT_BASE, ROOT, Cluster, listens, refuse_used, wait_for
+from cluster import PORT_BASE, ROOT, Cluster, listens, refuse_used, say, wait_for
 
 LOAD = ROOT / "benchmarks/ClusterLog.Peers/bin/Release/net10.0/ClusterLog.Peers.dll"
 PACKAGES = ("nats-server", "redis-server", "rabbitmq-server")
 RABBITMQ = pathlib.Path("/usr/lib/rabbitmq/bin")
 START_SECONDS = 90
+
+# RabbitMQ may refuse to make a queue anew right after it was deleted.
+ATTEMPTS = 3
 
 # At a low rate it takes longer until a runtime has compiled what is used often.
 PACED = {"warm_up": 5}
@@ -114,10 +117,12 @@ class Peer:
         command = ["dotnet", str(LOAD), workload, kind, ",".join(map(str, self.ports(kind))), *self.options]
         for name, value in options.items():
             command += [f"--{name.replace('_', '-')}", str(value)]
-        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        if done.returncode != 0:
-            sys.exit(f"FAILED: {' '.join(command[2:])}\n{done.stdout}{done.stderr}")
-        return json.loads(done.stdout)
+        for _ in range(ATTEMPTS):
+            done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+            if done.returncode == 0:
+                return json.loads(done.stdout)
+            say(f"{' '.join(command[2:])} has failed:\n{done.stdout}{done.stderr}")
+        sys.exit(f"FAILED: {workload} of {kind}, {ATTEMPTS} times")
 
     def measure_queues(self, kind, **load):
         """The figures of work queues by their names; none where it is not measured as one."""
