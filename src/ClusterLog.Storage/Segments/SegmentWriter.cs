@@ -95,7 +95,8 @@ internal sealed partial class SegmentWriter : IDisposable
 
         try
         {
-            DoTogether();
+            _together.ForEach(write => Do(write.Value));
+            SyncAppends();
             _fullSince = null;
         }
         catch (DiskFullException error)
