@@ -26,6 +26,23 @@ public sealed class SegmentWriterTests
         Assert.All(logs, static log => Assert.Equal(log.LastIndex, log.ColdView().LastIndex));
     }
 
+    [Fact]
+    public void RunOnce_EachGroupHasEntriesAndACheckpoint_DoesAllEntriesAndThenAllCheckpoints()
+    {
+        var machine = new Machine(4);
+        var logs = Enumerable.Range(1, 3).Select(group => machine.Engine.OpenLog(new GroupId((ulong)group))).ToList();
+        foreach (var log in logs)
+        {
+            CommitToEach(machine, [log], FlushedBytes);
+            log.SaveCheckpoint(new RaftSnapshot(log.LastIndex, new Term(1), log.NextOffset, null, default));
+        }
+
+        Assert.True(machine.Engine.SegmentWriter.RunOnce());
+        Assert.All(logs, static log => Assert.Equal((log.LastIndex, true), (log.ColdView().LastIndex, log.LatestCheckpoint is null)));
+        Assert.True(machine.Engine.SegmentWriter.RunOnce());
+        Assert.All(logs, static log => Assert.Equal(log.LastIndex, log.LatestCheckpoint?.Index));
+    }
+
     [Theory]
     [InlineData("write")]
     [InlineData("sync")]

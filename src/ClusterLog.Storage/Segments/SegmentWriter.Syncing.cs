@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Segments;
@@ -11,31 +12,56 @@ namespace ClusterLog.Storage.Segments;
 internal sealed partial class SegmentWriter
 {
     // Each has a file open until all are synced, and keeps its entries in memory.
-    private const int WritesTogetherMax = 64;
+    private const int GroupsTogetherMax = 64;
     private const long BytesTogetherMax = 32L << 20;
 
     private readonly List<LinkedListNode<SegmentWrite>> _together = [];
+    private readonly HashSet<GroupId> _groupsSeen = [];
     private readonly List<SegmentAppend> _unsynced = [];
     private readonly SyncThreads _syncs;
     private long _unsyncedSince;
 
-    // The head of the queue; where that is a write of entries, those right behind it too, unless room is short.
+    // The head of the queue. Where that is entries or a checkpoint, and room is not short, also those that come first of other groups.
+    // Of all else they pass only the starts of other groups.
     private void PeekTogether()
     {
+        _together.Clear();
+        _groupsSeen.Clear();
         lock (_gate)
         {
-            _together.Clear();
-            long bytes = 0;
-            for (var node = _queue.First; node is not null && _together.Count < WritesTogetherMax; node = node.Next)
+            if (_queue.First is { } head && (!GoesTogether(head.Value) || _fullSince is not null))
             {
-                _together.Add(node);
-                bytes += node.Value.Bytes;
-                if (node.Value.Entries is null || node.Next?.Value.Entries is null || bytes >= BytesTogetherMax || _fullSince is not null)
+                _together.Add(head);
+                return;
+            }
+
+            long bytes = 0;
+            for (var node = _queue.First; node is not null && _groupsSeen.Count < GroupsTogetherMax; node = node.Next)
+            {
+                var write = node.Value;
+                if (bytes >= BytesTogetherMax || (!GoesTogether(write) && write.Start is null))
                 {
                     break;
                 }
+
+                if (_groupsSeen.Add(write.Progress.Group) && GoesTogether(write))
+                {
+                    _together.Add(node);
+                    bytes += write.Bytes;
+                }
             }
         }
+    }
+
+    private static bool GoesTogether(in SegmentWrite write) => write.Entries is not null || write.Snapshot is not null;
+
+    private void DoTogether()
+    {
+        _together.FindAll(static node => node.Value.Snapshot is null).ForEach(node => Do(node.Value));
+        SyncAppends();
+
+        // To save a checkpoint is little but syncs, and touches nothing but what is its group's.
+        _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
     }
 
     private void WriteBuffer(SegmentAppend append)

@@ -95,8 +95,7 @@ internal sealed partial class SegmentWriter : IDisposable
 
         try
         {
-            _together.ForEach(write => Do(write.Value));
-            SyncAppends();
+            DoTogether();
             _fullSince = null;
         }
         catch (DiskFullException error)
