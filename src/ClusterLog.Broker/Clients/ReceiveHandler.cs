@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -38,11 +37,12 @@ internal sealed class ReceiveHandler(ClientServices services)
         for (var goesOn = true; goesOn;)
         {
             goesOn = false;
-            var waiter = new FetchWaiter();
+            var waiter = new ReceiveWaiter();
             try
             {
                 if (await TryAnswerAsync(request, body, partitions, waiter) is { } pause)
                 {
+                    waiter.Rest();
                     await request.WaitForNewsAsync(waiter.Woken, pause);
                     goesOn = true;
                 }
@@ -50,7 +50,16 @@ internal sealed class ReceiveHandler(ClientServices services)
             finally
             {
                 waiter.Wake();
-                OnWoken(partitions, await waiter.Woken, goesOn);
+                var wokenBy = await waiter.Woken;
+                if (waiter.LeaseOf(wokenBy) is { } lease && await lease.Answer is { Leases.Count: > 0 } received)
+                {
+                    // Also where the client has gone: they are released then.
+                    goesOn &= !await TryGiveAsync(request, body, new(lease.Address, lease.Subscription), received.Leases);
+                }
+                else
+                {
+                    OnWoken(partitions, wokenBy, goesOn);
+                }
             }
         }
     }
@@ -99,7 +108,7 @@ internal sealed class ReceiveHandler(ClientServices services)
     /// <param name="waiter">Is left behind where nothing is ready.</param>
     /// <returns>Null once the request is answered; else how long to wait at most before the next look.</returns>
     private async Task<TimeSpan?> TryAnswerAsync(
-        ClientRequest request, ReceiveRequest body, List<AskedPartition> partitions, FetchWaiter waiter)
+        ClientRequest request, ReceiveRequest body, List<AskedPartition> partitions, ReceiveWaiter waiter)
     {
         var left = TimeSpan.FromMilliseconds(body.MaxWaitMs) - services.Time.GetElapsedTime(request.StartedAt);
         var isLast = left <= TimeSpan.Zero || services.IsStopping;
@@ -148,7 +157,7 @@ internal sealed class ReceiveHandler(ClientServices services)
         return due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left;
     }
 
-    private async Task<Received> AskAsync(ReceiveRequest body, SubscribedPartition asked, string holder, FetchWaiter? waiter)
+    private async Task<Received> AskAsync(ReceiveRequest body, SubscribedPartition asked, string holder, ReceiveWaiter? waiter)
     {
         var (partition, subscription) = asked;
         var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, LeaseMs(body, subscription), waiter)

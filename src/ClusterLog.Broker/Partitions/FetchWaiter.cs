@@ -4,7 +4,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Partitions;
 
 /// <summary>One request that waits for records in any of its partitions. Safe to use from any thread.</summary>
-internal sealed class FetchWaiter
+internal class FetchWaiter
 {
     private readonly Promise<GroupId?> _woken = new();
 

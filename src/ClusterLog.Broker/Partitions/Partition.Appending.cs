@@ -44,6 +44,11 @@ internal sealed partial class Partition
         RecordBatchHeader.PatchBaseOffset(batch.Span, work.BaseOffset);
         RecordBatchHeader.PatchTerm(batch.Span, Replica.Term.Value);
         Replica.Propose(work, EntryKind.Data, recordCount, work.Header.MaxTimestamp, batch);
+        if (!work.IsAnswered && !work.Header.Attributes.HasDeliveries)
+        {
+            _queues?.OnAppended(recordCount, batch.Length);
+        }
+
         return !work.IsAnswered;
     }
 

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -25,10 +24,11 @@ internal sealed partial class PartitionQueues
             : queue.HasReady(now, Bounds.PlainEnd, outstandingMax);
     }
 
-    /// <summary>Nothing was found: has a waiter woken for what comes.</summary>
+    /// <summary>Nothing was found: has its waiter woken for what comes.</summary>
     /// <returns>When to look again in any case, in Unix milliseconds: the past where something is ready by now.</returns>
-    public long AwaitNews(SubscriptionInfo subscription, FetchWaiter? waiter)
+    public long AwaitNews(ReceiveWork asked)
     {
+        var subscription = asked.Subscription;
         if (HasReady(subscription))
         {
             return 0;
@@ -41,14 +41,30 @@ internal sealed partial class PartitionQueues
             CallSorter(backlog, queue);
         }
 
-        if (waiter is not null)
+        if (asked.Waiter is { } waiter)
         {
             var waiters = _waiting.TryGetValue(subscription.Id, out var known) ? known.Waiters : new QueueWaiters(Replica.Group);
             _waiting[subscription.Id] = (subscription, waiters);
-            waiters.Add(waiter, dueAt);
+            waiters.Add(waiter, asked, dueAt);
         }
 
         return dueAt;
+    }
+
+    /// <summary>
+    /// A batch without priorities, times or routing keys was proposed. Where receives wait for it their leases follow it in this turn, so
+    /// that one commit serves both. What they get is decided when they are applied, as with any lease.
+    /// </summary>
+    public void OnAppended(int records, int sizeBytes)
+    {
+        foreach (var (subscription, waiters) in _waiting.Values)
+        {
+            if (!waiters.IsEmpty && !IsSorted(subscription))
+            {
+                var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, OutstandingMaxOf(subscription));
+                waiters.Lease(Math.Min(records, free), Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
+            }
+        }
     }
 
     /// <summary>Wakes as many receivers as there are records, and all that have to hear of a sooner time.</summary>

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -12,7 +11,7 @@ internal sealed class QueueWaiters(GroupId group)
 {
     private const int CountBeforePruningMin = 16;
 
-    private readonly List<(FetchWaiter Waiter, long ToldDueAt)> _waiting = [];
+    private readonly List<(ReceiveWaiter Waiter, ReceiveWork Asked, long ToldDueAt)> _waiting = [];
     private int _countBeforePruning = CountBeforePruningMin;
 
     // Of all that wait, and perhaps of some that have gone.
@@ -22,8 +21,9 @@ internal sealed class QueueWaiters(GroupId group)
     public bool IsEmpty => _waiting.Count == 0;
 
     /// <summary>Adds someone who waits.</summary>
+    /// <param name="asked">What they have asked for in vain.</param>
     /// <param name="toldDueAt">When they look again by themselves, in Unix milliseconds; <see cref="long.MaxValue"/> for never.</param>
-    public void Add(FetchWaiter waiter, long toldDueAt)
+    public void Add(ReceiveWaiter waiter, ReceiveWork asked, long toldDueAt)
     {
         if (_waiting.Count >= _countBeforePruning)
         {
@@ -32,7 +32,7 @@ internal sealed class QueueWaiters(GroupId group)
             _countBeforePruning = Math.Max(CountBeforePruningMin, 2 * _waiting.Count);
         }
 
-        _waiting.Add((waiter, toldDueAt));
+        _waiting.Add((waiter, asked, toldDueAt));
         _latestTold = Math.Max(_latestTold, toldDueAt);
     }
 
@@ -49,6 +49,28 @@ internal sealed class QueueWaiters(GroupId group)
         _waiting.RemoveRange(0, passed);
     }
 
+    /// <summary>Records were appended: asks for them in the name of those that rest, and have waited for longest.</summary>
+    /// <param name="count">How many.</param>
+    /// <param name="recordBytes">The size of each, about.</param>
+    /// <param name="nowMilliseconds">On the shard's clock.</param>
+    /// <param name="requests">Gets what has to be proposed.</param>
+    public void Lease(long count, long recordBytes, long nowMilliseconds, Queue<QueueWork> requests)
+    {
+        for (var i = 0; i < _waiting.Count && count > 0; i++)
+        {
+            var (waiter, asked, _) = _waiting[i];
+            var room = asked.RoomFor(recordBytes);
+            if (waiter.IsResting && asked.Again(room, nowMilliseconds) is var lease && waiter.TryWakeFor(lease))
+            {
+                requests.Enqueue(lease);
+                count -= room;
+            }
+        }
+
+        var firstLeft = _waiting.FindIndex(static one => !one.Waiter.IsDone);
+        _waiting.RemoveRange(0, firstLeft < 0 ? _waiting.Count : firstLeft);
+    }
+
     /// <summary>A record comes back at a time: wakes those who would look later than that.</summary>
     /// <param name="dueAt">In Unix milliseconds.</param>
     public void WakeForDue(long dueAt)
@@ -58,7 +80,7 @@ internal sealed class QueueWaiters(GroupId group)
             return;
         }
 
-        foreach (var (waiter, toldDueAt) in _waiting)
+        foreach (var (waiter, _, toldDueAt) in _waiting)
         {
             if (toldDueAt > dueAt)
             {

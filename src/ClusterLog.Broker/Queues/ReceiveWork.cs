@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Threads;
 using ClusterLog.Protocol;
@@ -36,7 +35,7 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
 /// <param name="leaseMs">How long the lease is to last, in milliseconds.</param>
 /// <param name="waiter">Is woken when there may be something; null to leave none.</param>
 internal sealed class ReceiveWork(
-    PartitionInfo address, SubscriptionInfo subscription, int recordsMax, int bytesMax, long leaseMs, FetchWaiter? waiter)
+    PartitionInfo address, SubscriptionInfo subscription, int recordsMax, int bytesMax, long leaseMs, ReceiveWaiter? waiter)
     : QueueWork(address)
 {
     private readonly Promise<Received> _answer = new();
@@ -50,6 +49,21 @@ internal sealed class ReceiveWork(
 
     /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
     public Task<Received> Answer => _answer.Task;
+
+    public SubscriptionInfo Subscription => subscription;
+
+    public ReceiveWaiter? Waiter => waiter;
+
+    /// <summary>How many records of this size it has room for, at least 1.</summary>
+    public int RoomFor(long recordBytes) => (int)Math.Clamp(bytesMax / recordBytes, 1, recordsMax);
+
+    /// <summary>The same request once more, for so many records, and without a waiter.</summary>
+    public ReceiveWork Again(int records, long nowMilliseconds) => new(Address, subscription, records, bytesMax, leaseMs, waiter: null)
+    {
+        DeadlineMilliseconds = nowMilliseconds + CommitMilliseconds,
+        Holder = Holder,
+        _queues = _queues,
+    };
 
     /// <inheritdoc/>
     public override bool Begin(PartitionQueues queues)
@@ -72,7 +86,7 @@ internal sealed class ReceiveWork(
     {
         AddOpening(queues, subscription, changes);
         _leasedAt = unixNow;
-        var room = (int)Math.Clamp(bytesMax / queues.RecordBytes, 1, recordsMax);
+        var room = RoomFor(queues.RecordBytes);
         _picks = queues.Pick(subscription, room);
         if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).Runs.NextDue > unixNow)
         {
@@ -101,7 +115,7 @@ internal sealed class ReceiveWork(
         }
 
         _answer.TryGive(new Received(
-            ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(subscription, waiter))
+            ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(this))
         {
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
         });

@@ -27,7 +27,7 @@ internal sealed class HandQueue(HandCluster cluster, PartitionInfo partition)
     };
 
     /// <summary>A request that nothing has happened to yet.</summary>
-    public Task<Received> BeginReceive(int broker, int recordsMax = 1, FetchWaiter? waiter = null, long leaseMs = 30_000)
+    public Task<Received> BeginReceive(int broker, int recordsMax = 1, ReceiveWaiter? waiter = null, long leaseMs = 30_000)
     {
         var work = new ReceiveWork(partition, _subscription, recordsMax, 1 << 20, leaseMs, waiter)
         {
@@ -38,7 +38,7 @@ internal sealed class HandQueue(HandCluster cluster, PartitionInfo partition)
     }
 
     /// <summary>What a receive gives; everything has settled then.</summary>
-    public Received Receive(int broker, int recordsMax = 1, FetchWaiter? waiter = null, long leaseMs = 30_000)
+    public Received Receive(int broker, int recordsMax = 1, ReceiveWaiter? waiter = null, long leaseMs = 30_000)
     {
         var answer = BeginReceive(broker, recordsMax, waiter, leaseMs);
         cluster.Settle();

@@ -66,7 +66,7 @@ public sealed class QueueTests : IDisposable
     public void Receive_WithNothingReady_WritesNothing_AndIsWokenByTheNextRecord()
     {
         var before = LastIndex;
-        FetchWaiter[] waiters = [new(), new()];
+        ReceiveWaiter[] waiters = [new(), new()];
         Assert.All(waiters, waiter => Assert.Equal(long.MaxValue, _queue.Receive(1, waiter: waiter).NextDueAt));
         Assert.Equal(before, LastIndex);
 
@@ -79,7 +79,7 @@ public sealed class QueueTests : IDisposable
     [Fact]
     public void Waiter_ThatIsNotComing_LeavesTheRecordToTheNext()
     {
-        FetchWaiter[] waiters = [new(), new(), new()];
+        ReceiveWaiter[] waiters = [new(), new(), new()];
         Assert.All(waiters, waiter => _queue.Receive(1, waiter: waiter));
         waiters[0].Wake();
         _cluster.Produce(1, _info, 7, 0, "a");
@@ -96,7 +96,7 @@ public sealed class QueueTests : IDisposable
     {
         _cluster.Produce(1, _info, 7, 0, "a", "b");
         var leases = new[] { _queue.Receive(1, leaseMs: 60_000), _queue.Receive(1, leaseMs: 60_000) };
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Assert.Equal(UnixNow + 60_000, _queue.Receive(1, waiter: waiter).NextDueAt);
 
         _queue.Settle(1, HandQueue.Item(leases[0].Leases[0], SettleVerb.Release, delayMs: 90_000));
@@ -119,7 +119,7 @@ public sealed class QueueTests : IDisposable
     {
         _cluster.Produce(1, _info, 7, 0, "a");
         var old = Assert.Single(_queue.Receive(1, leaseMs: 60_000).Leases);
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         _queue.Receive(1, waiter: waiter);
         _cluster.Cut(1);
         var next = _cluster.AwaitLeader(_info.Group).Id;
@@ -193,7 +193,7 @@ public sealed class QueueTests : IDisposable
     public void Consumers_AtTheEnd_SleepThroughWork()
     {
         _cluster.Produce(1, _info, 7, 0, "a");
-        var consumer = new FetchWaiter();
+        var consumer = new ReceiveWaiter();
         var fetch = new FetchWork(_info, 1, 1 << 20, 1, consumer);
         _cluster[1].Post(_info.Group, fetch);
         _queue.Settle(1, HandQueue.Ack(_queue.Receive(1).Leases[0]));

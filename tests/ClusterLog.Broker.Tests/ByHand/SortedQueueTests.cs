@@ -44,7 +44,7 @@ public sealed class SortedQueueTests : IDisposable
         Produce(new DeliveryAttributes(0, dueAt, ""), default);
         Assert.Equal([1], Receive(1));
 
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Assert.Equal(dueAt, Ask(1, waiter).NextDueAt);
         _cluster.Tick(49);
         Assert.Empty(Ask(1).Leases);
@@ -57,7 +57,7 @@ public sealed class SortedQueueTests : IDisposable
     {
         Produce(new DeliveryAttributes(0, UnixNow + 90_000, ""));
         Assert.Empty(Ask(1).Leases);
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Ask(1, waiter);
         Assert.False(waiter.IsDone);
         Produce(new DeliveryAttributes(0, UnixNow + 5_000, ""));
@@ -115,7 +115,7 @@ public sealed class SortedQueueTests : IDisposable
         _cluster.Tick(10);
         var again = Assert.Single(Ask(1).Leases);
         Assert.Equal((0, 2), (again.First, again.Deliveries));
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Ask(1, waiter);
         Assert.Equal([ErrorCode.None], Settle(1, HandQueue.Ack(again)));
         Assert.True(waiter.IsDone);
@@ -126,7 +126,7 @@ public sealed class SortedQueueTests : IDisposable
     public void FirstRecords_OfAQueueThatNobodyHasGotAnythingOf_WakeWhoWaits()
     {
         Subscribe(HandQueue.Subscription.Settings with { IsByKey = true });
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Ask(1, waiter);
         ProduceKeys("a");
         _post.Settle();
@@ -170,7 +170,7 @@ public sealed class SortedQueueTests : IDisposable
         Produce(new DeliveryAttributes(0, UnixNow + 5_000, ""), default);
         var lease = Assert.Single(Ask(1).Leases);
         _cluster.Tick(51);
-        var waiter = new FetchWaiter();
+        var waiter = new ReceiveWaiter();
         Assert.InRange(Ask(1, waiter).NextDueAt, UnixNow + 1, long.MaxValue);
         Assert.Equal([ErrorCode.None], Settle(1, HandQueue.Ack(lease)));
         Assert.True(waiter.IsDone);
@@ -276,7 +276,7 @@ public sealed class SortedQueueTests : IDisposable
     }
 
     /// <summary>What a worker gets that waits until the log was read for its queue.</summary>
-    private Received Ask(int broker, FetchWaiter? waiter = null, int recordsMax = 1, long leaseMs = 30_000)
+    private Received Ask(int broker, ReceiveWaiter? waiter = null, int recordsMax = 1, long leaseMs = 30_000)
     {
         var answer = Queue.BeginReceive(broker, recordsMax, waiter, leaseMs);
         _post.Settle();

@@ -57,7 +57,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
     {
         while (true)
         {
-            var waiter = new FetchWaiter();
+            var waiter = new ReceiveWaiter();
             var work = new ReceiveWork(partition, subscription, recordsMax, bytesMax, worker.Plan.LeaseMs, waiter)
             {
                 DeadlineMilliseconds = life.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
@@ -77,13 +77,20 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
 
             if (received.Leases.Count == 0)
             {
+                waiter.Rest();
                 var wokenBy = await WaitAsync(life, waiter, received.NextDueAt);
-                if (wokenBy is { } group && call.IsEnded)
+                if (waiter.LeaseOf(wokenBy) is { } lease)
+                {
+                    received = await lease.Answer;
+                }
+
+                if (received.Leases.Count == 0 && wokenBy is { } group && call.IsEnded)
                 {
                     life.Post(group, new NudgeWork(group));
                 }
             }
-            else if (await TryGiveAsync(life, call, partition, subscription, received.Leases))
+
+            if (received.Leases.Count > 0 && await TryGiveAsync(life, call, partition, subscription, received.Leases))
             {
                 return;
             }
