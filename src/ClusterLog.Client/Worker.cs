@@ -45,6 +45,9 @@ public sealed class Worker : IAsyncDisposable
     /// <summary>The settings.</summary>
     public WorkerOptions Options { get; }
 
+    /// <summary>For how long handlers' acks are gathered.</summary>
+    internal TimeSpan AckInterval => _poller.AreAcksAwaited ? TimeSpan.Zero : Options.AckInterval;
+
     /// <summary>
     /// Waits for records, and leases them: those of one partition, or some that have come meanwhile. Returns none if each partition's
     /// leader has said that it has none, and the time is over.
@@ -143,7 +146,7 @@ public sealed class Worker : IAsyncDisposable
     {
         var reader = new LeaseReader(recordsMax, _access.Time.GetTimestamp(), _access.Time.GetTimestampIn(wait));
         var taking = _readers.WaitAsync(reader, cancellationToken);
-        _poller.Look();
+        _poller.Look(hasDeadline: wait != Timeout.InfiniteTimeSpan);
         return taking;
     }
 
@@ -168,7 +171,7 @@ public sealed class Worker : IAsyncDisposable
         _leases.BeginSettling(records);
         await _sender.SendAsync(call).ConfigureAwait(false);
         _leases.Remove(records);
-        _poller.Look();
+        _poller.Look(hasDeadline: false);
         return call;
     }
 

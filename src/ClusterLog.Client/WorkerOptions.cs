@@ -18,6 +18,12 @@ public sealed record WorkerOptions
     /// <summary>How many records the client has at a time, about; default 1,000. Each broker may give one more.</summary>
     public int InFlightMax { get; init; } = 1_000;
 
+    /// <summary>
+    /// After handlers' acks have left, the next are gathered for so long, 0 to 1 s; default 20 ms. If the process dies, those records are
+    /// handled again. Acks that other records may wait for are not gathered: with <c>order=key</c>, or <c>in.flight.max</c>.
+    /// </summary>
+    public TimeSpan AckInterval { get; init; } = TimeSpan.FromMilliseconds(20);
+
     /// <summary>How many bytes of records a broker gives at a time, about; default 4 MiB. A larger record comes by itself.</summary>
     public int ReceiveBytesMax { get; init; } = 4 * 1024 * 1024;
 
@@ -42,6 +48,8 @@ public sealed record WorkerOptions
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Workers, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(InFlightMax, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(AckInterval, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(AckInterval, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(ReceiveBytesMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Lease ?? LeaseMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Lease ?? LeaseMax, LeaseMax);

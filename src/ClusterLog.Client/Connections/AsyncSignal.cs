@@ -15,18 +15,11 @@ internal sealed class AsyncSignal
     public async ValueTask WaitAsync(CancellationToken cancellationToken) =>
         await _channel.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Waits for a signal and takes it, but not longer than this. One waiter at a time.</summary>
+    /// <summary>Waits for a signal and takes it, but not longer than this; the next wait may end early. One waiter at a time.</summary>
     public async ValueTask WaitAsync(TimeSpan atMost, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(atMost, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        try
-        {
-            await WaitAsync(either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The time has passed, and the caller looks by itself.
-        }
+        // Time that has passed is one more signal: to cancel the wait would throw each time.
+        using var timer = time.CreateTimer(static signal => ((AsyncSignal)signal!).Set(), this, atMost, Timeout.InfiniteTimeSpan);
+        await WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -79,6 +79,8 @@ internal sealed partial class LeasePoller
             // Each is asked for its part of what is wanted: all of them may have it.
             StartPoll(broker, partitions, (int)Math.Min(int.MaxValue, (wanted + leaders.Count - 1) / leaders.Count), now);
         }
+
+        _isAskingAll = _underWay.Count > 0 && _topics.Partitions.TrueForAll(static partition => partition.Poll is not null);
     }
 
     /// <summary>

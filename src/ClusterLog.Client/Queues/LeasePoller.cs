@@ -25,6 +25,9 @@ internal sealed partial class LeasePoller : IAsyncDisposable
     private ClusterLogException? _lastError;
     private int _disposed;
 
+    // Each partition is being asked, so nothing more can be before an answer wakes the loop.
+    private volatile bool _isAskingAll;
+
     /// <param name="access">The cluster.</param>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="options">Those of the worker.</param>
@@ -43,8 +46,18 @@ internal sealed partial class LeasePoller : IAsyncDisposable
         _run = Task.Run(RunAsync);
     }
 
+    /// <inheritdoc cref="PolledTopics.AreAcksAwaited"/>
+    public bool AreAcksAwaited => _topics.AreAcksAwaited;
+
     /// <summary>Somebody wants records, or there is more room for them. Any thread.</summary>
-    public void Look() => _signal.Set();
+    /// <param name="hasDeadline">Whether it is somebody who has to be sent away at some time.</param>
+    public void Look(bool hasDeadline)
+    {
+        if (hasDeadline || !_isAskingAll)
+        {
+            _signal.Set();
+        }
+    }
 
     /// <summary>
     /// Gets no more. Waits for the polls that are under way, half a second at most if brokers answer at all: what they still give waits among the
@@ -94,6 +107,7 @@ internal sealed partial class LeasePoller : IAsyncDisposable
         await _topics.OpenAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
+            _isAskingAll = false;
             TakeTopics();
             while (_answered.TryDequeue(out var poll))
             {
@@ -123,10 +137,13 @@ internal sealed partial class LeasePoller : IAsyncDisposable
     private void Arm(long now)
     {
         // Also for those whose time is over: they may still have to learn that a topic is gone.
-        var next = _topics.Partitions.Select(static partition => partition.PausedUntil)
-            .Append(_readers.NextEnd(now) ?? long.MaxValue)
-            .Append(_readers.Wanted > 0 ? _topics.NextLookAt : long.MaxValue)
-            .Where(time => time > now).DefaultIfEmpty(long.MaxValue).Min();
+        var next = _readers.NextEnd(now) ?? long.MaxValue;
+        next = _topics.NextLookAt > now && _readers.Wanted > 0 ? Math.Min(next, _topics.NextLookAt) : next;
+        foreach (var partition in _topics.Partitions)
+        {
+            next = partition.PausedUntil > now ? Math.Min(next, partition.PausedUntil) : next;
+        }
+
         if (next != long.MaxValue)
         {
             _timer.Change(_access.Time.GetTimeUntil(next), Timeout.InfiniteTimeSpan);

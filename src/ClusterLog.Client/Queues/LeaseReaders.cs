@@ -17,7 +17,13 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
         {
             lock (_gate)
             {
-                return _readers.Sum(static reader => (long)reader.RecordsMax) + (_isAheadOff ? 0 : ahead.Records) - leases.WaitingCount;
+                var wanted = (_isAheadOff ? 0 : ahead.Records) - leases.WaitingCount;
+                foreach (var reader in _readers)
+                {
+                    wanted += reader.RecordsMax;
+                }
+
+                return wanted;
             }
         }
     }
@@ -27,8 +33,13 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     {
         lock (_gate)
         {
-            return _readers.Where(reader => reader.EndsAt > now).Select(static reader => (long?)reader.EndsAt)
-                .Append(_isAheadOff || ahead.Records == 0 ? null : long.MaxValue).Min();
+            long? next = _isAheadOff || ahead.Records == 0 ? null : long.MaxValue;
+            foreach (var reader in _readers)
+            {
+                next = reader.EndsAt > now ? Math.Min(next ?? long.MaxValue, reader.EndsAt) : next;
+            }
+
+            return next;
         }
     }
 
@@ -39,7 +50,13 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     {
         lock (_gate)
         {
-            return _readers.Where(reader => reader.EndsAt <= now).Select(static reader => reader.StartedAt).DefaultIfEmpty(-1).Max();
+            var last = -1L;
+            foreach (var reader in _readers)
+            {
+                last = reader.EndsAt <= now ? Math.Max(last, reader.StartedAt) : last;
+            }
+
+            return last;
         }
     }
 

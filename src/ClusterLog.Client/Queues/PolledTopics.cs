@@ -29,6 +29,9 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
     /// <summary>Whether topics may come and go.</summary>
     public bool IsPattern { get; private set; }
 
+    /// <summary>Whether records may wait for the acks of others, by the settings that the subscription had when it was opened.</summary>
+    public bool AreAcksAwaited { get; private set; }
+
     /// <summary>When it is time to ask again, as a timestamp; long.MaxValue for not before there is an answer.</summary>
     public long NextLookAt => IsPattern && !_isLooking ? _askedAt + access.Time.ToTimestamps(LookInterval) : long.MaxValue;
 
@@ -36,7 +39,10 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
     /// <exception cref="ClusterLogException">There is no such subscription, or no broker answers.</exception>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
-        var topic = (await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false)).Topic;
+        var found = await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        var topic = found.Topic;
+        AreAcksAwaited = found.Settings.Any(static setting =>
+            setting is (SubscriptionSetting.Order, "key") or (SubscriptionSetting.InFlightMax, not "0"));
         IsPattern = TopicName.IsPattern(topic);
         if (IsPattern)
         {

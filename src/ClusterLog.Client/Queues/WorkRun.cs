@@ -6,10 +6,6 @@ namespace ClusterLog.Client.Queues;
 /// <summary>One call that gives a subscription's records to a handler, until it is cancelled.</summary>
 internal sealed class WorkRun : IDisposable
 {
-    // What has become of records is on its way while the next are worked on: that of so many for each handler. With fewer than it gets
-    // in one go, a quick handler waits for a commit after each record.
-    private const int SettlingPerHandler = 4;
-
     private readonly TaskCompletionSource _halted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _halting = new();
     private readonly CancellationTokenSource _aborting;
@@ -17,7 +13,7 @@ internal sealed class WorkRun : IDisposable
     private readonly Worker _worker;
     private readonly Func<LeasedRecord, CancellationToken, Task> _handler;
     private readonly Func<LeasedRecord, Exception, CancellationToken, Task<SettleVerb>> _judge;
-    private readonly Task[] _settling;
+    private readonly Verdicts _verdicts;
     private Exception? _failure;
 
     /// <param name="access">The cluster.</param>
@@ -32,15 +28,14 @@ internal sealed class WorkRun : IDisposable
     {
         (_access, _worker, _handler, _judge) = (access, worker, handler, judge ?? JudgeAsync);
         _aborting = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
-        _settling = new Task[worker.Options.Workers * SettlingPerHandler];
-        Array.Fill(_settling, Task.CompletedTask);
+        _verdicts = new Verdicts(access, worker);
     }
 
     /// <summary>Runs until cancelled, and disposes the worker. When it ends, no handler runs any more.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var handling = Task.WhenAll(
-            Enumerable.Range(0, _worker.Options.Workers).Select(i => Task.Run(() => RunHandlerAsync(i), CancellationToken.None)));
+            Enumerable.Range(0, _worker.Options.Workers).Select(_ => Task.Run(RunHandlerAsync, CancellationToken.None)));
         using (cancellationToken.Register(Halt))
         {
             await _halted.Task.ConfigureAwait(false);
@@ -48,8 +43,9 @@ internal sealed class WorkRun : IDisposable
 
         await _worker.StopReceivingAsync().ConfigureAwait(false);
         await handling.ConfigureAwait(false);
+        await _verdicts.CloseAsync().ConfigureAwait(false);
         await _worker.DisposeAsync().ConfigureAwait(false);
-        await Task.WhenAll(_settling).ConfigureAwait(false);
+        await _verdicts.AwaitAnswersAsync().ConfigureAwait(false);
         if (_failure is { } failure)
         {
             throw failure;
@@ -62,11 +58,11 @@ internal sealed class WorkRun : IDisposable
         _halting.Dispose();
     }
 
-    private async Task RunHandlerAsync(int number)
+    private async Task RunHandlerAsync()
     {
         try
         {
-            await ProcessAsync(number, _halting.Token).ConfigureAwait(false);
+            await ProcessAsync(_halting.Token).ConfigureAwait(false);
         }
         catch (Exception end) when (
             _halting.IsCancellationRequested && end is OperationCanceledException or ObjectDisposedException { ObjectName: nameof(Worker) })
@@ -81,16 +77,13 @@ internal sealed class WorkRun : IDisposable
         }
     }
 
-    private async Task ProcessAsync(int number, CancellationToken cancellationToken)
+    private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        for (var place = number; ; place = (place + _worker.Options.Workers) % _settling.Length)
+        while (true)
         {
             var lease = (await _worker.TakeAsync(1, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false))[0];
             var (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
-            var before = _settling[place];
-            await Task.WhenAny(before, _halted.Task).ConfigureAwait(false);
-            var settling = SettleAsync(lease.Record, verb, reason);
-            _settling[place] = before.IsCompleted ? settling : Task.WhenAll(before, settling);
+            _verdicts.Add(lease.Record, verb, reason);
         }
     }
 
@@ -124,22 +117,6 @@ internal sealed class WorkRun : IDisposable
 
     private Task<SettleVerb> JudgeAsync(LeasedRecord record, Exception error, CancellationToken cancellationToken) =>
         Task.FromResult(_worker.Options.ShouldRetry(error) ? SettleVerb.Fail : SettleVerb.Reject);
-
-    private async Task SettleAsync(LeasedRecord record, SettleVerb verb, string reason)
-    {
-        var call = await _worker.SettleAsync([record], verb, verb == SettleVerb.Fail ? -1 : 0, reason).ConfigureAwait(false);
-        var isLikelyDone = call.Errors[0] == ErrorCode.None || (call.Errors[0] == ErrorCode.LeaseLost && call.MayBeDone);
-        if (!isLikelyDone && verb != SettleVerb.Release)
-        {
-            QueuesLog.Refused(
-                _access.Logger,
-                _worker.Subscription,
-                record.Record.Partition,
-                record.Record.Offset.Value,
-                verb,
-                call.Failure?.Message ?? ErrorCodes.Describe(call.Errors[0]));
-        }
-    }
 
     /// <summary>Nothing new begins. What has begun may end, but not take for ever.</summary>
     private void Halt()
