@@ -26,7 +26,9 @@ def build(*others):
     """Builds server and CLI, and what else is named, in Release, unless NO_BUILD is set."""
     if "NO_BUILD" not in os.environ:
         for project in ("src/ClusterLog.Server", "src/ClusterLog.Cli", *others):
-            subprocess.run(["dotnet", "build", "-c", "Release", "--nologo", "-v", "quiet", project], cwd=ROOT, check=True)
+            # A compiler that stays optimises its own code for another minute, on a core that measurements would lack.
+            subprocess.run(["dotnet", "build", "-c", "Release", "--nologo", "-v", "quiet", "--disable-build-servers", project],
+                           cwd=ROOT, check=True)
 
 
 def parser(doc, *positional):
