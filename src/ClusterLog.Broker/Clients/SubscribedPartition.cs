@@ -31,13 +31,10 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
             return new BrokerException(code, message);
         }
 
-        foreach (var known in info.ServedSubscriptions)
+        if (info.FindServed(subscription) is { } known)
         {
-            if (known.Name == subscription)
-            {
-                found = new SubscribedPartition(info, known);
-                return Refuse(services, info);
-            }
+            found = new SubscribedPartition(info, known);
+            return Refuse(services, info);
         }
 
         return RefuseUntilCaughtUp(services) ?? new BrokerException(

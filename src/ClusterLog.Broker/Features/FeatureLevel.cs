@@ -20,6 +20,7 @@ namespace ClusterLog.Broker.Features;
 /// 8      record batches with a delivery block, and subscriptions that sort and filter records
 /// 9      message ids; limits of depth; subscriptions on patterns of topics, and ones that are sought
 /// 10     queues remember why records have failed before, for their dead letters
+/// 11     more than 32 subscriptions to a topic
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -62,8 +63,11 @@ internal static class FeatureLevel
     /// <summary>From here on queues keep the reasons of earlier failures: a replica that did not would have another state.</summary>
     public const int Reasons = 10;
 
+    /// <summary>From here on the metadata takes what it has refused before, such as a topic's 33rd subscription.</summary>
+    public const int WideQueues = 11;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Reasons);
+    public static FeatureLevels Spoken { get; } = new(First, WideQueues);
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch

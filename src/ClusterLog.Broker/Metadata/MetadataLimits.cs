@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Features;
+
 namespace ClusterLog.Broker.Metadata;
 
 /// <summary>
@@ -12,8 +14,14 @@ internal static class MetadataLimits
     /// <summary>The most replicas of one partition.</summary>
     public const int ReplicasMax = 7;
 
-    /// <summary>The most subscriptions to one topic, with those to patterns of its name.</summary>
-    public const int SubscriptionsPerTopicMax = 32;
+    /// <summary>
+    /// The most subscriptions to one topic, with those to patterns of its name. Each needs room for one record with a worker, and
+    /// <see cref="Hosting.LimitOptions.QueueRecordsMax"/> may be as low as this.
+    /// </summary>
+    public const int SubscriptionsPerTopicMax = 1_000;
+
+    /// <summary>The same below <see cref="FeatureLevel.WideQueues"/>. Never change it: logs hold commands that it has refused.</summary>
+    public const int EarlySubscriptionsPerTopicMax = 32;
 
     /// <summary>More groups than a cluster will ever have had: a thousand new ones a second for two years.</summary>
     public const long GroupsMax = 1L << 36;
@@ -23,4 +31,8 @@ internal static class MetadataLimits
 
     /// <summary>The most characters of a broker's host, address or version.</summary>
     public const int BrokerTextLengthMax = 512;
+
+    /// <summary>The most subscriptions to one topic at a feature level.</summary>
+    public static int SubscriptionsPerTopicAt(int level) =>
+        level >= FeatureLevel.WideQueues ? SubscriptionsPerTopicMax : EarlySubscriptionsPerTopicMax;
 }

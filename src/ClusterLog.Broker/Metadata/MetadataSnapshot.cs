@@ -114,7 +114,7 @@ internal sealed record MetadataSnapshot
     public IEnumerable<TopicInfo> TopicsOf(SubscriptionInfo subscription) => subscription.Patterns is null
         ? Topics.TryGetValue(subscription.Topic, out var topic) ? [topic] : []
         : Topics.Values
-            .Where(topic => topic.Partitions.All(partition => partition.ServedSubscriptions.Contains(subscription)))
+            .Where(topic => topic.Partitions.All(partition => partition.FindServed(subscription.Name) == subscription))
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal);
 
     /// <summary>The partition of records; null where topic or partition are unknown, or the topic is one of the brokers' own.</summary>

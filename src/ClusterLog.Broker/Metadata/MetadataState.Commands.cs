@@ -72,12 +72,12 @@ internal sealed partial class MetadataState
 
         var subscriptions = new SubscriptionMap(before.Subscriptions.Values).Of(
             command.Name, command.CreationId == InternalTopics.CreationId);
-        return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicMax
+        return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel)
             ? Refuse(
                 before,
                 ErrorCode.TooManySubscriptions,
                 $"Topic '{command.Name}' would have {subscriptions.Length} subscriptions, whose patterns describe its name, and may have "
-                + $"{MetadataLimits.SubscriptionsPerTopicMax}.")
+                + $"{DescribeSubscriptionsMax(before)}.")
             : CheckPlacement(before, command) ?? Done(WithTopic(before, command, subscriptions));
     }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Metadata;
@@ -25,8 +26,9 @@ internal sealed partial class MetadataState
         {
             TopicStarts = command.Starts,
         };
+        var max = MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel);
         var full = before.Topics.Values.Where(topic =>
-            !topic.IsInternal && topic.Subscriptions.Length >= MetadataLimits.SubscriptionsPerTopicMax && created.Includes(topic.Name));
+            !topic.IsInternal && topic.Subscriptions.Length >= max && created.Includes(topic.Name));
         return full.MinBy(static topic => topic.Name, StringComparer.Ordinal) is { } first
             ? RefuseOneMore(before, first.Name, first.Subscriptions.Length)
             : Add(before, created);
@@ -40,5 +42,9 @@ internal sealed partial class MetadataState
     private static Applied RefuseOneMore(MetadataSnapshot before, string topic, int count) => Refuse(
         before,
         ErrorCode.TooManySubscriptions,
-        $"Topic '{topic}' has {count} subscriptions, and may have {MetadataLimits.SubscriptionsPerTopicMax}.");
+        $"Topic '{topic}' has {count} subscriptions, and may have {DescribeSubscriptionsMax(before)}.");
+
+    private static string DescribeSubscriptionsMax(MetadataSnapshot before) => before.FeatureLevel >= FeatureLevel.WideQueues
+        ? $"{MetadataLimits.SubscriptionsPerTopicMax}"
+        : $"{MetadataLimits.EarlySubscriptionsPerTopicMax} until the cluster is at feature level {FeatureLevel.WideQueues}";
 }

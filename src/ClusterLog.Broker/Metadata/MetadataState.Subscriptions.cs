@@ -23,7 +23,7 @@ internal sealed partial class MetadataState
                 before, ErrorCode.InvalidArgument, $"Subscription '{command.Name}' to topic '{topic.Name}' cannot be created: {problem}.");
         }
 
-        if (topic.Subscriptions.Length >= MetadataLimits.SubscriptionsPerTopicMax)
+        if (topic.Subscriptions.Length >= MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel))
         {
             return RefuseOneMore(before, topic.Name, topic.Subscriptions.Length);
         }

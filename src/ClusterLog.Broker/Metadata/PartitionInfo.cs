@@ -80,7 +80,10 @@ internal sealed record PartitionInfo(
         replica.Incarnation == 0 ? CreatedAt : new LogIndex(replica.Incarnation);
 
     /// <summary>The subscription to its topic with an id; null where there is none, as far as is known here.</summary>
-    public SubscriptionInfo? FindSubscription(LogIndex id) => Subscriptions.FirstOrDefault(known => known.Id == id);
+    public SubscriptionInfo? FindSubscription(LogIndex id) => SubscriptionIndex.Of(Subscriptions).Find(id);
+
+    /// <summary>The one of <see cref="ServedSubscriptions"/> with a name; null where there is none.</summary>
+    public SubscriptionInfo? FindServed(string name) => SubscriptionIndex.Of(ServedSubscriptions).Find(name);
 
     /// <summary>The replica on a broker; none where it is to hold none.</summary>
     public ReplicaId ReplicaOn(int broker) => Find(Replicas, broker);

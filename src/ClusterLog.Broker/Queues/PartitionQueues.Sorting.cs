@@ -11,6 +11,7 @@ namespace ClusterLog.Broker.Queues;
 internal sealed partial class PartitionQueues
 {
     private readonly Dictionary<LogIndex, Backlog> _backlogs = [];
+    private SortingShare _share;
 
     /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
     public long DelayedOf(LogIndex subscription) =>
@@ -72,7 +73,7 @@ internal sealed partial class PartitionQueues
         {
             // Who asks may have heard of other settings than those that the log is read by.
             var order = (_partition.Address.FindSubscription(subscription.Id) ?? subscription).Settings.Order;
-            backlog = _backlogs[subscription.Id] = new Backlog(order, Replica.Services.Backlogs);
+            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Services.Backlogs));
         }
 
         return backlog;
@@ -87,7 +88,8 @@ internal sealed partial class PartitionQueues
     {
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
         var bytesMax = Replica.Services.AsideBytesMax / Math.Max(1, _partition.Address.Subscriptions.Length);
-        return backlog.FindGap(queue, queue.Aside.SizeBytes < bytesMax ? _partition.HighWatermark : queue.Next);
+        var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
+        return backlog.FindGap(queue, hasRoom ? _partition.HighWatermark : queue.Next) is { } gap ? _share.Of(gap) : null;
     }
 
     /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>
@@ -146,12 +148,14 @@ internal sealed partial class PartitionQueues
         }
     }
 
-    /// <summary>The metadata describes the subscriptions anew: what was sorted by other rules is sorted again.</summary>
+    /// <summary>The metadata describes the subscriptions anew: what was sorted by other rules, or in another share, is sorted again.</summary>
     private void DropChangedBacklogs()
     {
+        var before = _share;
+        _share = SortingShare.Among(_partition.Address.Subscriptions.Length);
         foreach (var (id, backlog) in _backlogs)
         {
-            if (_partition.Address.FindSubscription(id)?.Settings.Order != backlog.Order)
+            if (_share != before || _partition.Address.FindSubscription(id)?.Settings.Order != backlog.Order)
             {
                 _backlogs.Remove(id);
             }

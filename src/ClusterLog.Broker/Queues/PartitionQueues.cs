@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -24,6 +25,7 @@ internal sealed partial class PartitionQueues
     {
         _partition = partition;
         _parked = new Parking<QueueWork>(Add);
+        _share = SortingShare.Among(partition.Address.Subscriptions.Length);
     }
 
     /// <summary>The replicated part.</summary>

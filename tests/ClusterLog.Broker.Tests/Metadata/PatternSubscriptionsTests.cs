@@ -144,7 +144,7 @@ public sealed class PatternSubscriptionsTests
     [Fact]
     public void Patterns_BeyondWhatATopicMayHave_KeepTheTopicOrThemselvesOut()
     {
-        for (var number = 0; number <= MetadataLimits.SubscriptionsPerTopicMax; number++)
+        for (var number = 0; number <= MetadataLimits.EarlySubscriptionsPerTopicMax; number++)
         {
             Assert.True(Apply(Create($"s{number}", "a.*")).IsOk);
         }

@@ -76,7 +76,7 @@ public sealed class SubscriptionsTests
     [Fact]
     public void Create_OfMoreThanATopicMayHave_IsRefused()
     {
-        for (var number = 0; number < MetadataLimits.SubscriptionsPerTopicMax; number++)
+        for (var number = 0; number < MetadataLimits.EarlySubscriptionsPerTopicMax; number++)
         {
             Assert.True(Apply(Create($"s{number}")).IsOk);
         }
