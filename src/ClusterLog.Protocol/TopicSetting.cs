@@ -53,7 +53,7 @@ public static class TopicSetting
 
     /// <summary>
     /// What happens at a limit of depth: producers are refused and try again (<c>reject</c>, the default), or wait for their answer
-    /// (<c>hold</c>).
+    /// (<c>hold</c>), or the oldest records are deleted (<c>drop-oldest</c>).
     /// </summary>
     public const string Overflow = SubscriptionSetting.Overflow;
 

@@ -20,7 +20,7 @@ namespace ClusterLog.Broker.Features;
 /// 8      record batches with a delivery block, and subscriptions that sort and filter records
 /// 9      message ids; limits of depth; subscriptions on patterns of topics, and ones that are sought
 /// 10     queues remember why records have failed before, for their dead letters
-/// 11     more than 32 subscriptions to a topic
+/// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -77,6 +77,8 @@ internal static class FeatureLevel
         RemoveBrokerCommand => (Joining, "removing a broker"),
         SetMetadataVotersCommand => (Joining, "choosing who votes on the metadata"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (Groups, "having consumer groups"),
+        CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
+            (WideQueues, "overflow=drop-oldest of a topic"),
         CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
             (QueueControl, "limits of depth, cleanup=acked, and deduplication.window"),
         CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (Settings, "max.record.bytes"),

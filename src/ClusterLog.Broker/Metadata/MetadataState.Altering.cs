@@ -14,7 +14,10 @@ internal sealed partial class MetadataState
         }
 
         var config = command.Change.ApplyTo(topic.Config);
-        if ((command.Change.RefuseOver(topic.Config, command.IsWide) ?? RefuseForQueues(before, topic.Name, config)) is { } problem)
+        var problem = command.Change.RefuseOver(topic.Config, command.IsWide)
+            ?? RefuseBelowLevel(before, config)
+            ?? RefuseForQueues(before, topic.Name, config);
+        if (problem is not null)
         {
             return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be altered: {problem}.");
         }

@@ -65,7 +65,8 @@ internal sealed partial class MetadataState
                 : Refuse(before, ErrorCode.TopicAlreadyExists, $"Topic '{command.Name}' exists already.");
         }
 
-        if ((command.Config.Refuse() ?? RefuseForQueues(before, command.Name, command.Config)) is { } problem)
+        var problem = command.Config.Refuse() ?? RefuseBelowLevel(before, command.Config) ?? RefuseForQueues(before, command.Name, command.Config);
+        if (problem is not null)
         {
             return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be created: {problem}.");
         }

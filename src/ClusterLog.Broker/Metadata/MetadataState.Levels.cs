@@ -34,4 +34,10 @@ internal sealed partial class MetadataState
                 ErrorCode.FeatureLevelMismatch,
                 $"Broker {broker.BrokerId} runs version {broker.Program}, which speaks {broker.Levels}; the cluster is at "
                 + $"feature level {before.FeatureLevel} and does not go back: it needs a version that speaks that.");
+
+    /// <summary>Why a topic cannot have these settings yet, in words. Earlier versions have put them into the log, and refused them there.</summary>
+    private static string? RefuseBelowLevel(MetadataSnapshot before, TopicConfig config) =>
+        config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
+            ? $"overflow must be reject or hold below feature level {FeatureLevel.WideQueues}; found drop-oldest"
+            : null;
 }

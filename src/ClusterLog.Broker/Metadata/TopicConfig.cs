@@ -50,15 +50,15 @@ internal sealed record TopicConfig
     /// </summary>
     public long DeduplicationMs { get; init; } = DeduplicationMsDefault;
 
-    /// <summary>How much a partition may hold, and whether producers are refused beyond or wait: retention deletes instead.</summary>
+    /// <summary>How much a partition may hold, and whether beyond that producers are refused, or wait, or its oldest records go.</summary>
     public DepthLimits Depth { get; init; } = DepthLimits.None;
 
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
     public bool DeletesAcked => Cleanup.HasFlag(CleanupPolicy.Acked);
 
-    /// <summary>Whether old records go at all: by size, by age, or once they are done.</summary>
+    /// <summary>Whether old records go at all: by number, size or age, or once they are done.</summary>
     public bool HasRetention =>
-        Cleanup.HasFlag(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked);
+        Cleanup.HasFlag(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
 
     /// <summary>Whether it has settings that only brokers of <see cref="Features.FeatureLevel.QueueControl"/> know.</summary>
     public bool IsOfQueueControl => DeletesAcked || Depth.IsSet || DeduplicationMs != DeduplicationMsDefault;
@@ -101,8 +101,6 @@ internal sealed record TopicConfig
         { DeduplicationMs: < 0 or > DeduplicationMsMax } =>
             $"deduplication.window must be 0 to 7d; found {DeduplicationMs} ms",
         { TombstoneGraceMs: < 0 } => $"tombstone.grace must be at least 0; found {TombstoneGraceMs} ms",
-        { Depth.Overflow: Overflow.DropOldest } =>
-            "overflow must be reject or hold: retention.bytes and retention.time drop the oldest records; found drop-oldest",
         { Depth.IsLimited: true } when Cleanup.HasFlag(CleanupPolicy.Compact) =>
             "depth.records, depth.bytes and depth.age do not go with cleanup=compact, which decides by keys what stays",
         _ => Depth.Refuse(),

@@ -14,7 +14,7 @@ namespace ClusterLog.Broker.Retention;
 internal sealed class PartitionRetention(Partition partition)
 {
     /// <summary>How long a trim waits for its commit before another may be proposed.</summary>
-    private const long TrimTimeoutMilliseconds = 10_000;
+    public const long TrimTimeoutMilliseconds = 10_000;
 
     /// <summary>What a segment write takes, beside the wait for it, at most as a rule.</summary>
     private const long SegmentWriteMilliseconds = 2_000;
@@ -27,6 +27,7 @@ internal sealed class PartitionRetention(Partition partition)
 
     private RetentionPace _pace = RetentionPace.None;
     private UnattendedProposal? _trim;
+    private DepthTrimmer? _depth;
     private long _bytesUnseen;
     private (long Offset, long At) _done;
 
@@ -42,6 +43,7 @@ internal sealed class PartitionRetention(Partition partition)
     {
         _pace = RetentionPace.Of(Config, partition.Replica.Services.Storage.Options);
         partition.Replica.Log.Pace = _pace.Log;
+        _depth = Config.Depth.Sheds ? new DepthTrimmer(partition) : null;
     }
 
     /// <summary>A batch was applied.</summary>
@@ -64,11 +66,13 @@ internal sealed class PartitionRetention(Partition partition)
         {
             LookOnceAcked();
         }
-        else if (partition.Replica.DueAt == long.MaxValue)
+        else if (partition.Replica.DueAt == long.MaxValue || _depth is not null)
         {
-            // The segments have it by then.
+            // The segments have it by then. A look that is due for depth.age may be far off.
             LookOnceWritten();
         }
+
+        _depth?.OnApplied();
     }
 
     /// <summary>Another replica leads, or this one.</summary>
@@ -76,6 +80,7 @@ internal sealed class PartitionRetention(Partition partition)
     {
         _trim = null;
         _done = default;
+        _depth?.Reset();
         if (leads)
         {
             LookSoon();
@@ -116,6 +121,7 @@ internal sealed class PartitionRetention(Partition partition)
 
         CallWhenNextIsDue(Math.Max(start, partition.StartOffset), nowMilliseconds, unixNow);
         LookOnceAcked();
+        _depth?.OnDue(nowMilliseconds);
     }
 
     private long StartBySize()

@@ -21,7 +21,7 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
 
     private const int StepsPerRetentionTime = 20;
 
-    /// <summary>Where records go once they are done, and no number of bytes is to be kept.</summary>
+    /// <summary>Where records go once they are done or too many, and no number of bytes is to be kept.</summary>
     private const long AckedSegmentBytes = 64L << 20;
 
     /// <summary>The shard looks once a second.</summary>
@@ -44,29 +44,31 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
             return None;
         }
 
+        var depth = config.Depth.Sheds ? config.Depth : DepthLimits.None;
+        var (keptBytes, keptMs) = (Least(config.RetentionBytes, depth.Bytes), Least(config.RetentionMs, depth.AgeMs));
         long segmentBytes = 0;
         var stepBytes = long.MaxValue;
-        if (config.RetentionBytes != TopicConfig.Unlimited)
+        if (keptBytes != TopicConfig.Unlimited)
         {
             segmentBytes = Math.Clamp(
-                config.RetentionBytes / SegmentsPerRetention,
+                keptBytes / SegmentsPerRetention,
                 Math.Min(storage.SegmentFlushBytes, storage.SegmentBytesMax),
                 storage.SegmentBytesMax);
             stepBytes = Math.Max(1, segmentBytes / 2);
         }
-        else if (config.DeletesAcked)
+        else if (config.DeletesAcked || depth.Records != DepthLimits.Unlimited)
         {
             segmentBytes = Math.Min(AckedSegmentBytes, storage.SegmentBytesMax);
             stepBytes = Math.Max(1, segmentBytes / 2);
         }
 
         var (segmentAge, checkpointAge, stepTime) = (0L, long.MaxValue, long.MaxValue);
-        if (config.RetentionMs != TopicConfig.Unlimited)
+        if (keptMs != TopicConfig.Unlimited)
         {
             segmentAge = Math.Clamp(
-                config.RetentionMs / SegmentsPerRetention, StepMillisecondsMin, SegmentAgeMillisecondsMax);
+                keptMs / SegmentsPerRetention, StepMillisecondsMin, SegmentAgeMillisecondsMax);
             checkpointAge = segmentAge;
-            stepTime = Math.Max(config.RetentionMs / StepsPerRetentionTime, StepMillisecondsMin);
+            stepTime = Math.Max(keptMs / StepsPerRetentionTime, StepMillisecondsMin);
         }
 
         return new RetentionPace(
@@ -75,4 +77,10 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
             stepBytes,
             stepTime);
     }
+
+    /// <summary>The lower of a limit of retention and one of depth; <see cref="TopicConfig.Unlimited"/> where there is neither.</summary>
+    private static long Least(long retention, long depth) =>
+        depth == DepthLimits.Unlimited ? retention
+        : retention == TopicConfig.Unlimited ? depth
+        : Math.Min(retention, depth);
 }

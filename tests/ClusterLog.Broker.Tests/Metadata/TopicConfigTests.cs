@@ -60,7 +60,7 @@ public sealed class TopicConfigTests
     [InlineData("cleanup=compact durability=memory", "cleanup=compact does not go with durability=memory")]
     [InlineData("durability=memory cleanup=compact,delete", "cleanup=compact does not go with durability=memory")]
     [InlineData("cleanup=acked,compact", "found 'acked,compact'.")]
-    [InlineData("overflow=drop-oldest depth.records=1", "overflow must be reject or hold: retention.bytes and retention.time drop the oldest")]
+    [InlineData("overflow=drop-oldest depth.records=1 cleanup=compact,delete", "do not go with cleanup=compact")]
     [InlineData("cleanup=compact depth.records=1", "do not go with cleanup=compact")]
     [InlineData("durability=disk durability=memory", "named once; found 'durability' more often.")]
     public void Parse_OfWhatMayNotBeSet_SaysWhatWasExpectedAndFound(string given, string expected)

@@ -46,6 +46,21 @@ public sealed class WideQueuesLevelTests
         Assert.Equal(40, Restored.Topics["bills"].Subscriptions.Length);
     }
 
+    [Fact]
+    public void DropOldest_OfATopic_IsNeitherProposedNorAppliedBelowTheLevel()
+    {
+        var config = TopicConfigText.Parse([new("depth.records", "5"), new("overflow", "drop-oldest")]);
+        var change = new TopicConfigChange { Depth = new DepthLimitsChange { Records = 5, Overflow = Overflow.DropOldest } };
+        MetadataCommand[] commands = [Topic("bills") with { Config = config }, new AlterTopicCommand("orders", change)];
+        Assert.All(commands, command => Assert.Equal(ErrorCode.FeatureLevelTooLow, FeatureGate.Refuse(command, _state.Snapshot)?.Error));
+        Assert.All(commands, command => Assert.Equal(ErrorCode.InvalidArgument, Apply(command).Error));
+
+        Raise();
+        Assert.All(commands, command => Assert.Null(FeatureGate.Refuse(command, _state.Snapshot)));
+        Assert.All(commands, command => Assert.True(Apply(command).IsOk));
+        Assert.All(Restored.Topics.Values, topic => Assert.Equal(config, topic.Config));
+    }
+
     private static CreateTopicCommand Topic(string name) => new(name, 1, 1, 0, [[1]]);
 
     private void Raise() => Assert.True(Apply(new SetFeatureLevelCommand(FeatureLevel.WideQueues)).IsOk);
