@@ -11,10 +11,10 @@ namespace ClusterLog.Broker.Clients;
 internal readonly record struct SubscribedPartition(PartitionInfo Partition, SubscriptionInfo Subscription)
 {
     /// <summary>
-    /// What the tokens of clients are above the indexes of their entries. A subscription to a pattern outlives its topics, and one that is
+    /// What the tokens of clients are above the indexes of their entries. Workers may outlive a topic, and one that is
     /// made anew has the same offsets and indexes again, but other groups. Tokens stay below 2^53, for languages that have only doubles.
     /// </summary>
-    private ulong TokenBase => Subscription.Patterns is null ? 0 : (Partition.Group.Value % (1 << 20)) << 32;
+    private ulong TokenBase => Subscription.HasTokensByGroup ? (Partition.Group.Value % (1 << 20)) << 32 : 0;
 
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>

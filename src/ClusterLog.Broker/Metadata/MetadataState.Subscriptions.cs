@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Metadata;
@@ -29,7 +30,10 @@ internal sealed partial class MetadataState
         }
 
         return Add(before, new SubscriptionInfo(
-            command.Name, topic.Name, before.Version, command.CreationId, before.NextProducerId, command.Starts, command.Settings));
+            command.Name, topic.Name, before.Version, command.CreationId, before.NextProducerId, command.Starts, command.Settings)
+        {
+            HasTokensByGroup = before.FeatureLevel >= FeatureLevel.WideQueues,
+        });
     }
 
     /// <summary>The answer where there is a subscription of that name; else null.</summary>

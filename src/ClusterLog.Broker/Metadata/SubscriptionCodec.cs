@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.Metadata;
 /// Subscriptions and their settings in metadata commands and in captured metadata. Fields are appended at the end; a reader skips
 /// those that it does not know.
 /// <code>
-/// subscription  [name, topic, id, creationId, producerIds, [start ...], settings, topicStarts?]     the last one of patterns only
-///               <see cref="TopicStartsCodec"/>
+/// subscription  [name, topic, id, creationId, producerIds, [start ...], settings, more?]
+///               more: of a pattern its <see cref="TopicStartsCodec"/>; of others hasTokensByGroup, absent for false
 /// settings      [leaseMs, failuresMax, backoffMs, backoffMaxMs, jitterMs, deadLetterTopic, outstandingMax,
 ///                isByKey?, isWeighted?, routingKeys?, filter?, isParking?,     these five absent where all have their defaults,
 ///                                                                              unless more follows
@@ -23,7 +23,7 @@ namespace ClusterLog.Broker.Metadata;
 internal static class SubscriptionCodec
 {
     private const int FieldCount = 7;
-    private const int PatternFieldCount = 8;
+    private const int LongFieldCount = 8;
     private const int SettingsFieldCount = 7;
     private const int WideSettingsFieldCount = 12;
     private const int DepthSettingsFieldCount = 13;
@@ -33,7 +33,7 @@ internal static class SubscriptionCodec
         writer.WriteArrayHeader(subscriptions.Count);
         foreach (var subscription in subscriptions.Values)
         {
-            writer.WriteArrayHeader(subscription.Patterns is null ? FieldCount : PatternFieldCount);
+            writer.WriteArrayHeader(subscription.HasTokensByGroup ? LongFieldCount : FieldCount);
             writer.Write(subscription.Name);
             writer.Write(subscription.Topic);
             writer.Write(subscription.Id.Value);
@@ -44,6 +44,10 @@ internal static class SubscriptionCodec
             if (subscription.Patterns is not null)
             {
                 TopicStartsCodec.Write(ref writer, subscription.TopicStarts);
+            }
+            else if (subscription.HasTokensByGroup)
+            {
+                writer.Write(true);
             }
         }
     }
@@ -61,7 +65,8 @@ internal static class SubscriptionCodec
             var settings = ReadSettings(ref reader);
             var isPattern = TopicName.IsPattern(topic);
             var topicStarts = isPattern ? TopicStartsCodec.Read(ref reader) : SubscriptionInfo.NoStarts;
-            StateFields.SkipRest(ref reader, count, isPattern ? PatternFieldCount : FieldCount);
+            var hasTokensByGroup = isPattern || (count > FieldCount && reader.ReadBoolean());
+            StateFields.SkipRest(ref reader, count, LongFieldCount);
             if (reader.Ok
                 && (RecordFilter.Refuse(settings.RoutingKeys, settings.Filter) ?? (isPattern ? TopicPatterns.Refuse(topic) : null)) is { } problem)
             {
@@ -76,6 +81,7 @@ internal static class SubscriptionCodec
             var subscription = new SubscriptionInfo(name, topic, id, creationId, producerIds, starts, settings)
             {
                 TopicStarts = topicStarts,
+                HasTokensByGroup = hasTokensByGroup,
             };
             if ((!isPattern && !snapshot.Topics.ContainsKey(topic)) || !subscriptions.TryAdd(name, subscription))
             {

@@ -51,6 +51,12 @@ internal sealed record SubscriptionInfo(
     /// <summary>Of a pattern: <see cref="Starts"/> of topics that were there before it.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<long>> TopicStarts { get; init; } = NoStarts;
 
+    /// <summary>
+    /// Whether its tokens begin elsewhere in each group: so with patterns, and with all that are created from
+    /// <see cref="Features.FeatureLevel.WideQueues"/> on. It never changes, or tokens that workers have would be void.
+    /// </summary>
+    public bool HasTokensByGroup { get; init; } = TopicName.IsPattern(Topic);
+
     /// <summary>How many producer ids it needs: one for each partition that it may ever get.</summary>
     public long ProducerIdCount => Patterns is null ? MetadataLimits.PartitionsPerTopicMax : MetadataLimits.GroupsMax;
 

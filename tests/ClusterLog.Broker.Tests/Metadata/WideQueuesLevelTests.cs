@@ -61,6 +61,15 @@ public sealed class WideQueuesLevelTests
         Assert.All(Restored.Topics.Values, topic => Assert.Equal(config, topic.Config));
     }
 
+    [Fact]
+    public void Tokens_OfASubscriptionFromBeforeTheLevel_StayAsTheyWere()
+    {
+        Subscribe("early");
+        Raise();
+        Subscribe("late");
+        Assert.Equal([false, true], Restored.Subscriptions.Values.Select(static one => one.HasTokensByGroup));
+    }
+
     private static CreateTopicCommand Topic(string name) => new(name, 1, 1, 0, [[1]]);
 
     private void Raise() => Assert.True(Apply(new SetFeatureLevelCommand(FeatureLevel.WideQueues)).IsOk);

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Tests.Clients;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -126,6 +127,27 @@ public sealed class QueuesTests(DefaultBroker broker) : IClassFixture<DefaultBro
 
         async Task AssertRefusedAsync(ErrorCode error, ReceiveRequest request) =>
             Assert.Equal(error, (await worker.TryAskAsync(request)).Error);
+    }
+
+    [Fact]
+    public async Task Token_FromBeforeTopicAndSubscriptionWereMadeAnew_IsRefused()
+    {
+        await broker.Cluster.WaitUntilLevelAsync(FeatureLevel.WideQueues, Cancelled);
+        await using var client = broker.Cluster.CreateClient();
+        await using var late = await OpenAsync("anew");
+        var old = await LeaseAsync(late);
+        await client.Admin.DeleteTopicAsync("anew", Cancelled);
+
+        await using var worker = await OpenAsync("anew");
+        var lease = await LeaseAsync(worker);
+        Assert.Equal([ErrorCode.LeaseLost], await late.SettleAsync("anew", "anew", old.Settled(SettleVerb.Ack)));
+        Assert.Equal([ErrorCode.None], await worker.SettleAsync("anew", "anew", lease.Settled(SettleVerb.Ack)));
+
+        static async Task<LeasedRecords> LeaseAsync(RawClient worker)
+        {
+            await worker.ProduceAsync("anew", 0, RawFrames.Batch("task"));
+            return Assert.Single((await worker.ReceiveAsync(RawWorker.Receive("anew", "anew", waitMs: LongMs))).Leases);
+        }
     }
 
     private async Task<RawClient> OpenAsync(string name, params (string Name, string Value)[] settings)
