@@ -21,7 +21,8 @@ public sealed partial class ClusterLogClient
     /// <param name="handler">Handles a record; its token is cancelled when there is no use in going on.</param>
     /// <param name="options">How many handlers at a time, and which errors are final; default one handler.</param>
     /// <param name="cancellationToken">Ends the call in order: it completes, and does not throw.</param>
-    /// <exception cref="ClusterLogException">There is no such subscription, or it was deleted.</exception>
+    /// <exception cref="ClusterLogException">There is no such subscription, it was deleted, or its lease is 0 and the options name none.</exception>
+    /// <exception cref="ArgumentException">The lease of the options is 0.</exception>
     public async Task WorkAsync(
         string subscription,
         Func<LeasedRecord, CancellationToken, Task> handler,
@@ -46,7 +47,7 @@ public sealed partial class ClusterLogClient
     private Worker Open(string subscription, WorkerOptions? options, int aheadPerWorker)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        options ??= new WorkerOptions();
+        options = (options ?? new WorkerOptions()) with { IsForHandlers = aheadPerWorker > 0 };
         options.Validate();
         ObjectDisposedException.ThrowIf(_access.Stopping.IsCancellationRequested, this);
         return new Worker(_access, subscription, options, options.Workers * aheadPerWorker);

@@ -44,7 +44,8 @@ public sealed partial class ClusterLogClient
     /// <param name="handler">Returns the reply's value; its token is cancelled when there is no use in going on.</param>
     /// <param name="options">How many handlers at a time, and which errors are final; default one handler.</param>
     /// <param name="cancellationToken">Ends the call in order: it completes, and does not throw.</param>
-    /// <exception cref="ClusterLogException">There is no such subscription, or it was deleted.</exception>
+    /// <exception cref="ClusterLogException">There is no such subscription, it was deleted, or its lease is 0 and the options name none.</exception>
+    /// <exception cref="ArgumentException">The lease of the options is 0.</exception>
     public async Task RespondAsync(
         string subscription,
         Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>>> handler,

@@ -116,7 +116,7 @@ public sealed class Worker : IAsyncDisposable
     /// step that cannot be taken back, that the records are still the caller's.
     /// </summary>
     /// <param name="records">The records.</param>
-    /// <param name="lease">How long, up to 12 h.</param>
+    /// <param name="lease">How long, up to 12 h. With 0 they run out now, and the worker extends them no more.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="LeaseLostException">Some are not the caller's any more.</exception>
     /// <exception cref="ClusterLogException">No broker has answered within the client's request timeout.</exception>
@@ -162,7 +162,7 @@ public sealed class Worker : IAsyncDisposable
         IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "")
     {
         var call = new SettleCall(records, verb, delayMs, reason.Length > ReasonLengthMax ? reason[..ReasonLengthMax] : reason);
-        if (verb == SettleVerb.Extend)
+        if (verb == SettleVerb.Extend && !ZeroLease.Is(TimeSpan.FromMilliseconds(delayMs)))
         {
             await _sender.SendAsync(call).ConfigureAwait(false);
             return call;

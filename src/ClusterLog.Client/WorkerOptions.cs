@@ -1,3 +1,5 @@
+using ClusterLog.Client.Queues;
+
 namespace ClusterLog.Client;
 
 /// <summary>
@@ -28,8 +30,10 @@ public sealed record WorkerOptions
     public int ReceiveBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>
-    /// How long a record stays with this client if nothing is heard of it any more, up to 12 h; default null, for that of the subscription.
+    /// How long a record stays with this client if nothing is heard of it any more, 0 to 12 h; default null, for that of the subscription.
     /// As long as the client runs it extends the leases of what it works on, so this is no limit for the work.
+    /// With 0, or 1 ms, records are hidden from nobody and not extended: they can be settled until somebody receives them again, which counts
+    /// as a failure. That is for <see cref="ClusterLogClient.OpenWorker"/> alone: handlers refuse it.
     /// </summary>
     public TimeSpan? Lease { get; init; }
 
@@ -44,6 +48,9 @@ public sealed record WorkerOptions
     /// </summary>
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
+    internal bool IsForHandlers { get; init; }
+
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Workers, 1);
@@ -51,9 +58,13 @@ public sealed record WorkerOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(AckInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(AckInterval, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(ReceiveBytesMax, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Lease ?? LeaseMax, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThan(Lease ?? LeaseMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Lease ?? LeaseMax, LeaseMax);
         ArgumentNullException.ThrowIfNull(ShouldRetry);
         ArgumentOutOfRangeException.ThrowIfLessThan(StopTimeout, TimeSpan.Zero);
+        if (IsForHandlers && ZeroLease.Is(Lease ?? LeaseMax))
+        {
+            throw new ArgumentException($"WorkerOptions.Lease is {Lease}. {ZeroLease.Advice}");
+        }
     }
 }

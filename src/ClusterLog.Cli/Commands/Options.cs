@@ -62,6 +62,15 @@ internal static class Options
             return value > TimeSpan.Zero;
         });
 
+    /// <summary>A duration of up to so many hours; 0 is one too, and needs no unit.</summary>
+    public static Option<TimeSpan?> DurationFromZero(string name, string description, int hoursMax) =>
+        Create<TimeSpan?>(
+            name, "DURATION", description, $"{DurationParser.Expected}, from 0 to {hoursMax}h", (string text, out TimeSpan? value) =>
+        {
+            value = text == "0" ? TimeSpan.Zero : DurationParser.TryParse(text, out var duration) ? duration : null;
+            return value <= TimeSpan.FromHours(hoursMax);
+        });
+
     /// <summary>A number of milliseconds, 0 included.</summary>
     public static Option<TimeSpan?> Milliseconds(string name, string description, int max) =>
         Create<TimeSpan?>(

@@ -11,7 +11,8 @@ internal static class SubscriptionConsumeCommand
     {
         var subscription = SubscriptionArgument.Existing(host);
         var limit = Options.Long("--limit", "Stop after so many records", 1);
-        var lease = Options.Duration("--lease", "How long records stay with this command if it is killed; the subscription's when left out");
+        var lease = Options.DurationFromZero(
+            "--lease", "How long records stay with this command if it is killed; the subscription's when left out", hoursMax: 12);
         var follow = new Option<bool>("--follow", "-f") { Description = "Go on with new records as they come, until Ctrl-C" };
         var separator = Options.Text("--key-separator", "TEXT", "Print a record's key and TEXT before its value");
         var metadata = new Option<bool>("--show-metadata")

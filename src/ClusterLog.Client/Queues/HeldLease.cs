@@ -17,6 +17,9 @@ internal sealed class HeldLease(LeasedRecord record, TimeSpan length, long endsA
     /// <summary>When it is over, as a timestamp of this client's clock.</summary>
     public long EndsAt { get; set; } = endsAt;
 
+    /// <summary>Whether it is a <see cref="ZeroLease"/>, which is forgotten once somebody takes its record.</summary>
+    public bool IsZero { get; init; }
+
     public LeaseState State { get; set; }
 
     /// <summary>Whether a broker is being asked to extend it.</summary>

@@ -34,6 +34,13 @@ internal sealed partial class LeasePoller
             asked.ForEach(partition => partition.EmptyAt = poll.StartedAt);
         }
 
+        if (_options.IsForHandlers && poll.Given is { } given && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
+        {
+            // Its records go back with those of the polls that are under way.
+            _answered.Enqueue(poll);
+            throw ZeroLease.Refuse(_subscription);
+        }
+
         TakeLeases(poll);
     }
 

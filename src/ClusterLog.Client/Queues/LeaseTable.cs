@@ -40,6 +40,8 @@ internal sealed class LeaseTable(TimeProvider time)
     /// <summary>Adds records whose leases begin now. True if <see cref="Check"/> is to be called sooner than it has said.</summary>
     public bool Add(IReadOnlyList<LeasedRecord> records, TimeSpan length)
     {
+        var isZero = ZeroLease.Is(length);
+        length = isZero ? ZeroLease.WaitingLength : length;
         var endsAt = time.GetTimestampIn(length);
         var ended = new List<HeldLease>();
         var isSooner = false;
@@ -47,7 +49,7 @@ internal sealed class LeaseTable(TimeProvider time)
         {
             foreach (var record in records)
             {
-                var lease = new HeldLease(record, length, endsAt);
+                var lease = new HeldLease(record, length, endsAt) { IsZero = isZero };
                 if (_held.Remove(KeyOf(record), out var earlier))
                 {
                     // It comes anew, so that lease is over.
@@ -83,6 +85,10 @@ internal sealed class LeaseTable(TimeProvider time)
                     lease.State = LeaseState.Taken;
                     _waitingCount--;
                     taken.Add(lease);
+                    if (lease.IsZero)
+                    {
+                        _held.Remove(KeyOf(lease.Record));
+                    }
                 }
             }
 

@@ -17,6 +17,18 @@ public sealed class SubscriptionConsumeTests
         Assert.Null(cluster.WorkerOptions!.Lease);
     }
 
+    [Theory]
+    [InlineData("0", 0)]
+    [InlineData("0s", 0)]
+    [InlineData("12h", 12)]
+    [InlineData("13h", null)]
+    public async Task Consume_WithALease_TakesZeroToTwelveHours(string lease, int? hours)
+    {
+        using var runner = new CommandRunner { Cluster = await ProduceAsync("a\n") };
+        Assert.Equal(hours is null ? ExitCode.Usage : ExitCode.Success, await runner.RunAsync("subscription", "consume", "s", "--lease", lease));
+        Assert.Equal(hours, (int?)runner.Cluster.WorkerOptions?.Lease?.TotalHours);
+    }
+
     [Fact]
     public async Task Consume_OutputFails_AcknowledgesNothing()
     {
