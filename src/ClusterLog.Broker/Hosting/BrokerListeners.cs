@@ -38,7 +38,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         HttpEndPoint = http;
     }
 
-    /// <summary>What all accepted connections read and write through.</summary>
+    /// <summary>What the connections of clients read and write through.</summary>
     public SocketMemory Memory { get; }
 
     public IPEndPoint ClientEndPoint { get; }
@@ -70,12 +70,14 @@ internal sealed class BrokerListeners : IAsyncDisposable
         // After the server's own, which it would take else.
         var memory = new SocketMemory(SocketBlockBytes, FreeBytesMax);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(memory);
+        var peerEndPoint = options.PeerListen.ToEndPoint();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(new PeerTransport(peerEndPoint));
         ListenOptions? client = null, peer = null, http = null;
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
             kestrel.Listen(options.ClientListen.ToEndPoint(), listen => Run(client = listen, clients));
-            kestrel.Listen(options.PeerListen.ToEndPoint(), listen => Run(peer = listen, peers));
+            kestrel.Listen(peerEndPoint, listen => Run(peer = listen, peers));
             kestrel.Listen(
                 options.HttpListen.ToEndPoint(), listen => HttpListenerSetup.Configure(http = listen, options.Limits));
         });

@@ -89,7 +89,7 @@ internal sealed partial class PeerMesh
         try
         {
             await socket.ConnectAsync(new DnsEndPoint(address.Host, address.Port), either.Token);
-            return new DialedConnection(socket, memory);
+            return new PeerSocket(socket, memory);
         }
         catch
         {

@@ -12,12 +12,6 @@ namespace ClusterLog.Broker.Peers;
 /// </summary>
 internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyncDisposable
 {
-    /// <summary>What one call to the socket of a dialed connection reads or writes: a large batch, a good part of an append.</summary>
-    private const int SocketBlockBytes = 256 << 10;
-
-    /// <summary>Memory of dialed connections that is kept for reuse.</summary>
-    private const long FreeBytesMax = 4 << 20;
-
     private readonly PeerMeshContext _context;
     private readonly PeerOptions _options;
     private readonly ILogger _logger;
@@ -25,7 +19,7 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
     private readonly Lock _linksLock = new();
     private volatile Links _links = Links.None;
     private volatile PeerMembership _membership;
-    private readonly SocketMemory _memory = new(SocketBlockBytes, FreeBytesMax);
+    private readonly SocketMemory _memory = PeerSocket.NewMemory();
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _loops = [];
     private bool _isStarted;

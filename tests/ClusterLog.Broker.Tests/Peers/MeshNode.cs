@@ -2,9 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using ClusterLog.Broker.Peers;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Broker.Tests.Peers;
 
@@ -28,9 +25,8 @@ internal sealed class MeshNode : IAsyncDisposable
 
     public static async Task<MeshNode> ListenAsync()
     {
-        var transport = new SocketTransportFactory(
-            Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
-        return new MeshNode(await transport.BindAsync(new IPEndPoint(IPAddress.Loopback, 0)));
+        var anyPort = new IPEndPoint(IPAddress.Loopback, 0);
+        return new MeshNode(await new PeerTransport(anyPort).BindAsync(anyPort));
     }
 
     /// <summary>Nodes of one cluster, all started; options may be changed by id.</summary>

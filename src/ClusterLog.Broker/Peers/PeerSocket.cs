@@ -6,11 +6,17 @@ using Microsoft.AspNetCore.Connections;
 namespace ClusterLog.Broker.Peers;
 
 /// <summary>
-/// A connection that this broker has dialed, as the listener's are: the transport's own way to make one of a socket
-/// cannot be given memory, and allocates as many bytes as go over it.
+/// A connection between brokers, dialed or accepted: whoever reads or writes calls the socket, with large blocks. Kestrel's own are made
+/// for many that are idle: they ask the socket once more for each read, and have a loop and a pipe in between each way.
 /// </summary>
-internal sealed class DialedConnection : DefaultConnectionContext
+internal sealed class PeerSocket : DefaultConnectionContext
 {
+    /// <summary>What one call to the socket reads or writes: a large batch, a good part of an append.</summary>
+    private const int BlockBytes = 256 << 10;
+
+    /// <summary>Memory of connections that is kept for reuse.</summary>
+    private const long FreeBytesMax = 4 << 20;
+
     // A read takes what is left of a block where that is as much as this, so that small frames share one.
     private const int ReadBytesMin = 4096;
 
@@ -19,7 +25,7 @@ internal sealed class DialedConnection : DefaultConnectionContext
 
     /// <param name="socket">Connected; this connection's from now on.</param>
     /// <param name="memory">What is read and written goes through it.</param>
-    public DialedConnection(Socket socket, SocketMemory memory)
+    public PeerSocket(Socket socket, SocketMemory memory)
     {
         _socket = socket;
         _stream = new NetworkStream(socket, ownsSocket: true);
@@ -30,6 +36,9 @@ internal sealed class DialedConnection : DefaultConnectionContext
                 _stream, new StreamPipeReaderOptions(memory, memory.BlockBytes, ReadBytesMin, leaveOpen: true)),
             PipeWriter.Create(_stream, new StreamPipeWriterOptions(memory, memory.BlockBytes, leaveOpen: true)));
     }
+
+    /// <summary>Memory for some of them to share.</summary>
+    public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);
 
     /// <summary>Ends both directions: whoever reads comes to the end, whoever writes fails. Does not wait.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
