@@ -135,6 +135,16 @@ public sealed class BenchTests
     }
 
     [Fact]
+    public async Task Consume_WithAWarmUp_CountsEachRecordOnce()
+    {
+        using var produce = new CommandRunner();
+        await produce.RunAsync("bench", "produce", "--topic", "T", "--partitions", "2", "--count", "30");
+        using var runner = new CommandRunner { Cluster = produce.Cluster };
+        Assert.Equal(0, await runner.RunAsync("bench", "consume", "--topic", "T", "--warm-up", "50ms"));
+        Assert.StartsWith("Consumed 30 records", runner.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Consume_SeveralConnections_ShareThePartitions()
     {
         using var produce = new CommandRunner();

@@ -29,10 +29,11 @@ internal static class BenchConsumeCommand
             "How many consumers, each with connections and a share of the partitions; 1 when left out",
             1,
             ConnectionsMax);
+        var warmUp = BenchLoadOptions.WarmUpOption();
         var svg = BenchLoadOptions.SvgOption();
         var command = new CliCommand("consume", "Consume records and measure how fast they come", Examples)
         {
-            topic, count, duration, from, connections, svg,
+            topic, count, duration, warmUp, from, connections, svg,
         };
         command.Details = "Ends with what the topic held when the command began, unless --count or --duration is given.";
         command.SetAction((parse, cancellationToken) =>
@@ -47,7 +48,8 @@ internal static class BenchConsumeCommand
                 parse.GetValue(count) ?? long.MaxValue,
                 parse.GetValue(duration) ?? Timeout.InfiniteTimeSpan,
                 parse.GetValue(connections) ?? 1,
-                parse.GetValue(svg));
+                parse.GetValue(svg),
+                parse.GetValue(warmUp) ?? TimeSpan.Zero);
             return new BenchConsumeRun(new CommandContext(host, parse), request).RunAsync(cancellationToken);
         });
         return command;

@@ -8,5 +8,6 @@ namespace ClusterLog.Cli.Commands.Bench;
 /// <param name="DurationMax">The time after which it ends, or infinite.</param>
 /// <param name="Connections">How many consumers; those without a partition of their own are left out.</param>
 /// <param name="Svg">Where charts are written; null for nowhere.</param>
+/// <param name="WarmUp">How long the same is read before, again and again.</param>
 internal sealed record BenchConsumeRequest(
-    ConsumeOptions Options, long RecordsMax, TimeSpan DurationMax, int Connections, string? Svg);
+    ConsumeOptions Options, long RecordsMax, TimeSpan DurationMax, int Connections, string? Svg, TimeSpan WarmUp);

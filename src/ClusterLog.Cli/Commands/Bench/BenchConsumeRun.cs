@@ -28,6 +28,7 @@ internal sealed class BenchConsumeRun
             var setup = await BenchSetup.ReadAsync(clusters[0], topic, cancellationToken);
             var consumers = Math.Min(_request.Connections, topic.Partitions.Count);
             clusters.AddRange(Enumerable.Range(1, consumers - 1).Select(_ => _context.Connect()));
+            await WarmUpAsync(clusters, topic, cancellationToken);
             var tally = new ConsumeTally(_context.Time);
             MeasuredSpan span;
             await using (new ProgressLine(_context.Console, _context.Time, () => BenchText.Rates(tally.Throughput)))
@@ -44,6 +45,18 @@ internal sealed class BenchConsumeRun
         }
 
         return cancellationToken.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Success;
+    }
+
+    private async Task WarmUpAsync(List<ICluster> clusters, TopicDescription topic, CancellationToken cancellationToken)
+    {
+        using var time = new CancellationTokenSource(_request.WarmUp, _context.Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
+        for (var hasAny = true; hasAny && !end.IsCancellationRequested;)
+        {
+            var uncounted = new ConsumeTally(_context.Time);
+            await ConsumeAsync(clusters, topic, uncounted, end.Token);
+            hasAny = uncounted.Records > 0;
+        }
     }
 
     private async Task ConsumeAsync(
