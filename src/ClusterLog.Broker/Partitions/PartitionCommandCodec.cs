@@ -40,6 +40,13 @@ internal static partial class PartitionCommandCodec
     public static ReadOnlyMemory<byte> Encode(DurabilityCommand command) =>
         Encode(DurabilityKind, checked((long)command.At.Value), (long)command.Durability);
 
+    /// <summary>Whether these bytes say that they are a <see cref="DurabilityCommand"/>; reads no further.</summary>
+    public static bool IsOfDurability(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new MessagePackReader(bytes);
+        return reader.ReadArrayHeader() > 0 && reader.ReadInt32() == DurabilityKind;
+    }
+
     /// <summary>Decodes a command; null with the reason in words where the bytes are none that this version knows.</summary>
     public static IPartitionCommand? Decode(ReadOnlyMemory<byte> bytes, out string? error)
     {

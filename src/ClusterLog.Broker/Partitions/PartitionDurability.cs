@@ -56,6 +56,7 @@ internal sealed class PartitionDurability(Partition partition)
         for (var i = 0; i < entries.Count; i++)
         {
             if (entries[i].Kind == EntryKind.Command
+                && PartitionCommandCodec.IsOfDurability(entries[i].Payload)
                 && PartitionCommandCodec.Decode(entries[i].Payload, out _) is DurabilityCommand { Durability: Durability.Disk })
             {
                 // Should it be overwritten, this holds a little longer than it must.

@@ -52,11 +52,12 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>
-    /// A batch without priorities, times or routing keys was proposed. Where receives wait for it their leases follow it in this turn, so
+    /// A batch without priorities, times or routing keys was proposed. Where receives wait for it their leases follow it at once, so
     /// that one commit serves both. What they get is decided when they are applied, as with any lease.
     /// </summary>
     public void OnAppended(int records, int sizeBytes)
     {
+        var before = _requests.Count;
         foreach (var (subscription, waiters) in _waiting.Values)
         {
             if (!waiters.IsEmpty && !IsSorted(subscription))
@@ -64,6 +65,12 @@ internal sealed partial class PartitionQueues
                 var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, OutstandingMaxOf(subscription));
                 waiters.Lease(Math.Min(records, free), Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
             }
+        }
+
+        if (_requests.Count > before && IsServing)
+        {
+            // At the end of the turn the batch would have left, in a message of its own.
+            ProposeNext();
         }
     }
 

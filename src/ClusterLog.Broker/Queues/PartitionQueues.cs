@@ -191,9 +191,14 @@ internal sealed partial class PartitionQueues
 
     private void CallCourier()
     {
+        if (Table.Count == 0 || !Replica.IsReadyToServe)
+        {
+            return;
+        }
+
         foreach (var queue in Table.Queues)
         {
-            if (queue.Runs.FirstDead is not null && Replica.IsReadyToServe)
+            if (queue.Runs.FirstDead is not null)
             {
                 Replica.Services.OnDeadLetters(Replica.Group, queue.Subscription);
             }

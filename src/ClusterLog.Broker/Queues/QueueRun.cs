@@ -43,7 +43,7 @@ internal sealed record QueueRun(long First, long End, RunState State)
     public long Count => End - First;
 
     /// <summary>A part of it, of at least one record; of dead ones with the letters that belong to that part.</summary>
-    public QueueRun Cut(long first, long end) => this with
+    public QueueRun Cut(long first, long end) => first == First && end == End ? this : this with
     {
         First = first,
         End = end,
@@ -51,5 +51,5 @@ internal sealed record QueueRun(long First, long End, RunState State)
     };
 
     /// <summary>Whether it begins where another ends, and both are one run.</summary>
-    public bool Continues(QueueRun before) => First == before.End && this == before.Cut(First, End);
+    public bool Continues(QueueRun before) => First == before.End && Token == before.Token && this == before.Cut(First, End);
 }

@@ -122,6 +122,13 @@ internal sealed class RunSet
             return;
         }
 
+        if (Find(first) is { } only && only.End >= end)
+        {
+            // As with nearly all that is settled.
+            into.Add(only.Cut(first, end));
+            return;
+        }
+
         foreach (var run in _all.GetViewBetween(At(first), At(end - 1)))
         {
             into.Add(run.Cut(Math.Max(first, run.First), Math.Min(end, run.End)));
@@ -130,7 +137,17 @@ internal sealed class RunSet
 
     private static QueueRun At(long offset) => new(offset, offset + 1, RunState.Leased);
 
-    private QueueRun? Find(long offset) => _all.TryGetValue(At(offset), out var run) ? run : null;
+    // Most are leased behind the last, and settled at the first: these are found without a run to compare with.
+    private QueueRun? Find(long offset)
+    {
+        if (_all.Max is not { } last || offset >= last.End)
+        {
+            return null;
+        }
+
+        var run = offset >= last.First ? last : _all.Min!;
+        return offset >= run.First && (offset < run.End || _all.TryGetValue(At(offset), out run)) ? run : null;
+    }
 
     private void Insert(QueueRun run)
     {
