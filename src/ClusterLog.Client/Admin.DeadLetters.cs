@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
 
@@ -15,7 +16,7 @@ public sealed partial class Admin
         {
             if (DeadLetterQueue.TopicOf(subscription.Settings) is { } topic)
             {
-                var left = subscriptions.FirstOrDefault(one => one.Name == DeadLetterQueue.NameOf(subscription.Name));
+                var left = subscriptions.FirstOrDefault(one => one.Name == RedriveSubscription.NameOf(subscription.Name));
                 counts.Add(new DeadLetterSummary(subscription.Name, topic, left is null
                     ? await CountAsync(topic, cancellationToken).ConfigureAwait(false)
                     : left.Partitions.Sum(static one => one.Ready + one.InFlight + one.Waiting)));
@@ -43,8 +44,9 @@ public sealed partial class Admin
     }
 
     /// <summary>
-    /// Has the records of dead letters worked on again, by this subscription alone: the same records, with the same offsets, in their order
-    /// and as if they had never failed. If it ends early, a record may come once more than it should, and none is lost.
+    /// Has the records of dead letters worked on again, by this subscription alone: the same records, with the same offsets, and as if they
+    /// had never failed. It takes the letters that are there when it begins, in the order of their topic.
+    /// If it ends early, a record may come once more than it should, and none is lost.
     /// </summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="options">Which letters, and how fast; default all.</param>

@@ -9,7 +9,7 @@ public sealed record RedriveOptions
     /// </summary>
     public Func<ConsumedRecord, bool> Where { get; init; } = static _ => true;
 
-    /// <summary>How many at most, the most urgent first, then the oldest; default all there are.</summary>
+    /// <summary>How many at most, the oldest letters first; default all there are.</summary>
     public long RecordsMax { get; init; } = long.MaxValue;
 
     /// <summary>How many a second, so that workers keep time for what is new; default null, for as many as the brokers take.</summary>

@@ -51,6 +51,31 @@ public sealed class SortedQueuesTests
         Assert.Equal(new RedriveResult(2, 0), await client.Admin.RedriveAsync("work", cancellationToken: Cancelled));
     }
 
+    [Fact]
+    public async Task Redrive_OfLettersWithPriorities_ThatWereLookedAtBefore_GoesInTheirOrder()
+    {
+        await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["orders"] }, Cancelled);
+        await using var client = await SubscribeAsync(cluster);
+        await using var worker = client.OpenWorker("work");
+        for (byte priority = 0; priority < 4; priority++)
+        {
+            await ProduceAsync(client, Record($"{priority}") with { Priority = priority });
+            await RejectFirstAsync(worker);
+        }
+
+        await AwaitAsync(client, static one => one.Dead == 0);
+        Assert.Equal(["0"], await RedriveOneAsync(static _ => true));
+        Assert.Equal([1, 2, 3], await client.Admin.ReadDeadLettersAsync("work", Cancelled).Select(static one => (int)one.Priority).ToListAsync(Cancelled));
+        Assert.Equal(["2"], await RedriveOneAsync(static letter => letter.Priority > 1));
+        Assert.Equal(["1"], await RedriveOneAsync(static _ => true));
+
+        async Task<string[]> RedriveOneAsync(Func<ConsumedRecord, bool> where)
+        {
+            await client.Admin.RedriveAsync("work", new RedriveOptions { RecordsMax = 1, Where = where }, Cancelled);
+            return Values(await worker.ReceiveAsync(10, cancellationToken: Cancelled));
+        }
+    }
+
     private static async Task<ClusterLogClient> SubscribeAsync(TestCluster cluster, params (string Name, string Value)[] settings)
     {
         var client = cluster.CreateClient();

@@ -57,6 +57,9 @@ internal sealed record SubscriptionInfo(
     /// </summary>
     public bool HasTokensByGroup { get; init; } = TopicName.IsPattern(Topic);
 
+    /// <summary>Whether it is a <see cref="RedriveSubscription"/>: letters go in their order, however urgent their records were.</summary>
+    public bool IsOfLetters => Settings.DeadLetterTopic.Length == 0 && Name.EndsWith(RedriveSubscription.Suffix, StringComparison.Ordinal);
+
     /// <summary>How many producer ids it needs: one for each partition that it may ever get.</summary>
     public long ProducerIdCount => Patterns is null ? MetadataLimits.PartitionsPerTopicMax : MetadataLimits.GroupsMax;
 

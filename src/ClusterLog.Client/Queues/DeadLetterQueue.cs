@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -6,7 +7,7 @@ namespace ClusterLog.Client.Queues;
 
 /// <summary>
 /// The dead letters of a subscription that are left. They are work themselves: of a subscription to their topic, which the first redrive or
-/// purge makes, and in which what was redriven or purged is done.
+/// purge makes, and in which what was redriven or purged is done. For one run through them; one thread at a time.
 /// </summary>
 internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
 {
@@ -19,10 +20,11 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
     private static readonly WorkerOptions Options = new() { InFlightMax = int.MaxValue };
 
     private readonly SubscriptionLookup _lookup = new(access);
-    private readonly string _name = NameOf(subscription);
+    private readonly string _name = RedriveSubscription.NameOf(subscription);
+    private Queue<LeasedRecord> _received = [];
 
-    /// <summary>The subscription to the letters of this one.</summary>
-    public static string NameOf(string subscription) => subscription + ".redrive";
+    // Letters from here on came after it was opened. Records that die again at once would keep a redrive going for ever.
+    private long _end;
 
     /// <summary>The topic of a subscription's letters, by its settings; null if it has none.</summary>
     public static string? TopicOf(IEnumerable<KeyValuePair<string, string>> settings) =>
@@ -63,7 +65,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
 
         var worker = new Worker(access, _name, Options);
         await using var closing = worker.ConfigureAwait(false);
-        while (await worker.ReceiveAsync(BatchMax, TimeSpan.Zero, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
+        while (await ReceiveInOrderAsync(worker, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
             foreach (var letter in received.Where(letter => IsOurs(letter.Record)))
             {
@@ -72,10 +74,10 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         }
     }
 
-    /// <summary>Takes the next letters, up to so many; none once there are no more.</summary>
+    /// <summary>Takes the next letters in their order, up to so many; none once there are no more.</summary>
     public async Task<IReadOnlyList<LeasedRecord>> TakeAsync(Worker worker, int recordsMax, CancellationToken cancellationToken)
     {
-        while (await worker.ReceiveAsync(recordsMax, TimeSpan.Zero, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
+        while (await NextAsync(worker, recordsMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
             var byOwner = received.ToLookup(letter => IsOurs(letter.Record));
             await FinishAsync(worker, [.. byOwner[false]], cancellationToken).ConfigureAwait(false);
@@ -88,7 +90,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         return [];
     }
 
-    /// <summary>Has the letters come as work.</summary>
+    /// <summary>Has the letters come as work that are there by now.</summary>
     public async Task<Worker> OpenAsync(CancellationToken cancellationToken)
     {
         var topic = await FindTopicAsync(cancellationToken).ConfigureAwait(false);
@@ -105,8 +107,48 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
             // By an earlier call.
         }
 
+        // Brokers write all letters to the first partition.
+        var ends = await access.RetryAsync(
+            token => new OffsetLookup(access).FindAsync(topic, [0], OffsetLookup.Latest, token), cancellationToken).ConfigureAwait(false);
+        _end = ends[0].Offset;
         return new Worker(access, _name, Options);
     }
+
+    /// <summary>
+    /// Letters that earlier runs gave back come before all others, but in the order in which that happened. So all of them are received
+    /// before any is used: no more than may be in flight.
+    /// </summary>
+    private static async Task<Queue<LeasedRecord>> ReceiveInOrderAsync(Worker worker, CancellationToken cancellationToken)
+    {
+        List<LeasedRecord> letters = [];
+        IReadOnlyList<LeasedRecord> received;
+        do
+        {
+            received = await worker.ReceiveAsync(BatchMax, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+            letters.AddRange(received);
+        }
+        while (received.Count > 0 && received.All(static letter => letter.Deliveries > 1));
+
+        return new(letters.OrderBy(static letter => letter.Record.Offset.Value));
+    }
+
+    private async Task<List<LeasedRecord>> NextAsync(Worker worker, int recordsMax, CancellationToken cancellationToken)
+    {
+        if (_received.Count == 0)
+        {
+            _received = await ReceiveInOrderAsync(worker, cancellationToken).ConfigureAwait(false);
+        }
+
+        List<LeasedRecord> next = [];
+        while (next.Count < recordsMax && _received.TryPeek(out var letter) && !IsLate(letter.Record))
+        {
+            next.Add(_received.Dequeue());
+        }
+
+        return next;
+    }
+
+    private bool IsLate(ConsumedRecord letter) => letter.Partition.Partition == 0 && letter.Offset.Value >= _end;
 
     /// <summary>Several subscriptions may have one topic for their letters.</summary>
     private bool IsOurs(ConsumedRecord letter) => letter.GetHeader(LetterHeaders.Subscription) == subscription;

@@ -17,7 +17,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         while (_redriven < options.RecordsMax
             && await _letters.TakeAsync(worker, BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
-            LeasedRecord[] chosen = [.. received.Where(letter => options.Where(letter.Record)).Take(BatchMax)];
+            LeasedRecord[] chosen = [.. received.Where(letter => options.Where(letter.Record))];
             var done = await (options.Copies
                 ? CopyAsync(chosen, cancellationToken)
                 : _originals.RedeliverAsync(chosen, cancellationToken)).ConfigureAwait(false);

@@ -85,6 +85,26 @@ public sealed class DeadLetterQueueTests : QueueTest
         Assert.Equal(30, result.Redriven);
     }
 
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Redrive_LettersComeMeanwhile_LeavesThem()
+    {
+        await DieAsync(2);
+        var (begun, gate) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        Subscription.SettleGate = gate.Task;
+        var redriving = Client.Admin.RedriveAsync("s", new RedriveOptions { Where = NoteBegun }, Cancelled);
+        await begun.Task;
+        await DieAsync(1);
+        gate.SetResult();
+        Assert.Equal(new RedriveResult(2, 0), await redriving);
+        Assert.Equal(["2"], await ReadAsync());
+
+        bool NoteBegun(ConsumedRecord letter)
+        {
+            begun.TrySetResult();
+            return true;
+        }
+    }
+
     [Fact]
     public async Task Purge_SomeLetters_GivesThemUpAndRedeliversNothing()
     {

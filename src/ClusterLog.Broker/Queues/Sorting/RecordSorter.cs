@@ -13,6 +13,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     private readonly List<SortedRecord> _records = [];
     private readonly RecordMemory _memory = new();
     private readonly bool _isByKey = task.Subscription.Settings.Order == QueueOrder.Key;
+    private readonly bool _isOfLetters = task.Subscription.IsOfLetters;
 
     // What the queue has passed already was filtered then.
     private readonly Filters.RecordFilter? _filter = task.Gap.IsNew ? task.Subscription.Filter : null;
@@ -119,7 +120,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     {
         if (record.Offset >= _end && record.Offset < task.Gap.End)
         {
-            _records.Add(record);
+            _records.Add(_isOfLetters ? record with { Priority = 0 } : record);
         }
     }
 

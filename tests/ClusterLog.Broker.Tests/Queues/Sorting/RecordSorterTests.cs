@@ -39,6 +39,18 @@ public sealed class RecordSorterTests
         Assert.Equal([Hash, Hash, 0], read.Records.Select(static record => record.Key));
     }
 
+    [Theory]
+    [InlineData("mails.redrive", "", 0)]
+    [InlineData("mails.redrive", "dead", 7)]
+    [InlineData("mails", "", 7)]
+    public void Take_OfAnUrgentRecord_HeedsThatUnlessItIsALetterToRedrive(string name, string deadLetterTopic, byte priority)
+    {
+        var task = TaskOf(Settings with { DeadLetterTopic = deadLetterTopic }, BacklogNeed.News, end: 13);
+        using var sorter = new RecordSorter(task with { Subscription = task.Subscription with { Name = name } });
+        sorter.Take(new LogEntry(new(2), new(1), EntryKind.Data, 10, 3, 0, Batch()));
+        Assert.Equal(priority, sorter.ToRead().Records[0].Priority);
+    }
+
     [Fact]
     public void Take_OfABatchThatCannotBeRead_TakesItsRecordsAsAnyOthers()
     {
