@@ -52,6 +52,11 @@ public sealed partial class Producer
             return AcceptUntracedAsync(record.Schedule(_access.Time.GetUtcNow()), handler, cancellationToken);
         }
 
+        if (Options.WriteKeyHashes && record is { Key: { } key, Delivery.KeyHash: 0 })
+        {
+            return AcceptUntracedAsync(record with { Delivery = record.Delivery.WithHashOf(key.Span) }, handler, cancellationToken);
+        }
+
         var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers);
         var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
         if (bytesMax > Options.RecordBytesMax)

@@ -63,6 +63,12 @@ public sealed class ProducerOptions
     /// </summary>
     public bool ReportBacklog { get; set; }
 
+    /// <summary>
+    /// Whether batches tell a hash of each key at their head, for 9 bytes a record: brokers then need not decompress and open them for
+    /// subscriptions with <c>order=key</c>. The order is the same without. Compacted topics refuse such batches. Default false.
+    /// </summary>
+    public bool WriteKeyHashes { get; set; }
+
     /// <summary>The most bytes of one encoded record; default 1 MiB. A larger one fails in the call.</summary>
     public int RecordBytesMax { get; set; } = ProtocolLimits.RecordBytesMax;
 

@@ -28,6 +28,22 @@ public sealed class SortedQueuesTests
     }
 
     [Fact]
+    public async Task Key_OfProducersWithHashesAndWithout_IsTheSame()
+    {
+        await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["orders"] }, Cancelled);
+        await using var client = await SubscribeAsync(cluster, ("order", "key"));
+        await using var hashing = client.CreateProducer(new ProducerOptions { WriteKeyHashes = true });
+        await ProduceAsync(client, Record("a1", "a"));
+        await Task.WhenAll(hashing.ProduceAsync(Record("a2", "a"), Cancelled), hashing.ProduceAsync(Record("b1", "b"), Cancelled));
+        await ProduceAsync(client, Record("b2", "b"));
+        await using var worker = client.OpenWorker("work");
+        var first = await worker.ReceiveAsync(10, cancellationToken: Cancelled);
+        Assert.Equal(["a1", "b1"], Values(first));
+        await worker.AckAsync(first, Cancelled);
+        Assert.Equal(["a2", "b2"], Values(await worker.ReceiveAsync(10, cancellationToken: Cancelled)));
+    }
+
+    [Fact]
     public async Task Receive_ThatDoesNotWait_FindsWhatIsThere()
     {
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["orders"] }, Cancelled);

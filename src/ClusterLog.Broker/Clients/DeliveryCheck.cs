@@ -29,15 +29,15 @@ internal static class DeliveryCheck
         {
             return new(
                 ErrorCode.FeatureLevelTooLow,
-                $"the cluster's feature level is {snapshot.FeatureLevel}, and message ids need {FeatureLevel.QueueControl}: "
+                $"the cluster's feature level is {snapshot.FeatureLevel}, and key hashes and message ids need {FeatureLevel.QueueControl}: "
                 + FeatureGate.WhoHoldsBack(snapshot, FeatureLevel.QueueControl));
         }
 
         return topic.Cleanup.HasFlag(CleanupPolicy.Compact)
             ? new(
                 ErrorCode.InvalidBatch,
-                "the topic is compacted, and keeps the latest record of each key: message ids, priorities, delays and routing keys are "
-                + "for topics that keep all records")
+                "the topic is compacted, and keeps the latest record of each key: key hashes, message ids, priorities, delays and routing "
+                + "keys are for topics that keep all records")
             : BatchValidation.Valid;
     }
 }

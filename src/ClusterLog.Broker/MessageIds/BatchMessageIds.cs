@@ -7,12 +7,12 @@ namespace ClusterLog.Broker.MessageIds;
 /// <summary>The message ids of a batch as digests, which is what they are compared by. Pure.</summary>
 internal static class BatchMessageIds
 {
-    /// <summary>Those of a batch that was found good; null where it has no place for any.</summary>
+    /// <summary>Those of a batch that was found good; null where it has no place for any, or only for the sake of key hashes.</summary>
     /// <inheritdoc cref="Read(in RecordBatchHeader, DeliveryBlock)" path="/returns"/>
     public static KeyDigest[]? TryRead(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
         DeliveryBlock.MayHaveMessageIds(batch, header)
         && DeliveryBlock.TryRead(batch, header, out var block, out _)
-        && block.HasMessageIds
+        && block is { HasMessageIds: true, HasKeyHashesWithoutIds: false }
             ? Read(header, block)
             : null;
 

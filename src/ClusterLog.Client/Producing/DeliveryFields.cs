@@ -42,6 +42,9 @@ internal static class DeliveryFields
     public static string? ToMessageId(this in DeliveryAttributes delivery) =>
         delivery.MessageId is { Length: > 0 } messageId ? messageId : null;
 
+    public static DeliveryAttributes WithHashOf(this in DeliveryAttributes delivery, ReadOnlySpan<byte> key) =>
+        delivery with { KeyHash = DeliveryAttributes.HashOf(key) };
+
     /// <summary>Rounded up to whole milliseconds: no record is to come early.</summary>
     public static DeliveryAttributes WithDeliverAt(this in DeliveryAttributes delivery, DateTimeOffset? deliverAt)
     {

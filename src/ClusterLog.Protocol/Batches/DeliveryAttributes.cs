@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
 namespace ClusterLog.Protocol.Batches;
 
 /// <summary>What a record says about its delivery as work. The default is a record that says nothing.</summary>
@@ -40,13 +43,27 @@ internal readonly record struct DeliveryAttributes(byte Priority, long NotBefore
         init => _messageId = OrNull(value);
     }
 
+    /// <summary>
+    /// What stands for the record's key, by <see cref="HashOf"/>; 0 for nothing. In a batch all records with keys have one, or none has.
+    /// </summary>
+    public ulong KeyHash { get; init; }
+
     /// <summary>Whether the record says nothing.</summary>
-    public bool IsNone => Priority == 0 && NotBefore == 0 && _routingKey is null && _messageId is null;
+    public bool IsNone => Priority == 0 && NotBefore == 0 && _routingKey is null && _messageId is null && KeyHash == 0;
+
+    /// <summary>The first 64 bits of a key's SHA-256, little-endian, and never 0. It is in logs, and must never change.</summary>
+    public static ulong HashOf(ReadOnlySpan<byte> key)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(key, hash);
+        return Math.Max(1, BinaryPrimitives.ReadUInt64LittleEndian(hash));
+    }
 
     /// <summary>
-    /// What a copy of the record says: it is due at once, and has no message id, by which it would be taken for the same.
+    /// What a copy of the record says: it is due at once, and has no message id, by which it would be taken for the same. Whether
+    /// its key has a hash is up to who writes its batch.
     /// </summary>
-    public DeliveryAttributes OfCopy() => this with { NotBefore = 0, MessageId = string.Empty };
+    public DeliveryAttributes OfCopy() => this with { NotBefore = 0, MessageId = string.Empty, KeyHash = 0 };
 
     private static string? OrNull(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

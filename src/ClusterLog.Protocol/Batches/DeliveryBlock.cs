@@ -13,11 +13,11 @@ namespace ClusterLog.Protocol.Batches;
 /// It stands where the records would begin, and they behind it; it is never compressed:
 /// <code>
 /// u32    blockBytes   little-endian: the bytes of the array
-/// array  [priorities, notBefore, routingKeys, messageIds?, producedCount?], of which later versions may append some
+/// array  [priorities, notBefore, routingKeys, messageIds?, producedCount?, keyHashes?], of which later versions may append some
 /// </code>
-/// The first four are columns: nil if no record has the attribute, one value if all have the same, or else an array with a value
-/// for each record that is in the batch, 0 or an empty text for those without. The last two are absent where they would say
-/// nothing. The produced count is that of the records that the producer sent, where the leader has left out duplicates.
+/// All but the count are columns: nil if no record has the attribute, one value if all have the same, or else an array with a value
+/// for each record that is in the batch, 0 or an empty text for those without. The last three are absent from where on they
+/// would say nothing. The produced count is that of the records that the producer sent, where the leader has left out duplicates.
 /// </remarks>
 internal sealed class DeliveryBlock
 {
@@ -32,6 +32,9 @@ internal sealed class DeliveryBlock
 
     /// <summary>The fields of a block whose batch was produced with more records.</summary>
     public const int FieldCountWithProduced = 5;
+
+    /// <summary>The fields of a block that has the hashes of keys.</summary>
+    public const int FieldCountWithKeyHashes = 6;
 
     private const byte ThreeFields = 0x90 | ColumnCount;
 
@@ -64,6 +67,14 @@ internal sealed class DeliveryBlock
     /// <summary>How many records the producer sent, where the leader has left out some; else 0.</summary>
     public int ProducedCount { get; private init; }
 
+    /// <summary>Whether it tells the keys of the records apart, so that these need not be opened for that.</summary>
+    public bool HasKeyHashes => KeyHashes.Length > 0;
+
+    /// <summary>Whether the place for message ids is empty, and there only since the hashes of keys stand behind it.</summary>
+    public bool HasKeyHashesWithoutIds => HasKeyHashes && MessageIds.Length == 0;
+
+    private ulong[] KeyHashes { get; init; } = [];
+
     private string[] MessageIds { get; init; } = [];
 
     /// <summary>What a record says.</summary>
@@ -73,6 +84,7 @@ internal sealed class DeliveryBlock
         : new(ValueOf(_priorities, recordIndex), ValueOf(_notBefore, recordIndex), ValueOf(_routingKeys, recordIndex)!)
         {
             MessageId = ValueOf(MessageIds, recordIndex)!,
+            KeyHash = ValueOf(KeyHashes, recordIndex),
         };
 
     /// <summary>Whether the batch has a block with more than three columns: a look at one byte, that most batches are spared.</summary>
@@ -142,8 +154,9 @@ internal sealed class DeliveryBlock
             HasMessageIds = appended > 0,
             MessageIds = appended > 0 ? ReadColumn(ref reader, recordCount, ReadMessageId) : [],
             ProducedCount = appended > 1 ? ReadProducedCount(ref reader, recordCount) : 0,
+            KeyHashes = appended > 2 ? ReadKeyHashes(ref reader, recordCount) : [],
         };
-        WireArray.SkipFields(ref reader, appended - (FieldCountWithProduced - ColumnCount));
+        WireArray.SkipFields(ref reader, appended - (FieldCountWithKeyHashes - ColumnCount));
         return block;
     }
 
@@ -224,6 +237,15 @@ internal sealed class DeliveryBlock
         }
 
         return produced;
+    }
+
+    /// <summary>Earlier versions store whatever stands here: what is no such column counts as none, and not as damage.</summary>
+    private static ulong[] ReadKeyHashes(ref MessagePackReader reader, int recordCount)
+    {
+        var attempt = reader;
+        var hashes = ReadColumn(ref attempt, recordCount, static (ref MessagePackReader column) => column.ReadUInt64());
+        reader.Skip();
+        return attempt.Ok ? hashes : [];
     }
 
     private static T? ValueOf<T>(T[] column, int recordIndex) => column.Length switch

@@ -8,11 +8,11 @@ namespace ClusterLog.Protocol.Batches;
 /// <summary>Collects what records say about their delivery, and writes it as a <see cref="DeliveryBlock"/>. One thread at a time.</summary>
 internal sealed class DeliveryBlockBuilder
 {
-    // What a record takes at most: in each column a byte, and beside it the rest of a long number and of two texts.
-    private const int RecordBytesMin = DeliveryBlock.FieldCountWithMessageIds;
+    // What a record takes at most: in each column a byte, and beside it the rest of two long numbers and of two texts.
+    private const int RecordBytesMin = DeliveryBlock.FieldCountWithMessageIds + 1;
     private const int NotBeforeBytesMax = 8;
     private const int TextHeaderBytesMax = 1;
-    private const int OverheadBytesMax = DeliveryBlock.LengthBytes + 1 + (DeliveryBlock.FieldCountWithProduced * 5);
+    private const int OverheadBytesMax = DeliveryBlock.LengthBytes + 1 + (DeliveryBlock.FieldCountWithKeyHashes * 5);
 
     private readonly List<DeliveryAttributes> _records = [];
 
@@ -30,7 +30,8 @@ internal sealed class DeliveryBlockBuilder
     /// <summary>The most bytes that what a record says adds to that.</summary>
     public static int BytesMaxOf(in DeliveryAttributes delivery) => delivery.IsNone
         ? 0
-        : NotBeforeBytesMax + TextBytesMaxOf(delivery.RoutingKey) + TextBytesMaxOf(delivery.MessageId);
+        : NotBeforeBytesMax + TextBytesMaxOf(delivery.RoutingKey) + TextBytesMaxOf(delivery.MessageId)
+            + (delivery.KeyHash == 0 ? 0 : sizeof(ulong));
 
     /// <summary>Takes what a record says. Those that say nothing need not be added.</summary>
     /// <param name="recordIndex">Its place in the batch, behind that of the last one that was added.</param>
@@ -67,11 +68,13 @@ internal sealed class DeliveryBlockBuilder
         Fill(recordCount);
         var output = new ArrayBufferWriter<byte>(BytesMaxOf(recordCount) + AttributeBytesMax);
         var writer = new MessagePackWriter(output);
+        var hasKeyHashes = _records.Exists(static record => record.KeyHash != 0);
         writer.WriteArrayHeader(
-            producedCount > 0 ? DeliveryBlock.FieldCountWithProduced
+            hasKeyHashes ? DeliveryBlock.FieldCountWithKeyHashes
+            : producedCount > 0 ? DeliveryBlock.FieldCountWithProduced
             : hasMessageIds ? DeliveryBlock.FieldCountWithMessageIds
             : DeliveryBlock.ColumnCount);
-        if (isAboutDelivery && hasMessageIds && _records.TrueForAll(static record => (record with { MessageId = "" }).IsNone))
+        if (isAboutDelivery && hasMessageIds && _records.TrueForAll(static record => (record with { MessageId = "", KeyHash = 0 }).IsNone))
         {
             // The priority of them all: three times nil would be a block of message ids alone.
             writer.Write((byte)0);
@@ -83,14 +86,19 @@ internal sealed class DeliveryBlockBuilder
 
         WriteColumn(ref writer, record => record.NotBefore, 0L, (ref writer, value) => writer.Write(value));
         WriteColumn(ref writer, record => record.RoutingKey, string.Empty, (ref writer, value) => writer.Write(value));
-        if (hasMessageIds)
+        if (hasMessageIds || hasKeyHashes)
         {
             WriteColumn(ref writer, record => record.MessageId, string.Empty, (ref writer, value) => writer.Write(value));
         }
 
-        if (producedCount > 0)
+        if (producedCount > 0 || hasKeyHashes)
         {
             writer.Write(producedCount);
+        }
+
+        if (hasKeyHashes)
+        {
+            WriteColumn(ref writer, record => record.KeyHash, 0UL, (ref writer, value) => writer.Write(value));
         }
 
         writer.Flush();

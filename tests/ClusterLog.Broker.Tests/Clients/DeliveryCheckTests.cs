@@ -53,6 +53,10 @@ public sealed class DeliveryCheckTests
         Assert.Equal(ErrorCode.InvalidBatch, refused.Code);
         Assert.Contains("the topic is compacted", refused.Message, StringComparison.Ordinal);
 
+        await using var hashing = client.CreateProducer(new ProducerOptions { WriteKeyHashes = true });
+        refused = await Assert.ThrowsAsync<ClusterLogException>(() => hashing.ProduceAsync(ProducerRecord.Deletion("latest", new byte[1]), Cancelled));
+        Assert.Contains("key hashes", refused.Message, StringComparison.Ordinal);
+
         await producer.ProduceAsync(record with { Topic = "work" }, Cancelled);
         var read = new List<ConsumedRecord>();
         await foreach (var one in client.ConsumeAsync(new ConsumeOptions { Topic = "work", UntilEnd = true }, Cancelled))

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Compaction;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -6,7 +5,7 @@ namespace ClusterLog.Broker.Queues.Sorting;
 
 /// <summary>
 /// Goes through batches for a <see cref="SortTask"/>: whose business the records are, and what decides when they come. Opens the batches
-/// only where keys or headers matter. One thread at a time.
+/// only where headers matter, or keys of which they have no hashes. One thread at a time.
 /// </summary>
 internal sealed class RecordSorter(SortTask task) : IDisposable
 {
@@ -35,7 +34,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
         }
 
         var before = _records.Count;
-        if ((_isByKey || _filter is { NeedsRecords: true } ? OpenBatch(entry.Payload) : LookAtBatch(entry.Payload)) is { } problem)
+        if ((_filter is { NeedsRecords: true } ? OpenBatch(entry.Payload) : LookAtBatch(entry.Payload)) is { } problem)
         {
             // Work like any other, so that whoever gets it notices.
             Problem ??= $"batch at offset {entry.BaseOffset}: {problem}";
@@ -84,12 +83,17 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
             return problem;
         }
 
+        if (_isByKey && !deliveries.HasKeyHashes)
+        {
+            return OpenBatch(batch);
+        }
+
         for (var i = 0; i < header.RecordCount; i++)
         {
             var delivery = deliveries[i];
             if (_filter is null || _filter.IsRouted(delivery.RoutingKey))
             {
-                Add(new SortedRecord(header.BaseOffset + i, delivery.NotBefore, delivery.Priority));
+                Add(new SortedRecord(header.BaseOffset + i, delivery.NotBefore, delivery.Priority, _isByKey ? delivery.KeyHash : 0));
             }
         }
 
@@ -108,7 +112,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
         {
             if (_filter is null || _filter.Matches(record))
             {
-                var key = _isByKey && record.Key is { } bytes ? HashOf(bytes.Span) : 0;
+                var key = _isByKey ? KeyOf(record, reader.Deliveries) : 0;
                 Add(new SortedRecord(record.Offset, record.Delivery.NotBefore, record.Delivery.Priority, key));
             }
         }
@@ -124,6 +128,9 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
         }
     }
 
-    /// <summary>The first 64 bits of the key's SHA-256, little-endian. It is in logs, and must never change; 0 stands for no key.</summary>
-    private static ulong HashOf(ReadOnlySpan<byte> key) => Math.Max(1, KeyDigest.Of(key).High);
+    /// <summary>The block's word counts, true or not, so that a record has one key however it is read; 0 stands for none.</summary>
+    private static ulong KeyOf(in BatchRecord record, DeliveryBlock deliveries) =>
+        deliveries.HasKeyHashes ? record.Delivery.KeyHash
+        : record.Key is { } key ? DeliveryAttributes.HashOf(key.Span)
+        : 0;
 }

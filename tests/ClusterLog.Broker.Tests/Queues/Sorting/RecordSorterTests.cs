@@ -51,6 +51,25 @@ public sealed class RecordSorterTests
         Assert.Equal(priority, sorter.ToRead().Records[0].Priority);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("debug IS NULL")]
+    public void Take_ByKey_OfABatchWithHashes_GoesByThem_WhetherItIsOpenedOrNot(string filter)
+    {
+        var read = Read(Settings with { IsByKey = true, Filter = filter }, isNew: true, Batch(keyHash: 9), out _);
+        Assert.Equal([9UL, 9, 0], read.Records.Select(static record => record.Key));
+        Assert.All(Read(Settings with { Filter = filter }, isNew: true, Batch(keyHash: 9), out _).Records, static one => Assert.Equal(0UL, one.Key));
+    }
+
+    [Fact]
+    public void Take_ByKey_OfABatchWithHashes_DoesNotLookAtItsRecords()
+    {
+        var batch = Batch(keyHash: 9);
+        batch[^1] ^= 1;
+        Assert.Equal(9UL, Read(Settings with { IsByKey = true }, isNew: true, batch, out var problem).Records[0].Key);
+        Assert.Null(problem);
+    }
+
     [Fact]
     public void Take_OfABatchThatCannotBeRead_TakesItsRecordsAsAnyOthers()
     {
@@ -92,12 +111,12 @@ public sealed class RecordSorterTests
     }
 
     /// <summary>Records at the offsets 10 to 12.</summary>
-    private static byte[] Batch()
+    private static byte[] Batch(ulong keyHash = 0)
     {
         using var builder = new RecordBatchBuilder();
         var key = Encoding.UTF8.GetBytes("k");
-        builder.Append(1, key, "value"u8.ToArray(), delivery: new DeliveryAttributes(7, 5, "a"));
-        builder.Append(1, key, "value"u8.ToArray(), delivery: new DeliveryAttributes(0, 0, "b"));
+        builder.Append(1, key, "value"u8.ToArray(), delivery: new DeliveryAttributes(7, 5, "a") { KeyHash = keyHash });
+        builder.Append(1, key, "value"u8.ToArray(), delivery: new DeliveryAttributes(0, 0, "b") { KeyHash = keyHash });
         builder.Append(1, null, "value"u8.ToArray(), delivery: new DeliveryAttributes(0, 0, "a"));
         var batch = builder.Build(-1, -1, -1).ToArray();
         RecordBatchHeader.PatchBaseOffset(batch, 10);
