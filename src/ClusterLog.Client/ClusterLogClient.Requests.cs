@@ -30,6 +30,14 @@ public sealed partial class ClusterLogClient
     }
 
     /// <summary>
+    /// As <see cref="RequestAsync(string, ReadOnlyMemory{byte}, RequestOptions, CancellationToken)"/>, with nothing but a
+    /// <see cref="RequestOptions.Timeout"/>.
+    /// </summary>
+    public Task<ConsumedRecord> RequestAsync(
+        string topic, ReadOnlyMemory<byte> value, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        RequestAsync(topic, value, new RequestOptions { Timeout = timeout }, cancellationToken);
+
+    /// <summary>
     /// Gives requests of a subscription to a handler, and sends what it returns to who waits for it, until cancelled: as
     /// <see cref="WorkAsync"/> in everything else. A request is done once its reply is on the disks of a majority, or as safe as the topic of
     /// replies has it; so it may be worked on, and answered, more than once.

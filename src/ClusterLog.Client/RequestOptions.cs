@@ -17,7 +17,8 @@ public sealed record RequestOptions
 
     /// <summary>
     /// The topic that replies come by, which must exist; default <c>replies</c>. Many clients may share one: each reads one of its
-    /// partitions, from its first request on.
+    /// partitions, from its first request on. This chooses how durable the reply is: with the topic's <c>durability=disk</c> it is on the
+    /// disks of a majority before the request is done; with <c>memory</c> it waits for no disk, and may be lost if brokers fail together.
     /// </summary>
     public string ReplyTopic { get; init; } = "replies";
 

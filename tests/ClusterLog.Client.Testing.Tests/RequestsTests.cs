@@ -234,6 +234,22 @@ public sealed class RequestsTests : IAsyncLifetime
         Assert.Equal(("re apples", "re pears"), replies);
     }
 
+    [Fact]
+    public async Task Request_ByAnInboxOrADurableTopic_GetsItsReplyThere_AndTheDurableOneOutlastsTheBroker()
+    {
+        var inMemory = new CreateTopicOptions { Config = new Dictionary<string, string> { ["durability"] = "memory" } };
+        await _client.Admin.CreateTopicAsync("inbox", inMemory, Cancelled);
+        var replies = await RespondWhileAsync(EchoAsync, () => Task.WhenAll(
+            _client.RequestAsync("prices", "apples"u8.ToArray(), Patient with { ReplyTopic = "inbox" }, Cancelled),
+            _client.RequestAsync("prices", "pears"u8.ToArray(), Patient.Timeout, Cancelled)));
+        Assert.Equal([("inbox", "re apples"), ("replies", "re pears")], replies.Select(static reply => (reply.Topic, Text(reply))));
+
+        await _cluster.KillBrokerAsync();
+        await _cluster.StartBrokerAsync(cancellationToken: Cancelled);
+        var kept = await _client.ConsumeAsync(new ConsumeOptions { Topic = "replies", UntilEnd = true }, Cancelled).ToListAsync(Cancelled);
+        Assert.Equal(["re pears"], kept.Select(Text).Distinct());
+    }
+
     private static async Task<string> RequestAsync(ClusterLogClient client, string value) =>
         Text(await client.RequestAsync("prices", Encoding.UTF8.GetBytes(value), Patient, Cancelled));
 
