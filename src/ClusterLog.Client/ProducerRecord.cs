@@ -20,8 +20,8 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
     public ReadOnlyMemory<byte>? Key { get; init; }
 
     /// <summary>
-    /// The partition; null for that of the key's hash, or without a key for one partition at a time, another with each
-    /// batch.
+    /// The partition; null for that of the key's hash, or else of the message id's, or without either for one partition at a time,
+    /// another with each batch.
     /// </summary>
     public int? Partition { get; init; }
 

@@ -67,6 +67,23 @@ public sealed class MessageIdClusterTests
     }
 
     [Fact]
+    public async Task Ids_WhenTheTopicGetsMorePartitions_CountAnewOnceWhereTheyGoToAnother()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await cluster.WaitUntilLevelAsync(FeatureLevel.QueueControl, Cancelled);
+        await using var client = cluster.CreateClient();
+        await CreateAsync(client);
+        var first = await SendAllAsync(client, "first");
+        await client.Admin.ResizeTopicAsync(Topic, partitions: 4, cancellationToken: Cancelled);
+
+        await using var later = cluster.CreateClient();
+        var second = await SendAllAsync(later, "second");
+        Assert.Equal(first.Zip(second, (one, other) => one.Partition == other.Partition), second.Select(report => report.IsDuplicate));
+        Assert.Equal(2, second.DistinctBy(report => report.IsDuplicate).Count());
+        Assert.All(await SendAllAsync(later, "third"), report => Assert.True(report.IsDuplicate));
+    }
+
+    [Fact]
     public async Task Window_OfATopic_IsRefusedAboveSevenDays_AndWithZeroEveryRecordIsStored()
     {
         await using var cluster = await TestCluster.StartAsync(1, Cancelled);
