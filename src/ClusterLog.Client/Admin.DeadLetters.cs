@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Client.Managing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 
@@ -8,23 +9,8 @@ namespace ClusterLog.Client;
 public sealed partial class Admin
 {
     /// <summary>Counts the dead letters that are left, of each subscription that may have any, ordered by name.</summary>
-    public async Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken = default)
-    {
-        var subscriptions = await ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
-        var counts = new List<DeadLetterSummary>();
-        foreach (var subscription in subscriptions)
-        {
-            if (DeadLetterQueue.TopicOf(subscription.Settings) is { } topic)
-            {
-                var left = subscriptions.FirstOrDefault(one => one.Name == RedriveSubscription.NameOf(subscription.Name));
-                counts.Add(new DeadLetterSummary(subscription.Name, topic, left is null
-                    ? await CountAsync(topic, cancellationToken).ConfigureAwait(false)
-                    : left.Partitions.Sum(static one => one.Ready + one.InFlight + one.Waiting)));
-            }
-        }
-
-        return counts;
-    }
+    public Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken = default) =>
+        _access.RetryAsync(CountDeadLettersAsync, cancellationToken);
 
     /// <summary>
     /// Reads the dead letters of a subscription that are left, and ends. Headers that begin with <c>clusterlog.failed.</c> say what has
@@ -87,10 +73,18 @@ public sealed partial class Admin
         return count;
     }
 
-    private async Task<long> CountAsync(string topic, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<DeadLetterSummary>> CountDeadLettersAsync(CancellationToken cancellationToken)
     {
-        var earliest = await ListOffsetsAsync(topic, StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
-        var latest = await ListOffsetsAsync(topic, StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        return latest.Sum(static one => one.Offset!.Value.Value) - earliest.Sum(static one => one.Offset!.Value.Value);
+        var counts = new List<DeadLetterSummary>();
+        foreach (var subscription in await SubscriptionCollector.CollectAsync(_access, [], cancellationToken).ConfigureAwait(false))
+        {
+            if (DeadLetterQueue.TopicOf(subscription.Settings) is { } topic)
+            {
+                counts.Add(new DeadLetterSummary(subscription.Name, topic, subscription.DeadLetters
+                    ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"No leader tells of the dead letters in '{topic}' now.")));
+            }
+        }
+
+        return counts;
     }
 }

@@ -15,4 +15,10 @@ public sealed record SubscriptionDescription(
 {
     /// <summary>The partitions of which no leader answers now; they are missing in <see cref="Partitions"/>.</summary>
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
+
+    /// <summary>
+    /// Dead letters that wait in their topic, neither redriven nor purged; with those of others, where subscriptions share the topic. Null
+    /// if its leader does not answer now.
+    /// </summary>
+    public long? DeadLetters { get; init; }
 }

@@ -9,7 +9,7 @@ namespace ClusterLog.Client;
 /// <param name="HighWatermark">One past the last committed record.</param>
 /// <param name="InFlight">Records that somebody has.</param>
 /// <param name="Waiting">Records that were given back or have failed, and come again.</param>
-/// <param name="Dead">Records that are on their way to the dead letters.</param>
+/// <param name="Dead">Records that are on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.</param>
 public sealed record SubscriptionProgress(
     int Partition,
     Offset LowWatermark,

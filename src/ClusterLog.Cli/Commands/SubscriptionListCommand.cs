@@ -14,8 +14,8 @@ internal static class SubscriptionListCommand
             "List all subscriptions and how much is left of each",
             new("For people", "clusterlog subscription list"),
             new(
-                "Those with dead letters on their way",
-                "clusterlog subscription list -o json | jq -r '.subscriptions[] | select(.dead > 0).name'"));
+                "Those with dead letters",
+                "clusterlog subscription list -o json | jq -r '.subscriptions[] | select(.deadLetters > 0).name'"));
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));
         return command;

@@ -16,6 +16,7 @@ internal sealed record SubscriptionJson(
     long Waiting,
     long Dead,
     long Parked,
+    long? DeadLetters,
     double? OldestSeconds,
     SubscriptionActivityJson LastMinute,
     IReadOnlyList<SubscriptionPartitionJson> Partitions,
@@ -32,6 +33,7 @@ internal sealed record SubscriptionJson(
         subscription.Partitions.Sum(static one => one.Waiting),
         subscription.Partitions.Sum(static one => one.Dead),
         subscription.Partitions.Sum(static one => one.Parked),
+        subscription.DeadLetters,
         subscription.Partitions.Max(static one => one.TimeLag)?.TotalSeconds,
         SubscriptionActivityJson.From(SubscriptionText.LastMinute(subscription.Partitions)),
         [

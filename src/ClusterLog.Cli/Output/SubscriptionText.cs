@@ -18,10 +18,10 @@ internal static class SubscriptionText
             return "No subscriptions.\n";
         }
 
-        var table = new TextTable(["SUBSCRIPTION", "TOPIC", .. Figures]);
+        var table = new TextTable(["SUBSCRIPTION", "TOPIC", .. Figures, ">DEAD LETTERS"]);
         foreach (var subscription in subscriptions)
         {
-            table.Add([subscription.Name, subscription.Topic, .. Row(subscription.Partitions)]);
+            table.Add([subscription.Name, subscription.Topic, .. Row(subscription.Partitions), Letters(subscription)]);
         }
 
         var text = new StringBuilder();
@@ -44,6 +44,7 @@ internal static class SubscriptionText
 
         table.Add(["all", .. Row(subscription.Partitions)]);
         table.AppendTo(text, palette);
+        text.Append("Dead letters that wait: ").Append(Letters(subscription)).Append('\n');
         text.Append(Describe(LastMinute(subscription.Partitions))).Append('\n');
         if (subscription.Unanswered.Count > 0)
         {
@@ -104,6 +105,9 @@ internal static class SubscriptionText
         return $"Last minute: {produced} came, {HumanFormat.Count(lately.Acked)} done{time}, {HumanFormat.Count(lately.Failed)} failed; "
             + $"{HumanFormat.Count(lately.Delivered)} handed out, {HumanFormat.Count(lately.Redelivered)} of them again.";
     }
+
+    private static string Letters(SubscriptionDescription subscription) =>
+        subscription.DeadLetters is { } count ? TopicText.Number(count) : TopicText.Unknown;
 
     private static Cell[] Row(IReadOnlyList<SubscriptionProgress> partitions) =>
     [

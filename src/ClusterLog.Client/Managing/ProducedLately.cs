@@ -9,14 +9,18 @@ internal static class ProducedLately
 {
     /// <summary>Adds that to subscriptions, as far as it can be told now.</summary>
     public static async Task<SubscriptionDescription[]> AddAsync(
-        ClusterAccess access, SubscriptionDescription[] subscriptions, DateTimeOffset now, CancellationToken cancellationToken)
+        ClusterAccess access,
+        ClusterSnapshot topics,
+        SubscriptionDescription[] subscriptions,
+        DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
         var since = now.AddMinutes(-1).ToUnixTimeMilliseconds();
         var partitions = subscriptions
             .SelectMany(static one => one.Partitions.Select(static partition => new TopicPartition(partition.Topic, partition.Partition)))
             .Distinct();
         var found = await new OffsetLookup(access)
-            .FindEachAsync(partitions.Select(one => new ListOffsetsPartition(one.Topic, one.Partition, since)), cancellationToken)
+            .FindEachAsync(topics, partitions.Select(one => new ListOffsetsPartition(one.Topic, one.Partition, since)), cancellationToken)
             .ConfigureAwait(false);
         var firsts = found.Where(static one => one.Error is null).ToDictionary(static one => one.Id, static one => one.Offset);
         return Array.ConvertAll(subscriptions, subscription => subscription with

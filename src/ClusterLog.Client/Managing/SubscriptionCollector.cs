@@ -1,4 +1,6 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -13,7 +15,8 @@ internal static class SubscriptionCollector
         ClusterAccess access, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         var snapshot = await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        var answers = await Task.WhenAll(snapshot.Brokers.Values.Select(broker => AskAsync(access, broker, names, cancellationToken)))
+        string[] asked = [.. names, .. names.Select(RedriveSubscription.NameOf)];
+        var answers = await Task.WhenAll(snapshot.Brokers.Values.Select(broker => AskAsync(access, broker, asked, cancellationToken)))
             .ConfigureAwait(false);
         if (Array.TrueForAll(answers, static answer => answer.Response is null))
         {
@@ -32,8 +35,11 @@ internal static class SubscriptionCollector
             return [];
         }
 
-        var complete = await WithUnansweredAsync(access, subscriptions, cancellationToken).ConfigureAwait(false);
-        return await ProducedLately.AddAsync(access, complete, now, cancellationToken).ConfigureAwait(false);
+        var topics = await FindTopicsAsync(access, subscriptions, cancellationToken).ConfigureAwait(false);
+        subscriptions = Array.ConvertAll(subscriptions, one => WithUnanswered(one, topics));
+        subscriptions = await LettersLeft.AddAsync(access, topics, subscriptions, cancellationToken).ConfigureAwait(false);
+        var wanted = Array.FindAll(subscriptions, one => names.Count == 0 || names.Contains(one.Name));
+        return await ProducedLately.AddAsync(access, topics, wanted, now, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<(DescribeSubscriptionsResponse? Response, ClusterLogException? Error)> AskAsync(
@@ -106,16 +112,20 @@ internal static class SubscriptionCollector
         return progress with { OldestTimestamp = oldest, TimeLag = now > oldest ? now - oldest : TimeSpan.Zero };
     }
 
-    /// <summary>Only of patterns do brokers say how many partitions there are.</summary>
-    private static async Task<SubscriptionDescription[]> WithUnansweredAsync(
+    /// <summary>Their topics and those of their letters, of which the client may never have heard.</summary>
+    private static async Task<ClusterSnapshot> FindTopicsAsync(
         ClusterAccess access, SubscriptionDescription[] subscriptions, CancellationToken cancellationToken)
     {
-        var request = new MetadataRequest(
-            [.. subscriptions.Select(static subscription => subscription.Topic).Where(static topic => !TopicName.IsPattern(topic)).Distinct()]);
-        var metadata = await access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(request, cancellationToken).ConfigureAwait(false);
-        var topics = metadata.Topics.ToDictionary(static topic => topic.Name);
-        return Array.ConvertAll(subscriptions, subscription => topics.TryGetValue(subscription.Topic, out var topic)
-            ? subscription with { Unanswered = FindUnanswered(PartitionsOf(topic.Name, topic.Partitions.Count), subscription.Partitions) }
-            : subscription);
+        var names = subscriptions.Select(static one => one.Topic).Where(static topic => !TopicName.IsPattern(topic))
+            .Union(subscriptions.SelectMany(static one => one.Partitions).Select(static partition => partition.Topic))
+            .Union(subscriptions.Select(static one => DeadLetterQueue.TopicOf(one.Settings)).OfType<string>());
+        return ClusterSnapshot.Empty.With(
+            await access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(new([.. names]), cancellationToken).ConfigureAwait(false));
     }
+
+    /// <summary>Only of patterns do brokers say how many partitions there are.</summary>
+    private static SubscriptionDescription WithUnanswered(SubscriptionDescription subscription, ClusterSnapshot topics) =>
+        topics.FindTopic(subscription.Topic) is { } topic
+            ? subscription with { Unanswered = FindUnanswered(PartitionsOf(topic.Name, topic.Partitions.Count), subscription.Partitions) }
+            : subscription;
 }

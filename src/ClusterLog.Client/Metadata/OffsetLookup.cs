@@ -57,10 +57,13 @@ internal sealed class OffsetLookup
     }
 
     /// <summary>The same, but what one partition has no answer for does not keep the others from being told.</summary>
+    public Task<IReadOnlyList<FoundOffset>> FindEachAsync(IEnumerable<ListOffsetsPartition> positions, CancellationToken cancellationToken) =>
+        FindEachAsync(_access.Metadata.Current, positions, cancellationToken);
+
+    /// <summary>The same by the leaders that a snapshot names, for topics that the client does not follow.</summary>
     public async Task<IReadOnlyList<FoundOffset>> FindEachAsync(
-        IEnumerable<ListOffsetsPartition> positions, CancellationToken cancellationToken)
+        ClusterSnapshot snapshot, IEnumerable<ListOffsetsPartition> positions, CancellationToken cancellationToken)
     {
-        var snapshot = _access.Metadata.Current;
         var calls = positions
             .GroupBy(position => snapshot.FindLeader(IdOf(position))?.Address)
             .SelectMany(static group => group.Chunk(PositionsPerRequest).Select(chunk => (Leader: group.Key, Positions: chunk)))

@@ -32,6 +32,7 @@ public sealed class SubscriptionTests
         ])
     {
         Unanswered = [new TopicPartition("orders", 1)],
+        DeadLetters = 17,
     };
 
     [Fact]
@@ -79,6 +80,7 @@ public sealed class SubscriptionTests
             orders.eu/0       8        0          0        0     0       0     0 s
             orders.eu/12      1        0          0        0     0       0     0 s
             all               9        0          0        0     0       0     0 s
+            Dead letters that wait: ?
             Last minute: ? came, 0 done, 0 failed; 0 handed out, 0 of them again.
             Nobody tells of 1 partition now: orders.us/0.
 
@@ -96,8 +98,8 @@ public sealed class SubscriptionTests
         using var runner = NewRunner();
         Assert.Equal(0, await runner.RunAsync("subscription", "list"));
         Assert.Equal(
-            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  WAITING  DEAD  PARKED      OLDEST\n"
-            + "mails         orders   1003       20         10        5     1       2  3 min 05 s\n",
+            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  WAITING  DEAD  PARKED      OLDEST  DEAD LETTERS\n"
+            + "mails         orders   1003       20         10        5     1       2  3 min 05 s            17\n",
             runner.Output);
     }
 
@@ -115,6 +117,7 @@ public sealed class SubscriptionTests
                     0   1003       20         10        5     1       2  3 min 05 s
                     2      0        0          0        0     0       0         0 s
                   all   1003       20         10        5     1       2  3 min 05 s
+            Dead letters that wait: 17
             Last minute: 4,200 came, 4,000 done after 40.0 ms on average, 5 failed; 1,500 handed out, 20 of them again.
             Nobody tells of 1 partition now: 1.
 
@@ -134,6 +137,7 @@ public sealed class SubscriptionTests
             (1003, 20, 10, 5, 1, 2, 185),
             (Number(root, "ready"), Number(root, "delayed"), Number(root, "inFlight"), Number(root, "waiting"), Number(root, "dead"),
                 Number(root, "parked"), Number(root, "oldestSeconds")));
+        Assert.Equal(17, Number(root, "deadLetters"));
         Assert.Equal("orders/1", root.GetProperty("unanswered")[0].GetString());
         Assert.Equal(
             (4200, 4000, 0.04),

@@ -1,0 +1,47 @@
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Managing;
+
+/// <summary>
+/// Finds out how many dead letters of subscriptions wait in their topics: those that the <see cref="RedriveSubscription"/> has not done, or
+/// without one all that there are.
+/// </summary>
+internal static class LettersLeft
+{
+    /// <summary>Adds that to subscriptions, as far as it can be told now. Those to their letters have to be among them.</summary>
+    public static async Task<SubscriptionDescription[]> AddAsync(
+        ClusterAccess access, ClusterSnapshot topics, SubscriptionDescription[] subscriptions, CancellationToken cancellationToken)
+    {
+        var byName = subscriptions.ToDictionary(static one => one.Name);
+        var positions = subscriptions.Where(one => !byName.ContainsKey(RedriveSubscription.NameOf(one.Name)))
+            .Select(static one => DeadLetterQueue.TopicOf(one.Settings)).OfType<string>().Distinct()
+            .SelectMany(topic => EndsOf(topics, topic));
+        var found = await new OffsetLookup(access).FindEachAsync(topics, positions, cancellationToken).ConfigureAwait(false);
+        var ends = found.ToLookup(static one => one.Id.Topic);
+        return Array.ConvertAll(subscriptions, one => one with
+        {
+            DeadLetters = DeadLetterQueue.TopicOf(one.Settings) is not { } topic ? 0
+                : byName.TryGetValue(RedriveSubscription.NameOf(one.Name), out var redrive) ? CountUndone(redrive)
+                : CountBetween([.. ends[topic]]),
+        });
+    }
+
+    private static IEnumerable<ListOffsetsPartition> EndsOf(ClusterSnapshot topics, string topic)
+    {
+        foreach (var partition in topics.FindTopic(topic)?.Partitions ?? [])
+        {
+            yield return new(topic, partition.Partition, OffsetLookup.Earliest);
+            yield return new(topic, partition.Partition, OffsetLookup.Latest);
+        }
+    }
+
+    private static long? CountUndone(SubscriptionDescription redrive) =>
+        redrive.Unanswered.Count > 0 ? null : redrive.Partitions.Sum(static one => one.Ready + one.InFlight + one.Waiting);
+
+    private static long? CountBetween(FoundOffset[] ends) => Array.Exists(ends, static one => one.Error is not null)
+        ? null
+        : ends.Sum(static one => one.Asked.Timestamp == OffsetLookup.Latest ? one.Offset : -one.Offset);
+}
