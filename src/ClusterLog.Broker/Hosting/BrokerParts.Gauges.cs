@@ -22,7 +22,7 @@ internal sealed partial class BrokerParts
         Survey = new MetricsSurvey(
             Shards,
             new GroupLagSurvey(Options.BrokerId, Shards, Leaders, Mesh, Lags, Time),
-            new QueueSurvey(Shards, Lags, Time),
+            new QueueSurvey(Shards, Lags, () => Metadata.Snapshot, Time),
             Time,
             logger);
         Exporter.Prepare = Survey.RefreshAsync;

@@ -6,6 +6,7 @@ namespace ClusterLog.Broker.Partitions;
 internal sealed partial class Partition
 {
     private PartitionQueues? _queues;
+    private ArrivalRate? _arrivals;
 
     /// <summary>
     /// The offset of the first batch that says how its records are to be delivered, as not before some time; <see cref="long.MaxValue"/>
@@ -15,6 +16,19 @@ internal sealed partial class Partition
 
     /// <summary>Made when they are first needed: most partitions have none.</summary>
     public PartitionQueues Queues => _queues ??= new PartitionQueues(this);
+
+    /// <summary>How many records have come in the last minute, while there were subscriptions.</summary>
+    public long ProducedLastMinute => _arrivals?.LastMinute(UnixNow) ?? 0;
+
+    private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private void CountArrivals(int records, long timestamp)
+    {
+        if (!Address.Subscriptions.IsEmpty)
+        {
+            (_arrivals ??= new ArrivalRate()).Add(records, timestamp, UnixNow);
+        }
+    }
 
     private void RestoreQueues(QueueTable? table)
     {

@@ -254,6 +254,7 @@ internal sealed partial class Partition : IPartitionMachine
             throw new InvalidDataException($"{Address}: entry {entry.Index} holds {batch.Length} bytes that are no record batch.");
         }
 
+        CountArrivals(header.OffsetCount, header.MaxTimestamp);
         Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
         SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
         Checksum = Crc32C.Append(Checksum, identity);

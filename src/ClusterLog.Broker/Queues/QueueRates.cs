@@ -6,8 +6,11 @@ namespace ClusterLog.Broker.Queues;
 /// </summary>
 internal sealed class QueueRates
 {
-    private const long PartMs = 10_000;
-    private const int Parts = 6;
+    /// <summary>The milliseconds that are counted together.</summary>
+    public const long PartMs = 10_000;
+
+    /// <summary>How many of those make a minute.</summary>
+    public const int Parts = 6;
 
     // Each with the number of its part of time; most queues never need them.
     private (long Number, QueueCounts Counts)[]? _parts;

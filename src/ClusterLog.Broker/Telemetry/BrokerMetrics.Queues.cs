@@ -65,10 +65,17 @@ internal sealed partial class BrokerMetrics
         Depth("waiting", "Records that have failed or were given back, and come again", static depth => depth.Waiting);
         Depth("dead", "Records on their way to the dead letters", static depth => depth.Dead);
         Depth("parked", "Dead letters that hold back the later records of their keys", static depth => depth.Parked);
-        Rate("delivered", "Records that workers were given", static counts => counts.Delivered);
-        Rate("redelivered", "Records that workers were given again", static counts => counts.Redelivered);
-        Rate("acked", "Records that workers have done", static counts => counts.Acked);
-        Rate("failed", "Records that have failed or whose lease ran out", static counts => counts.Failed + counts.Expired);
+        _meter.CreateObservableGauge(
+            Prefix + "subscription.dead_letters",
+            () => gauges.Read().Survey.LetterDepths.Select(static depth =>
+                new Measurement<long>(depth.Letters, Tags(depth.Subscription, depth.Topic))),
+            "{record}",
+            "Dead letters that were neither redriven nor purged, by subscription and topic; of those whose topic for them is led here.");
+        Rate("produced", "Records that have come, wanted by a filter or not", static depth => depth.Produced);
+        Rate("delivered", "Records that workers were given", static depth => depth.LastMinute.Delivered);
+        Rate("redelivered", "Records that workers were given again", static depth => depth.LastMinute.Redelivered);
+        Rate("acked", "Records that workers have done", static depth => depth.LastMinute.Acked);
+        Rate("failed", "Records that have failed or whose lease ran out", static depth => depth.LastMinute.Failed + depth.LastMinute.Expired);
         _meter.CreateObservableGauge(
             Prefix + "subscription.processing",
             () => gauges.Read().Survey.QueueDepths.Where(static depth => depth.LastMinute.Acked > 0).Select(static depth =>
@@ -93,13 +100,15 @@ internal sealed partial class BrokerMetrics
             "{record}",
             $"{description}, by subscription and topic; of partitions led here.");
 
-        void Rate(string name, string description, Func<QueueCounts, long> value) => _meter.CreateObservableGauge(
+        void Rate(string name, string description, Func<QueueDepth, long> value) => _meter.CreateObservableGauge(
             Prefix + $"subscription.{name}.last_minute",
-            () => gauges.Read().Survey.QueueDepths.Select(depth => new Measurement<long>(value(depth.LastMinute), Tags(depth))),
+            () => gauges.Read().Survey.QueueDepths.Select(depth => new Measurement<long>(value(depth), Tags(depth))),
             "{record}",
             $"{description}, in the last minute, by subscription and topic; of partitions led here.");
     }
 
-    private static KeyValuePair<string, object?>[] Tags(in QueueDepth depth) =>
-        [new("subscription", depth.Subscription), new("topic", depth.Topic)];
+    private static KeyValuePair<string, object?>[] Tags(in QueueDepth depth) => Tags(depth.Subscription, depth.Topic);
+
+    private static KeyValuePair<string, object?>[] Tags(string subscription, string topic) =>
+        [new("subscription", subscription), new("topic", topic)];
 }

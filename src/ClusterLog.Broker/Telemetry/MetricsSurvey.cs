@@ -98,10 +98,12 @@ internal sealed class MetricsSurvey(ShardSet shards, GroupLagSurvey groups, Queu
         var replicas = ShardSurvey.Sum(await shards.AskAllAsync(ShardSurvey.Of));
         var (lags, hidden) = await lagging;
         var (depths, hiddenQueues) = await queueing;
+        var letters = await queues.CountLettersAsync();
         return replicas with
         {
             GroupLags = [.. lags.Take(BrokerMetrics.ShownMax)],
             GroupLagsHidden = hidden + Math.Max(0, lags.Count - BrokerMetrics.ShownMax),
+            LetterDepths = [.. letters.Take(BrokerMetrics.ShownMax)],
             QueueDepths = [.. depths.Take(BrokerMetrics.ShownMax)],
             QueueDepthsHidden = hiddenQueues + Math.Max(0, depths.Count - BrokerMetrics.ShownMax),
         };

@@ -2,13 +2,14 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry.GroupLags;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Telemetry;
 
 /// <summary>
 /// Finds out how much work subscriptions have left in the partitions that this broker leads. Safe to use from any thread.
 /// </summary>
-internal sealed class QueueSurvey(ShardSet shards, LagReader reader, TimeProvider time)
+internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<MetadataSnapshot> metadata, TimeProvider time)
 {
     /// <summary>The most queues that are looked at on one shard.</summary>
     private const int CountMax = 10_000;
@@ -27,6 +28,34 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, TimeProvide
             .Select(static partitions => partitions.Aggregate(static (one, other) => one + other))
             .OrderByDescending(static depth => depth.Oldest);
         return ([.. depths], found.Sum(static shard => shard.Hidden));
+    }
+
+    /// <summary>The subscriptions whose letters go to a partition that is led here, the one with the most first.</summary>
+    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
+    public async Task<IReadOnlyList<LetterDepth>> CountLettersAsync()
+    {
+        var snapshot = metadata();
+        var found = await shards.AskAllAsync(shard => CountLetters(shard, snapshot));
+        return [.. found.SelectMany(static shard => shard).OrderByDescending(static depth => depth.Letters)];
+    }
+
+    private static List<LetterDepth> CountLetters(Shard shard, MetadataSnapshot snapshot)
+    {
+        List<LetterDepth> depths = [];
+        foreach (var subscription in snapshot.Subscriptions.Values)
+        {
+            if (snapshot.FindPartition(subscription.Settings.DeadLetterTopic, 0) is { } target
+                && shard.Find(target.Group) is { IsReadyToServe: true, Machine: Partition letters })
+            {
+                var left = letters.Address.FindServed(RedriveSubscription.NameOf(subscription.Name)) is { } redrive
+                    && Look(letters, redrive).Depth is var depth
+                        ? depth.Ready + depth.Leased + depth.Waiting
+                        : letters.HighWatermark - letters.FirstOffset;
+                depths.Add(new LetterDepth(subscription.Name, subscription.Topic, left));
+            }
+        }
+
+        return depths;
     }
 
     // A producer's clock may be ahead of ours: then the record is new.
@@ -73,7 +102,8 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, TimeProvide
             queue.Runs.Dead,
             queue.Runs.Parked,
             TimeSpan.Zero,
-            partition.Queues.LastMinuteOf(queue));
+            partition.Queues.LastMinuteOf(queue),
+            partition.ProducedLastMinute);
         return new Position(new AskedOffset(partition.Address.Group, queue.LowWatermark), depth);
     }
 

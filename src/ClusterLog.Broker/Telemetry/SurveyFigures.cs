@@ -24,7 +24,13 @@ internal sealed record SurveyFigures
 
     /// <summary>Subscriptions, or queues where there are too many, that are left out of these.</summary>
     public int QueueDepthsHidden { get; init; }
+
+    /// <summary>The dead letters that wait in topics led here, the subscriptions with the most first.</summary>
+    public IReadOnlyList<LetterDepth> LetterDepths { get; init; } = [];
 }
+
+/// <summary>How many dead letters of a subscription to a topic were neither redriven nor purged.</summary>
+internal readonly record struct LetterDepth(string Subscription, string Topic, long Letters);
 
 /// <summary>Bytes of a topic's segments on this broker.</summary>
 internal readonly record struct TopicSize(string Topic, long Bytes);
@@ -51,6 +57,7 @@ internal readonly record struct GroupLag(string Group, string Topic, long Record
 /// <param name="Parked">Dead letters that hold back the later records of their keys.</param>
 /// <param name="Oldest">How old the first record is that is not done.</param>
 /// <param name="LastMinute">What has become of its records in the last minute.</param>
+/// <param name="Produced">How many records have come in that time, also those that a filter leaves out.</param>
 internal readonly record struct QueueDepth(
     string Subscription,
     string Topic,
@@ -61,7 +68,8 @@ internal readonly record struct QueueDepth(
     long Dead,
     long Parked,
     TimeSpan Oldest,
-    QueueCounts LastMinute)
+    QueueCounts LastMinute,
+    long Produced)
 {
     /// <summary>The same of more partitions.</summary>
     public static QueueDepth operator +(QueueDepth one, QueueDepth other) => one with
@@ -74,5 +82,6 @@ internal readonly record struct QueueDepth(
         Parked = one.Parked + other.Parked,
         Oldest = one.Oldest > other.Oldest ? one.Oldest : other.Oldest,
         LastMinute = one.LastMinute + other.LastMinute,
+        Produced = one.Produced + other.Produced,
     };
 }

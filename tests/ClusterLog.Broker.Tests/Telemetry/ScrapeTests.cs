@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Clients;
 using ClusterLog.Broker.Tests.Cluster;
@@ -17,6 +18,36 @@ public sealed partial class ScrapeTests
     private static readonly TimeSpan Age = TimeSpan.FromHours(3);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Scrape_OfSubscriptions_TellsWhatCameAndWhichLettersWait_AsANewClientDoes()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await cluster.WaitUntilLevelAsync(FeatureLevel.QueueControl, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("t", 1, cancellationToken: Cancelled);
+        (string Name, long Letters)[] subscriptions = [("untouched", Records), ("mended", Records - 2)];
+        await Task.WhenAll(subscriptions.Select(one => client.Admin.CreateSubscriptionAsync(one.Name, "t", cancellationToken: Cancelled)));
+        await using var producer = client.CreateProducer();
+        await Task.WhenAll(Enumerable.Range(0, Records).Select(_ => producer.ProduceAsync(new ProducerRecord("t"), Cancelled)));
+        foreach (var (name, _) in subscriptions)
+        {
+            await using var worker = client.OpenWorker(name);
+            await worker.RejectAsync(await worker.ReceiveAsync(Records, cancellationToken: Cancelled), "no", Cancelled);
+            await client.ConsumeAsync(new ConsumeOptions { Topic = $"{name}.dead" }, Cancelled).Take(Records).CountAsync(Cancelled);
+        }
+
+        await client.Admin.RedriveAsync("mended", new RedriveOptions { RecordsMax = 2 }, Cancelled);
+        await using var other = cluster.CreateClient();
+        foreach (var (name, letters) in subscriptions)
+        {
+            var tags = $"{{subscription=\"{name}\",topic=\"t\"}}";
+            var told = await ScrapeUntilAsync(cluster, all => all.ContainsKey($"subscription_dead_letters{tags}"));
+            Assert.Equal((letters, Records), (told[$"subscription_dead_letters{tags}"], told[$"subscription_produced_last_minute{tags}"]));
+            var described = await other.Admin.DescribeSubscriptionAsync(name, Cancelled);
+            Assert.Equal((letters, Records), (described.DeadLetters, described.Partitions[0].LastMinute.Produced));
+        }
+    }
 
     [Fact]
     public async Task Scrape_OfAGroupThatIsBehind_TellsRecordsAndAgeOfAllLeaders()
