@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using ClusterLog.Broker.Peers;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Peers;
 
