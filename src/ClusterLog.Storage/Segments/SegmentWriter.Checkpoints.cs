@@ -122,8 +122,12 @@ internal sealed partial class SegmentWriter
 
         if (after.Items.Count == 0)
         {
-            _active.Remove(group);
-            _closed.Remove(group);
+            // Those of other groups move meanwhile.
+            lock (_gate)
+            {
+                _active.Remove(group);
+                _closed.Remove(group);
+            }
         }
 
         Delete(

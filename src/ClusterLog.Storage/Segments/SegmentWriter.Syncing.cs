@@ -21,8 +21,8 @@ internal sealed partial class SegmentWriter
     private readonly SyncThreads _syncs;
     private long _unsyncedSince;
 
-    // The head of the queue. Where that is entries or a checkpoint, and room is not short, also those that come first of other groups.
-    // Of all else they pass only the starts of other groups.
+    // The head of the queue. Where that is entries, a checkpoint or a start, and room is not short, also those that come first of other
+    // groups. They pass nothing else.
     private void PeekTogether()
     {
         _together.Clear();
@@ -39,12 +39,12 @@ internal sealed partial class SegmentWriter
             for (var node = _queue.First; node is not null && _groupsSeen.Count < GroupsTogetherMax; node = node.Next)
             {
                 var write = node.Value;
-                if (bytes >= BytesTogetherMax || (!GoesTogether(write) && write.Start is null))
+                if (bytes >= BytesTogetherMax || !GoesTogether(write))
                 {
                     break;
                 }
 
-                if (_groupsSeen.Add(write.Progress.Group) && GoesTogether(write))
+                if (_groupsSeen.Add(write.Progress.Group))
                 {
                     _together.Add(node);
                     bytes += write.Bytes;
@@ -53,15 +53,16 @@ internal sealed partial class SegmentWriter
         }
     }
 
-    private static bool GoesTogether(in SegmentWrite write) => write.Entries is not null || write.Snapshot is not null;
+    private static bool GoesTogether(in SegmentWrite write) => write.Entries is not null || IsMostlySyncs(write);
+
+    // These touch nothing but what is their group's.
+    private static bool IsMostlySyncs(in SegmentWrite write) => write.Snapshot is not null || write.Start is not null;
 
     private void DoTogether()
     {
-        _together.FindAll(static node => node.Value.Snapshot is null).ForEach(node => Do(node.Value));
+        _together.FindAll(static node => !IsMostlySyncs(node.Value)).ForEach(node => Do(node.Value));
         SyncAppends();
-
-        // To save a checkpoint is little but syncs, and touches nothing but what is its group's.
-        _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
+        _syncs.Run(_together.FindAll(static node => IsMostlySyncs(node.Value)), node => Do(node.Value));
     }
 
     private void WriteBuffer(SegmentAppend append)
