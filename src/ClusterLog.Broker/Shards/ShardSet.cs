@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Shards;
@@ -70,6 +71,16 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
 
     private ShardInbox InboxOf(GroupId group) => _loops[IndexOf(group)].Shard.Inbox;
 
+    // Shards that rest take their turns on this thread, one after the other: an idle broker does little else than wake threads.
+    private void Tick(TickWork work)
+    {
+        foreach (var loop in _loops)
+        {
+            using var turn = FollowUps.Begin();
+            loop.Shard.Inbox.Post(work);
+        }
+    }
+
     private async Task TickAsync()
     {
         using var timer = new PeriodicTimer(_tick, _time);
@@ -79,7 +90,7 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
             while (await timer.WaitForNextTickAsync(_stopping.Token))
             {
                 work = work.Next();
-                PostToAll(work);
+                Tick(work);
             }
         }
         catch (OperationCanceledException)
