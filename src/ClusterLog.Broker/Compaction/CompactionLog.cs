@@ -21,6 +21,10 @@ internal static partial class CompactionLog
         long tombstones,
         double seconds);
 
+    [LoggerMessage(
+        5507, LogLevel.Debug, "Records that are done were taken out of {Partition}: {BytesBefore} bytes of closed segments became {BytesAfter}")]
+    public static partial void PartitionThinned(this ILogger logger, PartitionInfo partition, long bytesBefore, long bytesAfter);
+
     [LoggerMessage(5501, LogLevel.Warning, "{Partition} is not compacted for now: {Reason} It is tried again in {Interval}.")]
     public static partial void CompactionPutOff(
         this ILogger logger, PartitionInfo partition, string reason, TimeSpan interval);

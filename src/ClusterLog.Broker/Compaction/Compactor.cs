@@ -15,7 +15,7 @@ namespace ClusterLog.Broker.Compaction;
 /// never compacted. Each broker does so for itself; how far it has come is asked for by the partitions' leaders, who find
 /// out what may go for good (<see cref="HorizonKeeper"/>).
 /// </summary>
-internal sealed class Compactor : IAsyncDisposable
+internal sealed partial class Compactor : IAsyncDisposable
 {
     private readonly CompactionOptions _options;
     private readonly int _broker;
@@ -69,6 +69,7 @@ internal sealed class Compactor : IAsyncDisposable
 
         // Its memory is needed again only after a while.
         _map = null;
+        await ThinAllAsync(cancellationToken);
     }
 
     /// <summary>Compacts the partition that is worth it most. False when none is.</summary>
@@ -80,9 +81,17 @@ internal sealed class Compactor : IAsyncDisposable
         }
 
         var (chosen, log, step) = choice;
+        await TryRewriteAsync(chosen, () => CompactAsync(chosen, log, step, cancellationToken));
+        return true;
+    }
+
+    public ValueTask DisposeAsync() => _rounds.DisposeAsync();
+
+    private async Task TryRewriteAsync(PartitionInfo chosen, Func<Task> rewrite)
+    {
         try
         {
-            await CompactAsync(chosen, log, step, cancellationToken);
+            await rewrite();
         }
         catch (CorruptLogException damage)
         {
@@ -97,11 +106,7 @@ internal sealed class Compactor : IAsyncDisposable
         {
             PutOff(chosen, "Its log was cut meanwhile.");
         }
-
-        return true;
     }
-
-    public ValueTask DisposeAsync() => _rounds.DisposeAsync();
 
     private (PartitionInfo Partition, LogCompaction Log, CompactionStep Step)? Choose()
     {
@@ -156,10 +161,11 @@ internal sealed class Compactor : IAsyncDisposable
 
     private TimeSpan Now() => TimeSpan.FromMilliseconds(_time.GetMilliseconds());
 
+    private bool IsCompacted(PartitionInfo partition) => partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact) && MayRewrite(partition);
+
     // What is committed in the memory of a majority can be lost: a record that went in its favour would be lost with it.
-    private bool IsCompacted(PartitionInfo partition) =>
-        partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
-        && partition.Config.Durability == Durability.Disk
+    private bool MayRewrite(PartitionInfo partition) =>
+        partition.Config.Durability == Durability.Disk
         && !partition.IsDurabilityPending
         && !partition.RunningOn(_broker).IsNone;
 

@@ -20,7 +20,8 @@ namespace ClusterLog.Broker.Features;
 /// 8      record batches with a delivery block, and subscriptions that sort and filter records
 /// 9      message ids; limits of depth; subscriptions on patterns of topics, and ones that are sought
 /// 10     queues remember why records have failed before, for their dead letters
-/// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest; tokens by group for all new subscriptions
+/// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest; tokens by group for all new subscriptions;
+///        cleanup=acked frees records behind those that are not done
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.

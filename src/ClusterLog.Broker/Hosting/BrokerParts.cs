@@ -203,6 +203,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         ColdReads = ColdReads,
         Applied = Keys,
         Horizons = HorizonTable,
+        FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,
         OnDurabilityReached = OnDurabilityReached,

@@ -168,7 +168,7 @@ internal sealed class DepthGate(Partition partition)
         var end = partition.Replica.Log.NextOffset;
         return limited.Subscription is { } subscription
             ? partition.Queues.WaitingOf(subscription, end)
-            : new WaitingRecords(end - partition.StartOffset, partition.StartOffset);
+            : new WaitingRecords(partition.Freed.CountKept(partition.StartOffset, end), partition.StartOffset);
     }
 
     private bool IsFull(DepthLimits limits, WaitingRecords waiting, long unixNow) => waiting.Count > 0

@@ -25,6 +25,9 @@ internal sealed partial class Partition
             case QueueCommand queues:
                 Queues.Apply(entry, queues);
                 break;
+            case FreeCommand free:
+                Queues.Table.Free(free.Ranges, Queues.Bounds);
+                break;
             case MessageIdClockCommand clock:
                 MessageIds.Apply(clock);
                 break;

@@ -15,9 +15,17 @@ internal sealed partial class Partition
     /// <summary>The bytes of records that wait, as large as those from the first of them on are on average.</summary>
     public long BytesOf(WaitingRecords waiting)
     {
-        var records = Replica.Log.NextOffset - waiting.First;
-        return records <= 0 ? 0 : (long)((double)Replica.Log.BytesFrom(waiting.First) * waiting.Count / records);
+        var records = Freed.CountKept(waiting.First, Replica.Log.NextOffset);
+        return records <= 0 ? 0 : (long)((double)BytesFrom(waiting.First) * waiting.Count / records);
     }
+
+    /// <summary>
+    /// The bytes of the log from an offset on. Between records that are freed the others count as average ones: how much of that part a
+    /// replica has taken out of its files must not matter.
+    /// </summary>
+    public long BytesFrom(long offset) => offset < Freed.End
+        ? (Freed.CountKept(offset, Freed.End) * Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End)
+        : Replica.Log.BytesFrom(offset);
 
     /// <summary>When the batch with an offset was produced, in Unix milliseconds; null where it is not committed, or not known.</summary>
     public long? TimeAt(long offset) => TryFind(offset, out var entry) ? entry?.MaxTimestamp : Replica.Log.TimeOfNextOffset(offset);

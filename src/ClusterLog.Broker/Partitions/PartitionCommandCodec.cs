@@ -17,6 +17,7 @@ namespace ClusterLog.Broker.Partitions;
 /// 5 Queues     <see cref="QueueCommandCodec"/>
 /// 6 MessageIdClock [6, clockMs, keepMs]
 /// 7 Duplicates [7, producerId, epoch, baseSequence, recordCount, baseOffset]
+/// 8 Free       [8, [gap, count ...]]
 /// </code>
 /// </summary>
 internal static partial class PartitionCommandCodec
@@ -60,9 +61,11 @@ internal static partial class PartitionCommandCodec
             return queues;
         }
 
-        if (kind is MessageIdClock or Duplicates)
+        if (kind is MessageIdClock or Duplicates or Free)
         {
-            IPartitionCommand command = kind == MessageIdClock ? ReadMessageIdClock(ref reader, count) : ReadDuplicates(ref reader, count);
+            IPartitionCommand command = kind == MessageIdClock ? ReadMessageIdClock(ref reader, count)
+                : kind == Duplicates ? ReadDuplicates(ref reader, count)
+                : ReadFree(ref reader, count);
             error = reader.Error;
             return reader.Ok ? command : null;
         }

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
@@ -19,10 +18,12 @@ namespace ClusterLog.Broker.Partitions;
 ///  queues,                                                  <see cref="QueueTableCodec"/>; absent where there are none, unless
 ///                                                           more follows
 ///  deliveriesFrom,                                          absent where there is no such batch, unless more follows
-///  messageIds]                                              <see cref="MessageIdSpanCodec"/>; absent where none counts
+///  messageIds,                                              <see cref="MessageIds.MessageIdSpanCodec"/>; absent where none counts, or nil
+///                                                           where more follows
+///  [gap, count ...]]                                        <see cref="QueueTable.Freed"/>; absent where none are
 /// </code>
 /// </summary>
-internal static class PartitionStateCodec
+internal static partial class PartitionStateCodec
 {
     /// <summary>The version of the layout; raised when old fields change their meaning.</summary>
     public const byte Version = 1;
@@ -34,6 +35,7 @@ internal static class PartitionStateCodec
     private const int FieldCountWithQueues = 12;
     private const int FieldCountWithDeliveries = 13;
     private const int FieldCountWithMessageIds = 14;
+    private const int FieldCountWithFreed = 15;
     private const int ProducerFieldCount = 3;
     private const int BatchFieldCount = 3;
 
@@ -41,18 +43,20 @@ internal static class PartitionStateCodec
     {
         var output = new StateWriter();
         var writer = new MessagePackWriter(output);
-        var hasMessageIds = state.MessageIds is { IsEmpty: false };
+        var hasFreed = state.Queues is { Freed.IsEmpty: false };
+        var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        writer.WriteArrayHeader(
-            hasMessageIds ? FieldCountWithMessageIds
+        var count = hasFreed ? FieldCountWithFreed
+            : hasMessageIds ? FieldCountWithMessageIds
             : hasDeliveries ? FieldCountWithDeliveries
             : hasQueues ? FieldCountWithQueues
             : hasDurability ? FieldCountWithDurability
             : isAssigned ? FieldCountWithAssignment
-            : FieldCount);
+            : FieldCount;
+        writer.WriteArrayHeader(count);
         writer.Write(state.HighWatermark);
         writer.Write(state.StartOffset);
         writer.Write(state.Checksum);
@@ -77,21 +81,7 @@ internal static class PartitionStateCodec
             writer.Write((int)state.Durability.Durability);
         }
 
-        if (hasQueues)
-        {
-            QueueTableCodec.Write(ref writer, state.Queues ?? new QueueTable());
-        }
-
-        if (hasDeliveries)
-        {
-            writer.Write(state.DeliveriesFrom);
-        }
-
-        if (hasMessageIds)
-        {
-            MessageIdSpanCodec.Write(ref writer, state.MessageIds!);
-        }
-
+        WriteWhatIsWork(ref writer, count, state);
         writer.Flush();
         return output.Seal(StateEnvelope.Partition, Version);
     }
@@ -140,30 +130,6 @@ internal static class PartitionStateCodec
         return reader.Ok
             ? state
             : throw new InvalidDataException($"The captured state of a partition cannot be read. {reader.Error}");
-    }
-
-    private static PartitionState ReadWhatIsWork(ref MessagePackReader reader, int count, PartitionState state, ref int known)
-    {
-        if (count >= FieldCountWithQueues)
-        {
-            var queues = QueueTableCodec.Read(ref reader, state.StartOffset);
-            state = state with { Queues = queues.Count > 0 ? queues : null };
-            known = FieldCountWithQueues;
-        }
-
-        if (count >= FieldCountWithDeliveries)
-        {
-            state = state with { DeliveriesFrom = ReadDeliveriesFrom(ref reader, state.HighWatermark) };
-            known = FieldCountWithDeliveries;
-        }
-
-        if (count >= FieldCountWithMessageIds)
-        {
-            state = state with { MessageIds = MessageIdSpanCodec.Read(ref reader, state.HighWatermark) };
-            known = FieldCountWithMessageIds;
-        }
-
-        return state;
     }
 
     private static void WriteProducer(ref MessagePackWriter writer, ProducerState producer)

@@ -57,6 +57,18 @@ internal sealed class OffsetChunk
         ForgetIfFull();
     }
 
+    /// <summary>Puts the positions of another one into it.</summary>
+    public void Add(OffsetChunk other)
+    {
+        for (var word = 0; _bits is not null && word < Words; word++)
+        {
+            _bits[word] |= other._bits?[word] ?? ulong.MaxValue;
+        }
+
+        Count = CountIn(0, Size);
+        ForgetIfFull();
+    }
+
     /// <summary>How many positions of a range are in it.</summary>
     public int CountIn(int first, int end)
     {

@@ -46,6 +46,26 @@ internal sealed class OffsetSet
         }
     }
 
+    /// <summary>Adds all of another set.</summary>
+    public void Add(OffsetSet other)
+    {
+        foreach (var chunk in other._chunks)
+        {
+            var at = IndexOf(chunk.Number);
+            if (at == _chunks.Count || _chunks[at].Number != chunk.Number)
+            {
+                _chunks.Insert(at, new OffsetChunk(chunk.Number, chunk.Bits));
+            }
+            else
+            {
+                Tally(_chunks[at], -1);
+                _chunks[at].Add(chunk);
+            }
+
+            Tally(_chunks[at], 1);
+        }
+    }
+
     /// <summary>Adds a chunk behind all that there are.</summary>
     public void Append(OffsetChunk chunk)
     {

@@ -8,7 +8,7 @@ internal sealed partial class PartitionQueue
 {
     /// <summary>Those of them that lie below an offset, which is <see cref="Next"/> or higher.</summary>
     public WaitingRecords WaitingBelow(long end) => new(
-        Math.Max(0, end - Next) + Aside.Count + Runs.Waiting,
+        Freed.CountKept(Next, end) + Aside.Count + Runs.Waiting,
         Math.Min(Next, Math.Min(Runs.FirstWaiting?.First ?? Next, Aside.First ?? Next)));
 
     /// <summary>Gives up the oldest of them, as far as they are committed.</summary>
@@ -24,7 +24,7 @@ internal sealed partial class PartitionQueue
             Aside.Remove(first, end);
         }
 
-        Next = Math.Max(Next, Math.Min(highWatermark, Math.Max(change.Below, Next + excess)));
+        Next = Math.Max(Next, Math.Min(highWatermark, Math.Max(change.Below, Freed.Pass(Next, Math.Max(0, excess)))));
         _counts += new QueueCounts(Shed: before - WaitingBelow(highWatermark).Count);
     }
 

@@ -68,7 +68,7 @@ internal sealed partial class PartitionQueue
 
     private ErrorCode Redeliver(long first, long end, long startOffset)
     {
-        if (first < startOffset || end > Next)
+        if (first < startOffset || end > Next || Freed.FirstFrom(first) < end)
         {
             return ErrorCode.OffsetOutOfRange;
         }

@@ -34,19 +34,21 @@ internal sealed partial class PartitionQueue
             return ErrorCode.OffsetOutOfRange;
         }
 
-        var kept = change.Kept.Sum(static range => range.End - range.First);
+        // The leader may have read records that are freed, where it still has them.
+        var ranges = Next < Freed.End ? [.. OffsetRanges.Except(change.Kept, Freed.Ranges)] : change.Kept;
+        var kept = ranges.Sum(static range => range.End - range.First);
         if (kept > AsideRoom)
         {
             return ErrorCode.TooManyRequests;
         }
 
-        foreach (var (first, end) in change.Kept)
+        foreach (var (first, end) in ranges)
         {
             Aside.Add(first, end);
         }
 
         Next = change.End;
-        _counts += new QueueCounts(Filtered: change.End - change.First - kept);
+        _counts += new QueueCounts(Filtered: Freed.CountKept(change.First, change.End) - kept);
         return ErrorCode.None;
     }
 

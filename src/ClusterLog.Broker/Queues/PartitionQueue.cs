@@ -25,7 +25,18 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     public LogIndex Subscription => subscription;
 
     /// <summary>The first new record: nobody has got it, nor looked at it, nor any behind it.</summary>
-    public long Next { get; private set; } = next;
+    public long Next { get; private set => field = Freed.Pass(value); } = next;
+
+    /// <summary>The partition's records that are deleted in its middle. A queue that goes back, or begins there, passes over them.</summary>
+    public FreedOffsets Freed
+    {
+        get;
+        set
+        {
+            field = value;
+            Next = value.Pass(Next);
+        }
+    } = FreedOffsets.None;
 
     /// <summary>The number that the letter of the next dead record gets. They are dense, in the order of death.</summary>
     public long NextLetter { get; private set; } = nextLetter;
@@ -42,7 +53,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <summary>How many new records a plain lease may deliver now.</summary>
     /// <param name="end">One past the last one that may be.</param>
     /// <param name="outstandingMax">How many records may be outstanding then.</param>
-    public long NewRecords(long end, long outstandingMax) => Math.Max(0, Math.Min(end - Next, outstandingMax - Runs.Records));
+    public long NewRecords(long end, long outstandingMax) => Math.Max(0, Math.Min(Freed.CountKept(Next, end), outstandingMax - Runs.Records));
 
     /// <summary>Whether <see cref="Lease"/> would find anything to do.</summary>
     public bool HasReady(long now, long end, long outstandingMax) => Runs.NextDue <= now || NewRecords(end, outstandingMax) > 0;
@@ -83,10 +94,9 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         {
             LeasePicks(picks, Math.Min(room, change.OutstandingMax - Runs.Records), token, until, leases);
         }
-        else if (Math.Min(room, NewRecords(end, change.OutstandingMax)) is > 0 and var count)
+        else
         {
-            Give(new QueueRun(Next, Next + count, RunState.Leased), token, until, leases);
-            Next += count;
+            LeaseNew(Math.Min(room, NewRecords(end, change.OutstandingMax)), token, until, leases);
         }
 
         if (leases.Count > 0)
@@ -102,7 +112,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     {
         List<QueueRun> gone = [];
         Runs.Take(0, start, gone);
-        var trimmed = gone.Sum(run => run.Count) + Aside.CountIn(0, start) + Math.Max(0, start - Next);
+        var trimmed = gone.Sum(run => run.Count) + Aside.CountIn(0, start) + Freed.CountKept(Next, start);
         Aside.Remove(0, start);
         Next = Math.Max(Next, start);
         _counts += new QueueCounts(Trimmed: trimmed);
@@ -115,6 +125,17 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         var counts = _counts;
         _counts = default;
         return counts;
+    }
+
+    private void LeaseNew(long count, ulong token, long until, List<QueueLease> leases)
+    {
+        while (count > 0)
+        {
+            var end = Math.Min(Next + count, Freed.FirstFrom(Next));
+            Give(new QueueRun(Next, end, RunState.Leased), token, until, leases);
+            count -= end - Next;
+            Next = end;
+        }
     }
 
     private void Give(QueueRun run, ulong token, long until, List<QueueLease> leases)

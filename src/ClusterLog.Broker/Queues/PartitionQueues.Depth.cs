@@ -44,6 +44,15 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public bool IsGoingBack => Replica.Applied < _goesBackAt;
 
+    /// <summary>The ranges behind <see cref="DoneTo"/> that every subscription is done with, also those that have no queue yet.</summary>
+    public List<(long First, long End)> FindDoneBehind() => Table.FindDone(
+        DoneTo,
+        _partition.Address.ServedSubscriptions
+            .Where(subscription => Table.Find(subscription.Id) is null)
+            .Select(FirstOf)
+            .Append(_partition.HighWatermark)
+            .Min());
+
     /// <summary>The records below an offset that wait for a worker of a subscription. Looks at no more than a few numbers.</summary>
     /// <param name="end">The high watermark, or one behind it.</param>
     public WaitingRecords WaitingOf(SubscriptionInfo subscription, long end)
@@ -54,7 +63,7 @@ internal sealed partial class PartitionQueues
         }
 
         var first = FirstOf(subscription);
-        return new WaitingRecords(Math.Max(0, end - first), first);
+        return new WaitingRecords(Table.Freed.CountKept(first, end), first);
     }
 
     /// <summary>What waits for the subscription that is furthest behind; null where there is none.</summary>
@@ -176,5 +185,5 @@ internal sealed partial class PartitionQueues
     }
 
     private long FirstOf(SubscriptionInfo subscription) =>
-        Math.Max(_partition.StartOffset, subscription.StartOf(_partition.Address));
+        Table.Freed.Pass(Math.Max(_partition.StartOffset, subscription.StartOf(_partition.Address)));
 }

@@ -42,7 +42,7 @@ internal sealed partial class PartitionQueues
         if (BacklogOf(subscription) is not { } backlog)
         {
             var count = state == WorkState.Ready ? Math.Min(recordsMax, queue.NewRecords(Bounds.PlainEnd, long.MaxValue)) : 0;
-            return count > 0 ? [new QueueRun(queue.Next, queue.Next + count, RunState.Waiting)] : [];
+            return queue.Freed.KeptFrom(queue.Next, count).Select(static range => new QueueRun(range.First, range.End, RunState.Waiting));
         }
 
         CallSorter(backlog, queue);

@@ -12,8 +12,8 @@ internal sealed partial class PartitionQueues
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
     /// <summary>The queue of a subscription; where nobody has asked for any of it yet, as it will begin, and no part of the state.</summary>
-    public PartitionQueue QueueOf(SubscriptionInfo subscription) => Table.Find(subscription.Id) ?? new PartitionQueue(
-        subscription.Id, Math.Max(_partition.StartOffset, subscription.StartOf(_partition.Address)));
+    public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
+        Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
 
     /// <summary>Whether a receive would get anything.</summary>
     public bool HasReady(SubscriptionInfo subscription)

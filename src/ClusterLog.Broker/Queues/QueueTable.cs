@@ -4,7 +4,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Queues;
 
 /// <summary>All queues of a partition: the same on all replicas at the same entry. Owned by the shard of its group.</summary>
-internal sealed class QueueTable
+internal sealed partial class QueueTable
 {
     private readonly SortedDictionary<LogIndex, PartitionQueue> _queues = [];
 
@@ -24,7 +24,11 @@ internal sealed class QueueTable
     public PartitionQueue? Find(LogIndex subscription) => _queues.GetValueOrDefault(subscription);
 
     /// <summary>Adds the queue of a subscription that has none here.</summary>
-    public void Add(PartitionQueue queue) => _queues.Add(queue.Subscription, queue);
+    public void Add(PartitionQueue queue)
+    {
+        _queues.Add(queue.Subscription, queue);
+        queue.Freed = Freed;
+    }
 
     /// <summary>Applies a committed command.</summary>
     /// <param name="index">That of its entry.</param>
@@ -49,6 +53,8 @@ internal sealed class QueueTable
             queue.TrimTo(start);
             Note(queue);
         }
+
+        Freed = Freed.From(start);
     }
 
     private QueueOutcome Change(LogIndex index, QueueChange change, long now, in QueueBounds bounds)

@@ -99,7 +99,9 @@ internal sealed class SettleWork(
     /// <summary>Of records whose dead letters somebody has read.</summary>
     private ErrorCode RefuseOfLetters(SettledItem item, PartitionQueue? queue, PartitionQueues queues)
     {
-        if (queue is null || (item.Verb == SettleVerb.Redeliver && item.Offset + item.Count > queues.Bounds.HighWatermark))
+        // What is freed does not come again, not even where the queue has gone back to before it.
+        var heldTo = Math.Min(queues.Bounds.HighWatermark, queues.Table.Freed.FirstFrom(item.Offset));
+        if (queue is null || (item.Verb == SettleVerb.Redeliver && item.Offset + item.Count > heldTo))
         {
             return ErrorCode.OffsetOutOfRange;
         }

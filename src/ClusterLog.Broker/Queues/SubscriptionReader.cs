@@ -51,17 +51,20 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
     {
         var queue = partition.Queues.QueueOf(subscription);
         var lately = partition.Queues.LastMinuteOf(queue);
+
+        // Clients count every offset from the next one on as a record. So those between freed ones are told as aside.
+        var next = Math.Max(queue.Next, queue.Freed.End);
         return new SubscriptionPartition(
             partition.Address.Partition,
             queue.LowWatermark,
-            queue.Next,
+            next,
             partition.HighWatermark,
             queue.Runs.Leased,
             queue.Runs.Waiting,
             queue.Runs.Dead,
             OffsetLag.Unknown)
         {
-            Aside = queue.Aside.Count,
+            Aside = queue.Aside.Count + queue.Freed.CountKept(queue.Next, next),
             Delayed = partition.Queues.DelayedOf(subscription.Id),
             Parked = queue.Runs.Parked,
             Delivered = lately.Delivered,

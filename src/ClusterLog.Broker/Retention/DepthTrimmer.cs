@@ -75,20 +75,20 @@ internal sealed class DepthTrimmer(Partition partition)
             _weighed = (end, StartByBytes(end));
         }
 
-        return Math.Max(_weighed.Start, Limits.Records == DepthLimits.Unlimited ? 0 : end - Limits.Records);
+        var excess = Limits.Records == DepthLimits.Unlimited ? 0 : partition.Freed.CountKept(partition.StartOffset, end) - Limits.Records;
+        return Math.Max(_weighed.Start, excess > 0 ? partition.Freed.Pass(partition.StartOffset, excess) : 0);
     }
 
     /// <summary>The first offset from which on what is committed fits. The last batch stays, however large it is.</summary>
     private long StartByBytes(long end)
     {
-        var log = Replica.Log;
-        var uncommitted = log.BytesFrom(end);
+        var uncommitted = partition.BytesFrom(end);
         var (low, high) = (partition.StartOffset, end - 1);
-        var bytesMax = Math.Max(Limits.Bytes, log.BytesFrom(high) - uncommitted);
+        var bytesMax = Math.Max(Limits.Bytes, partition.BytesFrom(high) - uncommitted);
         while (low < high)
         {
             var middle = low + ((high - low) / 2);
-            (low, high) = log.BytesFrom(middle) - uncommitted <= bytesMax ? (low, middle) : (middle + 1, high);
+            (low, high) = partition.BytesFrom(middle) - uncommitted <= bytesMax ? (low, middle) : (middle + 1, high);
         }
 
         return low;

@@ -25,6 +25,7 @@ internal sealed class PartitionRetention(Partition partition)
     /// </summary>
     private const long AckedGraceMilliseconds = 5_000;
 
+    private readonly DoneSweeper _sweeper = new(partition);
     private RetentionPace _pace = RetentionPace.None;
     private UnattendedProposal? _trim;
     private DepthTrimmer? _depth;
@@ -80,6 +81,7 @@ internal sealed class PartitionRetention(Partition partition)
     {
         _trim = null;
         _done = default;
+        _sweeper.Reset();
         _depth?.Reset();
         if (leads)
         {
@@ -139,7 +141,7 @@ internal sealed class PartitionRetention(Partition partition)
 
     /// <summary>
     /// Up to where all subscriptions were done when this was last looked at, some time ago, and are now; 0 while records are about to come
-    /// again.
+    /// again. What is done behind that is looked at with it.
     /// </summary>
     private long StartByAcks(long nowMilliseconds)
     {
@@ -150,6 +152,7 @@ internal sealed class PartitionRetention(Partition partition)
 
         var (before, now) = (_done.Offset, partition.Queues.DoneTo);
         _done = (now, nowMilliseconds);
+        _sweeper.Look(nowMilliseconds);
         return Math.Min(before, now);
     }
 
@@ -157,7 +160,7 @@ internal sealed class PartitionRetention(Partition partition)
     {
         // The queues are asked last: there may be many.
         var at = partition.Replica.NowMilliseconds + AckedGraceMilliseconds;
-        if (Config.DeletesAcked && at < partition.Replica.DueAt && partition.Queues.DoneTo > partition.StartOffset)
+        if (Config.DeletesAcked && at < partition.Replica.DueAt && (_sweeper.HasToLook || partition.Queues.DoneTo > partition.StartOffset))
         {
             partition.Replica.CallAt(at);
         }

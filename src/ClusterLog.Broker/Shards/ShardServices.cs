@@ -40,6 +40,9 @@ internal sealed class ShardServices
     /// <summary>How far the partitions' deleted keys may go; for those who compact.</summary>
     public HorizonTable Horizons { get; init; } = new();
 
+    /// <summary>Gives the cluster's feature level, as far as this broker has heard.</summary>
+    public Func<int> FeatureLevel { get; init; } = static () => Features.FeatureLevel.First;
+
     public required ILogger Logger { get; init; }
 
     /// <summary>Told of a replica that has met damage, and has stopped; on its shard's thread.</summary>

@@ -95,7 +95,7 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
         var depth = new QueueDepth(
             subscription.Name,
             subscription.Topic,
-            Math.Max(0, partition.HighWatermark - queue.Next + queue.Aside.Count - delayed),
+            Math.Max(0, queue.Freed.CountKept(queue.Next, partition.HighWatermark) + queue.Aside.Count - delayed),
             delayed,
             queue.Runs.Leased,
             queue.Runs.Waiting,

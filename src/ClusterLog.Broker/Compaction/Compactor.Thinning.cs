@@ -1,0 +1,48 @@
+using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Shards;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Compaction;
+
+namespace ClusterLog.Broker.Compaction;
+
+/// <content>Topics with <c>cleanup=acked</c>: gives back the space of records that are freed behind those that are not done.</content>
+internal sealed partial class Compactor
+{
+    private Dictionary<GroupId, LogThinner> _thinners = [];
+
+    private async Task ThinAllAsync(CancellationToken cancellationToken)
+    {
+        var known = _thinners;
+        _thinners = [];
+        foreach (var partition in _metadata().ByGroup.Values.Where(partition => partition.Config.DeletesAcked && MayRewrite(partition)))
+        {
+            var group = partition.Group;
+            if (_storage.CompactionOf(group, _pace) is { SealedOffset: > 0 } log
+                && await _shards.AskAsync(group, shard => FindThinning(shard, group)) is { } thinning)
+            {
+                _thinners[group] = known.TryGetValue(group, out var thinner) && thinner.Life == log.Life ? thinner : new LogThinner(log.Life);
+                await TryRewriteAsync(partition, () => ThinAsync(partition, log, thinning, cancellationToken));
+            }
+        }
+    }
+
+    private static Thinning? FindThinning(Shard shard, GroupId group) =>
+        shard.Find(group) is { IsStopped: false, Machine: Partition { Freed.IsEmpty: false } partition }
+            ? new Thinning(partition.Freed, partition.ThinnableTo)
+            : null;
+
+    private async Task ThinAsync(PartitionInfo partition, LogCompaction log, Thinning thinning, CancellationToken cancellationToken)
+    {
+        var before = log.SealedBytes(0).All;
+        await _thinners[partition.Group].RunAsync(log, thinning.Freed, thinning.Until, cancellationToken);
+        var after = log.SealedBytes(0).All;
+        if (after < before)
+        {
+            _logger.PartitionThinned(partition, before, after);
+        }
+    }
+
+    private sealed record Thinning(FreedOffsets Freed, long Until);
+}
