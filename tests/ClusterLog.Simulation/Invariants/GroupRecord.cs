@@ -25,6 +25,9 @@ internal sealed class GroupRecord(GroupId group)
     /// <summary>The committed records by their message ids.</summary>
     public IdentifiedRecords Identified { get; } = new(group);
 
+    /// <summary>The records that may be gone since they were done.</summary>
+    public FreedRecords Freed { get; } = new();
+
     /// <summary>The last index that any replica has committed.</summary>
     public ulong Committed => (ulong)_committed.Count;
 
@@ -43,6 +46,7 @@ internal sealed class GroupRecord(GroupId group)
         _committed.Add(new CommittedEntry(entry.WithOwnPayload(), commitTerm));
         Keyed?.Commit(entry);
         Identified.Commit(entry);
+        Freed.Commit(entry);
     }
 
     /// <summary>The entry of an index and a term, as whoever had it first.</summary>

@@ -47,6 +47,12 @@ internal sealed partial class InvariantChecker
         }
     }
 
+    /// <summary>An entry as it was produced, where it lacks nothing but records that are freed; else as it is.</summary>
+    public LogEntry WithFreed(GroupId group, LogEntry entry) =>
+        GroupOf(group) is var record && record.FindOffset(entry.BaseOffset) is { } produced && record.Freed.IsThinned(produced, entry)
+            ? produced
+            : entry;
+
     /// <summary>A worker is given records by a broker, in batches that may hold others too.</summary>
     /// <returns>All that are in the batches.</returns>
     public IReadOnlyDictionary<long, WorkloadRecord> Leased(GroupId group, LeaseRead read)

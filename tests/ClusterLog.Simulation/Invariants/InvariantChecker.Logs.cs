@@ -274,8 +274,9 @@ internal sealed partial class InvariantChecker
         ReferenceEquals(known, found)
         || (known.Kind == found.Kind && known.BaseOffset == found.BaseOffset && known.OffsetCount == found.OffsetCount
             && known.MaxTimestamp == found.MaxTimestamp
-            && (known.Payload.Span.SequenceEqual(found.Payload.Span) || group.Keyed?.Refuse(known, found) is null
-                && group.Keyed is not null && known.Kind == EntryKind.Data));
+            && (known.Payload.Span.SequenceEqual(found.Payload.Span)
+                || (known.Kind == EntryKind.Data
+                    && (group.Keyed is { } keyed ? keyed.Refuse(known, found) is null : group.Freed.IsThinned(known, found)))));
 
     private static string Show(LogEntry entry) =>
         $"{entry.Kind} {entry.Index}/{entry.Term} at offset {entry.BaseOffset}+{entry.OffsetCount} with {entry.Payload.Length} bytes";

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Queues;
+
 namespace ClusterLog.Simulation.Invariants;
 
 /// <summary>An operator has had a queue go on elsewhere, or tries to.</summary>
@@ -8,18 +10,20 @@ namespace ClusterLog.Simulation.Invariants;
 internal sealed record SoughtWork(long First, long End, bool SkipsEarlier, ulong LastToken)
 {
     private long _from;
+    private FreedOffsets _freed = FreedOffsets.None;
 
     /// <summary>When it was known to be done, as the number of an event.</summary>
     public long DoneAt { get; private set; } = long.MaxValue;
 
     /// <summary>It is done.</summary>
     /// <param name="startOffset">Where the partition began then: nobody gets what was deleted meanwhile.</param>
+    /// <param name="freed">What was deleted behind that.</param>
     /// <param name="at">When, as the number of an event.</param>
-    public void Done(long startOffset, long at) => (_from, DoneAt) = (Math.Max(First, startOffset), at);
+    public void Done(long startOffset, FreedOffsets freed, long at) => (_from, _freed, DoneAt) = (Math.Max(First, startOffset), freed, at);
 
     /// <summary>Whether workers are to get a record again, of which that one was their last lease.</summary>
     public bool Owes(long offset, ulong lastToken) =>
-        DoneAt < long.MaxValue && offset >= _from && offset < End && lastToken <= LastToken;
+        DoneAt < long.MaxValue && offset >= _from && offset < End && lastToken <= LastToken && !_freed.Contains(offset);
 
     /// <summary>Whether it is known to have made a lease void.</summary>
     public bool HasVoided(long offset, ulong token) => DoneAt < long.MaxValue && token <= LastToken && (offset >= First || SkipsEarlier);

@@ -42,7 +42,7 @@ internal sealed partial class ClusterWorkload
         var start = ((Partition)leader.Machine).FirstOffset;
         foreach (var entry in ReadEntries(leader, start))
         {
-            ConsumerClient.Read(entry, start, records);
+            ConsumerClient.Read(Checker.WithFreed(leader.Group, entry), start, records);
         }
 
         History.FinalReads.Add(new FinalRead(0, History.NameOf(leader.Group), start, records));

@@ -71,7 +71,7 @@ internal sealed class ConsumerClient : IScheduled
             if (entry.Kind == EntryKind.Data)
             {
                 CheckFollows(entry);
-                Read(entry, _position, records);
+                Read(_workload.Checker.WithFreed(group, entry), _position, records);
                 _position = Math.Max(_position, entry.NextOffset);
             }
         }

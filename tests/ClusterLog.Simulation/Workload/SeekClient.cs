@@ -74,7 +74,8 @@ internal sealed class SeekClient : IScheduled
         {
             await work.Answer;
             var start = (life.Shard.Find(partition.Group)?.Machine as Partition)?.StartOffset ?? long.MaxValue;
-            call.Answer(() => sought.Done(start, _workload.History.NextTime()));
+            var freed = machine.Freed;
+            call.Answer(() => sought.Done(start, freed, _workload.History.NextTime()));
         }
         catch (BrokerException)
         {
