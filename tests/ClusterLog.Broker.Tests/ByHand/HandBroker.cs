@@ -148,6 +148,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Metrics = _cluster.Metrics,
         Time = _cluster.Time,
         Raft = _cluster.Raft,
+        FeatureLevel = () => _cluster.Level,
         AsideBytesMax = _cluster.AsideBytesMax,
         MessageIdsInMemoryMax = _cluster.MessageIdsInMemoryMax,
         MessageIdArchive = Archive,

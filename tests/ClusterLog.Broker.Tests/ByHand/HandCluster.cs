@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
@@ -37,6 +38,9 @@ internal sealed class HandCluster : IDisposable
     public BrokerMetrics Metrics { get; }
 
     public RaftOptions Raft { get; init; } = new() { QuietGroups = false };
+
+    /// <summary>The feature level that shards go by.</summary>
+    public int Level { get; set; } = FeatureLevel.WideQueues;
 
     public int AsideBytesMax { get; init; } = 8 << 20;
 
