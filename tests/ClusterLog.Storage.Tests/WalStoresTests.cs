@@ -2,6 +2,7 @@ using ClusterLog.Raft;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests;
 
@@ -43,6 +44,19 @@ public sealed class WalStoresTests
         _machine.Restart(powerLost: true);
         Check(Group, entries);
         Check(Other, others);
+    }
+
+    [Fact]
+    public void Trim_OfABusyLog_KeepsItsFilesForReuse_UntilItHasRested()
+    {
+        var last = Enumerable.Range(0, 30).Select(_ => Write(Group, 4)).ToList()[^1][^1];
+        var files = Files();
+        Trim(Group, last.Index.Value);
+        Assert.Equal(files, Files());
+
+        _machine.Time.Advance(WalDemand.Period);
+        _machine.RunAll();
+        Assert.InRange(Files(), 2, files / 2);
     }
 
     [Fact]

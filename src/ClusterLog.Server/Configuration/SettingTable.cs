@@ -140,7 +140,7 @@ internal static partial class SettingTable
     [
         Setting.Bytes("Storage.WalFileBytes", "Bytes of one write-ahead log file.",
             o => o.Storage.WalFileBytes, (o, v) => o.Storage.WalFileBytes = v),
-        Setting.Number("Storage.WalSpareFilesMax", null, "Write-ahead log files kept for reuse.",
+        Setting.Number("Storage.WalSpareFilesMax", null, "Write-ahead log files kept for reuse; more while it is busy.",
             o => o.Storage.WalSpareFilesMax, (o, v) => o.Storage.WalSpareFilesMax = v),
         Setting.Choice("Storage.WalSync", null, "How write-ahead log writes are made lasting.",
             o => o.Broker.Storage.WalSync, (o, v) => o.Broker.Storage.WalSync = v),

@@ -34,6 +34,7 @@ internal sealed class WalFiles
     private readonly Lock _gate = new();
     private readonly Queue<WalFile> _released = new();
     private readonly Queue<string> _spares;
+    private readonly WalDemand _demand;
     private ulong _nextEpoch;
     private WalFile? _next;
     private long? _fullSince;
@@ -52,6 +53,7 @@ internal sealed class WalFiles
     {
         (_disk, _options, _time, _logger, _stores, _nextEpoch) = (disk, options, time, logger, stores, nextEpoch);
         _spares = new Queue<string>(spares);
+        _demand = new WalDemand(time);
     }
 
     /// <summary>There was no room for the next file at the last attempt.</summary>
@@ -171,7 +173,8 @@ internal sealed class WalFiles
     {
         // Where stores are, some become free at a time, and are wanted again soon.
         var most = _options.WalSpareFilesMax + (_stores.Count / StoresPerSpare);
-        if (_spares.Count <= Math.Max(most, _stores.IsOn ? 1 : 0))
+        var (surplus, wantedSoon) = (_spares.Count - Math.Max(most, _stores.IsOn ? 1 : 0), _demand.Count());
+        if (surplus <= 0 || (surplus <= wantedSoon && _stores.IsOn && !_stores.IsRoomWanted))
         {
             return false;
         }
@@ -188,6 +191,7 @@ internal sealed class WalFiles
 
     private void Prepare(string spare)
     {
+        _demand.Add();
         var epoch = _nextEpoch++;
         var page = new byte[WalFileHeader.PageBytes];
         new WalFileHeader(epoch, _options.WalFileBytes).Write(page);

@@ -66,6 +66,9 @@ internal sealed class WalStores
         }
     }
 
+    /// <summary>Whether the disk is about to be full. Asks it; any thread.</summary>
+    public bool IsRoomWanted => _disk.FreeBytes < _options.MinFreeBytes + (2 * _options.WalFileBytes);
+
     /// <summary>How many there are. Any thread.</summary>
     public int Count
     {
@@ -117,7 +120,7 @@ internal sealed class WalStores
             return false;
         }
 
-        var isRoomWanted = _disk.FreeBytes < _options.MinFreeBytes + (2 * _options.WalFileBytes);
+        var isRoomWanted = IsRoomWanted;
         var wanted = files.ToDictionary(static file => file.Epoch, static _ => new List<(long Position, long Bytes)>());
         foreach (var (epoch, position, bytes) in groups.Where(static group => !group.FolderDeleted)
             .SelectMany(static group => group.Segments.Items).SelectMany(static segment => segment.InWal()))
