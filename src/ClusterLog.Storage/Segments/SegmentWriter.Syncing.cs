@@ -53,16 +53,15 @@ internal sealed partial class SegmentWriter
         }
     }
 
-    private static bool GoesTogether(in SegmentWrite write) => write.Entries is not null || IsMostlySyncs(write);
+    private static bool GoesTogether(in SegmentWrite write) => write.Entries is not null || write.Snapshot is not null || write.Start is not null;
 
-    // These touch nothing but what is their group's.
-    private static bool IsMostlySyncs(in SegmentWrite write) => write.Snapshot is not null || write.Start is not null;
-
+    // Starts and checkpoints are little but syncs, and touch nothing but what is their group's. Starts make room for the others.
     private void DoTogether()
     {
-        _together.FindAll(static node => !IsMostlySyncs(node.Value)).ForEach(node => Do(node.Value));
+        _syncs.Run(_together.FindAll(static node => node.Value.Start is not null), node => Do(node.Value));
+        _together.FindAll(static node => node.Value.Entries is not null).ForEach(node => Do(node.Value));
         SyncAppends();
-        _syncs.Run(_together.FindAll(static node => IsMostlySyncs(node.Value)), node => Do(node.Value));
+        _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
     }
 
     private void WriteBuffer(SegmentAppend append)
