@@ -23,6 +23,9 @@ internal sealed class MoveScheduler : IAsyncDisposable
     private readonly Dictionary<int, long> _missingSince = [];
     private readonly Rounds _rounds;
 
+    // In which nothing was to be done while all brokers were there. To plan goes through every partition.
+    private MetadataSnapshot? _settled;
+
     /// <param name="isConnected">Whether there is a connection to a broker.</param>
     public MoveScheduler(
         ReplicationOptions options,
@@ -54,7 +57,13 @@ internal sealed class MoveScheduler : IAsyncDisposable
         var snapshot = _group.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
         var gone = Missing(snapshot, reachable);
+        if (_missingSince.Count == 0 && ReferenceEquals(snapshot, _settled))
+        {
+            return;
+        }
+
         var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax);
+        _settled = moves.Count == 0 && _missingSince.Count == 0 && !snapshot.IsRebalancing ? snapshot : null;
         foreach (var move in moves)
         {
             _logger.MoveBegun(

@@ -19,6 +19,9 @@ internal sealed class TickWork : IShardWork
         _maintains = count % ticksPerMaintenance == 0;
     }
 
+    /// <inheritdoc/>
+    public bool IsLong => _maintains;
+
     /// <summary>The tick after this one.</summary>
     public TickWork Next() => new(_ticksPerMaintenance, _count + 1);
 
