@@ -54,7 +54,7 @@ internal sealed partial class PartitionQueues
         // What cannot go leaves room for others.
         var queue = QueueOf(info);
         backlog.HasReady(UnixNow, queue);
-        return FindGap(backlog, queue) is { } gap ? new SortTask(_partition.Address, info, backlog, gap) : null;
+        return FindGap(backlog, queue) is { } gap ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd } : null;
     }
 
     /// <summary>Gives a backlog what was read for it. One that is no longer in use does not matter.</summary>

@@ -53,6 +53,12 @@ internal sealed partial class Backlog
         _busy.BeginFill(gap.First, end);
         foreach (var record in records)
         {
+            if (records is PlainRecords && record.Offset >= WindowOf(record).Horizon)
+            {
+                // Their window has room for no more, and no other wants them.
+                break;
+            }
+
             if (record.Offset < end && queue.Aside.Contains(record.Offset))
             {
                 Fill(record);

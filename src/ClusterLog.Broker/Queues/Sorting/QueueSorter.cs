@@ -97,6 +97,11 @@ internal sealed class QueueSorter : IAsyncDisposable
     {
         using var memory = new ReadBuffers();
         using var sorter = new RecordSorter(task);
+        if (sorter.FindPlain() is { } plain)
+        {
+            return plain;
+        }
+
         var (start, entries) = await _reader.ReadFromAsync(task.Partition, task.Gap.First, _readBytes, memory);
         // To sort takes long, and this may be a thread that others wait for.
         await Task.Yield();

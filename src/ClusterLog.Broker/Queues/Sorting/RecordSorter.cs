@@ -48,6 +48,13 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
         _end = Math.Min(entry.NextOffset, task.Gap.End);
     }
 
+    /// <summary>The next records, where the log has nothing to tell of them that matters here; null where it has to be read.</summary>
+    public SortRead? FindPlain()
+    {
+        var count = Math.Min(Math.Min(task.PlainEnd, task.Gap.End) - _end, BacklogGap.RecordsMax);
+        return _isByKey || _filter is not null || count <= 0 ? null : new SortRead(_end + count, new PlainRecords(_end, (int)count));
+    }
+
     /// <summary>Passes over records that are deleted.</summary>
     public void PassTo(long offset) => _end = Math.Clamp(offset, _end, task.Gap.End);
 

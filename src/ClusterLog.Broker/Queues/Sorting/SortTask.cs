@@ -7,4 +7,8 @@ namespace ClusterLog.Broker.Queues.Sorting;
 /// <param name="Subscription">Whose queue it is.</param>
 /// <param name="Backlog">Who wants to know. To be touched on the partition's shard only.</param>
 /// <param name="Gap">What it wants to know.</param>
-internal sealed record SortTask(PartitionInfo Partition, SubscriptionInfo Subscription, Backlog Backlog, BacklogGap Gap);
+internal sealed record SortTask(PartitionInfo Partition, SubscriptionInfo Subscription, Backlog Backlog, BacklogGap Gap)
+{
+    /// <summary>No record below this offset says how it is to be delivered.</summary>
+    public long PlainEnd { get; init; }
+}

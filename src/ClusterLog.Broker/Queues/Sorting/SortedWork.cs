@@ -53,6 +53,11 @@ internal sealed class SortedWork(SortTask task, SortRead read) : QueueWork(task.
 
     private List<(long First, long End)> KeptRanges()
     {
+        if (read.Records is PlainRecords)
+        {
+            return [(task.Gap.First, read.End)];
+        }
+
         List<(long First, long End)> kept = [];
         foreach (var record in read.Records)
         {

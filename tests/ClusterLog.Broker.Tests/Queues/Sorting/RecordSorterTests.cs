@@ -29,6 +29,21 @@ public sealed class RecordSorterTests
         Assert.Equal([10L, 11, 12], read.Records.Select(static record => record.Offset));
     }
 
+    [Theory]
+    [InlineData(12, false, "", 2)]
+    [InlineData(99, false, "", 3)]
+    [InlineData(10, false, "", 0)]
+    [InlineData(12, true, "", 0)]
+    [InlineData(12, false, "a", 0)]
+    public void FindPlain_BeforeTheFirstPriority_TakesRecordsUnlessKeysOrFiltersMatter(long plainEnd, bool isByKey, string routed, int count)
+    {
+        var task = TaskOf(Settings with { IsByKey = isByKey, RoutingKeys = routed }, BacklogNeed.News, end: 13);
+        using var sorter = new RecordSorter(task with { PlainEnd = plainEnd });
+        var read = sorter.FindPlain();
+        Assert.Equal(count > 0 ? 10L + count : null, read?.End);
+        Assert.Equal(Enumerable.Range(10, count).Select(static offset => new SortedRecord(offset)), read?.Records ?? []);
+    }
+
     [Fact]
     public void Take_ByKey_TellsKeysApart_AndRecordsWithoutOne()
     {
