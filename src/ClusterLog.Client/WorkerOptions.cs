@@ -22,7 +22,8 @@ public sealed record WorkerOptions
 
     /// <summary>
     /// After handlers' acks have left, the next are gathered for so long, 0 to 1 s; default 20 ms. If the process dies, those records are
-    /// handled again. Acks that other records may wait for are not gathered: with <c>order=key</c>, or <c>in.flight.max</c>.
+    /// handled again. Acks that other records may wait for are not gathered: where the subscription has <c>order=key</c> or
+    /// <c>in.flight.max</c> when the work begins.
     /// </summary>
     public TimeSpan AckInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 

@@ -11,6 +11,9 @@ internal sealed partial class PartitionQueues
 {
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
+    // The last entry that has followed a batch at once.
+    private (Term Term, LogIndex Index) _followed;
+
     /// <summary>The queue of a subscription; where nobody has asked for any of it yet, as it will begin, and no part of the state.</summary>
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
         Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
@@ -57,6 +60,12 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public void OnAppended(int records, int sizeBytes)
     {
+        if (_followed.Term == Replica.Term && _followed.Index > Replica.Applied)
+        {
+            // Should nothing be committed any more, the others are free for other partitions.
+            return;
+        }
+
         var before = _requests.Count;
         foreach (var (subscription, waiters) in _waiting.Values)
         {
@@ -71,6 +80,7 @@ internal sealed partial class PartitionQueues
         {
             // At the end of the turn the batch would have left, in a message of its own.
             ProposeNext();
+            _followed = (Replica.Term, Replica.Log.LastIndex);
         }
     }
 

@@ -43,8 +43,8 @@ internal sealed class Verdicts
                 _hasAny.Set();
             }
 
-            // They take the room of the next records until they are answered.
-            if (verb != SettleVerb.Ack || _count > _worker.Options.InFlightMax / 4)
+            // One that has failed may have come with a record that kills the process. All take room until they are answered.
+            if (verb != SettleVerb.Ack || record.Failures > 0 || _count > _worker.Options.InFlightMax / 4)
             {
                 _isUrgent.Set();
             }

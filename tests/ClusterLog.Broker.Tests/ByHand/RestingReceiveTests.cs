@@ -38,6 +38,19 @@ public sealed class RestingReceiveTests : IDisposable
     }
 
     [Fact]
+    public void Partition_ThatCannotCommit_HoldsTheReceivesOfOneBatchOnly()
+    {
+        ReceiveWaiter[] waiters = [Rest(), Rest()];
+        Array.ForEach([2, 3], _cluster.Cut);
+        _cluster.Produce(1, _info, 7, 0, "a");
+        _cluster.Produce(1, _info, 7, 1, "b");
+        Assert.Equal([true, false], waiters.Select(static waiter => waiter.IsDone));
+
+        _cluster.Heal(2);
+        _cluster.TickUntil(() => waiters[1].IsDone);
+    }
+
+    [Fact]
     public void Lease_BehindARecordThatIsLost_GivesNothing()
     {
         var waiter = Rest();
