@@ -72,8 +72,8 @@ def new_space(cluster):
 
 def reading(cluster):
     forget_cached(cluster.folder)
-    for state in ("cold", "warm"):
-        yield {f"consume, {state}, MB/s": cluster.cli("bench", "consume", "--topic", "kept")["mbPerSecond"]}
+    for state, *options in (("cold",), ("warm", "--warm-up=4s")):
+        yield {f"consume, {state}, MB/s": cluster.cli("bench", "consume", "--topic", "kept", *options)["mbPerSecond"]}
 
 
 def idling(cluster):

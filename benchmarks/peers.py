@@ -24,7 +24,7 @@ START_SECONDS = 90
 ATTEMPTS = 3
 
 # At a low rate it takes longer until a runtime has compiled what is used often.
-PACED = {"warm_up": 5}
+PACED = {"warm_up": 10}
 
 # Work queues: one for each server to lead.
 QUEUES = {"partitions": 3, "record_size": 1024}
@@ -214,7 +214,7 @@ cluster_formation.peer_discovery_backend = classic_config
         run = {}
         for name, shape in (("work-batches", batches), ("work-single", single)):
             filled = self.measure(kind, "produce", **QUEUES, duration=load["duration"], warm_up=0)
-            run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"])
+            run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"], warm_up=0)
         run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **(load | PACED))
         return run
 
@@ -234,11 +234,9 @@ class ClusterLog(Cluster):
 
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
-        if workload == "consume":
-            return self.cli("bench", "consume", "--topic", topic, "--count", str(options["count"]))
         wanted = [f"--{name.replace('_', '-')}={value}{'s' if name in ('duration', 'warm_up') else ''}" for name, value in options.items()]
-        if workload == "work":
-            return self.cli("bench", "work", "--topic", topic, *wanted)
+        if workload in ("consume", "work"):
+            return self.cli("bench", workload, "--topic", topic, *wanted)
         return self.cli("bench", workload, "--topic", topic, "--partitions", str(partitions), "--replicas", "3",
                         "--record-size", str(record_size), *wanted)
 

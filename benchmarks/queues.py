@@ -52,10 +52,10 @@ def work(cluster):
     for shape in ("--workers 6 --batch 1000", "--workers 64", "--workers 64 --batch 1"):
         result = cluster.cli("bench", "work", *timed, *shape.split())
         say(f"{shape}: {result['recordsPerSecond']:,.0f} records/s; the client took {result['setup']['clientCores']} cores")
-    paced = ("--topic", "work", "--warm-up", "7s", "--duration", "7s", "--workers", "64")
-    for linger in ("0", "2") * LATENCY_ROUNDS:
-        waits = cluster.cli("bench", "latency", *paced, "--linger", linger)["endToEndMs"]
-        say(f"to a worker at 1,000/s, linger {linger} ms: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms")
+    paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")
+    for _ in range(LATENCY_ROUNDS):
+        waits = cluster.cli("bench", "latency", *paced)["endToEndMs"]
+        say(f"to a worker at 1,000/s: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms")
 
 
 def run(cluster, load, numbers):

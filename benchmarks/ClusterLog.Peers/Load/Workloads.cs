@@ -44,6 +44,16 @@ internal static class Workloads
     /// <summary>Reads so many records from the start of the partitions. To connect is not measured, unless records come meanwhile.</summary>
     public static async Task<PeerJson> ConsumeAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
     {
+        for (var started = time.GetTimestamp(); time.GetElapsedTime(started) < load.WarmUp;)
+        {
+            await ConsumeOnceAsync(peer, load, records, time);
+        }
+
+        return await ConsumeOnceAsync(peer, load, records, time);
+    }
+
+    private static async Task<PeerJson> ConsumeOnceAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
+    {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         long count = 0;
