@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

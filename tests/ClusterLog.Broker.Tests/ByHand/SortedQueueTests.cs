@@ -1,6 +1,5 @@
 using System.Text;
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
