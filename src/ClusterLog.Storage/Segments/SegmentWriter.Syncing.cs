@@ -59,7 +59,7 @@ internal sealed partial class SegmentWriter
     private void DoTogether()
     {
         _syncs.Run(_together.FindAll(static node => node.Value.Start is not null), node => Do(node.Value));
-        _together.FindAll(static node => node.Value.Entries is not null).ForEach(node => Do(node.Value));
+        _together.FindAll(static node => node.Value is { Start: null, Snapshot: null }).ForEach(node => Do(node.Value));
         SyncAppends();
         _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
     }
