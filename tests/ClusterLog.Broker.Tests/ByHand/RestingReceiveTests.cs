@@ -73,7 +73,7 @@ public sealed class RestingReceiveTests : IDisposable
         Assert.Equal(
             [(0L, 2), (2L, 1)],
             waiters[..2].SelectMany(static one => HandQueue.AnswerOf(AnswerTo(one)).Leases).Select(static lease => (lease.First, lease.Count)));
-        Assert.False(waiters[2].IsDone);
+        Assert.Null(waiters[2].LeaseOf(_info.Group));
     }
 
     [Fact]

@@ -23,6 +23,9 @@ internal sealed class QueueSorter : IAsyncDisposable
     /// <summary>The most reads under way at a time; the other queues wait.</summary>
     private const int ReadsMax = 16;
 
+    /// <summary>By which it is guessed how many records one read brings.</summary>
+    private const int SmallRecordBytes = 128;
+
     private readonly IShards _shards;
     private readonly LeaseReader _reader;
     private readonly TimeProvider _time;
@@ -97,7 +100,7 @@ internal sealed class QueueSorter : IAsyncDisposable
     {
         using var memory = new ReadBuffers();
         using var sorter = new RecordSorter(task);
-        if (sorter.FindPlain() is { } plain)
+        if (sorter.FindPlain(recordsMin: 1 + (_readBytes / SmallRecordBytes)) is { } plain)
         {
             return plain;
         }

@@ -49,10 +49,11 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     }
 
     /// <summary>The next records, where the log has nothing to tell of them that matters here; null where it has to be read.</summary>
-    public SortRead? FindPlain()
+    /// <param name="recordsMin">Fewer are read all the same, with the urgent ones behind them, which else would come after some of them.</param>
+    public SortRead? FindPlain(int recordsMin)
     {
         var count = Math.Min(Math.Min(task.PlainEnd, task.Gap.End) - _end, BacklogGap.RecordsMax);
-        return _isByKey || _filter is not null || count <= 0 ? null : new SortRead(_end + count, new PlainRecords(_end, (int)count));
+        return _isByKey || _filter is not null || count < recordsMin ? null : new SortRead(_end + count, new PlainRecords(_end, (int)count));
     }
 
     /// <summary>Passes over records that are deleted.</summary>

@@ -32,14 +32,14 @@ public sealed class RecordSorterTests
     [Theory]
     [InlineData(12, false, "", 2)]
     [InlineData(99, false, "", 3)]
-    [InlineData(10, false, "", 0)]
+    [InlineData(11, false, "", 0)]
     [InlineData(12, true, "", 0)]
     [InlineData(12, false, "a", 0)]
     public void FindPlain_BeforeTheFirstPriority_TakesRecordsUnlessKeysOrFiltersMatter(long plainEnd, bool isByKey, string routed, int count)
     {
         var task = TaskOf(Settings with { IsByKey = isByKey, RoutingKeys = routed }, BacklogNeed.News, end: 13);
         using var sorter = new RecordSorter(task with { PlainEnd = plainEnd });
-        var read = sorter.FindPlain();
+        var read = sorter.FindPlain(recordsMin: 2);
         Assert.Equal(count > 0 ? 10L + count : null, read?.End);
         Assert.Equal(Enumerable.Range(10, count).Select(static offset => new SortedRecord(offset)), read?.Records ?? []);
     }
