@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Features;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Metadata;
@@ -14,9 +15,15 @@ internal sealed partial class MetadataState
         }
 
         var config = command.Change.ApplyTo(topic.Config);
+        if (topic.Config.DeletesAcked && !config.DeletesAcked && before.FeatureLevel >= FeatureLevel.WideQueues)
+        {
+            config = config with { WasAcked = true };
+        }
+
         var problem = command.Change.RefuseOver(topic.Config, command.IsWide)
             ?? RefuseBelowLevel(before, config)
-            ?? RefuseForQueues(before, topic.Name, config);
+            ?? RefuseForQueues(before, topic.Name, config)
+            ?? RefuseCompactionOfFreed(config);
         if (problem is not null)
         {
             return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be altered: {problem}.");
@@ -24,6 +31,11 @@ internal sealed partial class MetadataState
 
         return Done(config == topic.Config ? before : WithConfig(before, topic, config));
     }
+
+    // A freed record would supersede a survivor of its key on just those replicas that have not taken it out.
+    private static string? RefuseCompactionOfFreed(TopicConfig config) => config.WasAcked && config.Cleanup.HasFlag(CleanupPolicy.Compact)
+        ? "a topic that has had cleanup=acked cannot be compacted, since its replicas may differ in which records that are done they still hold"
+        : null;
 
     private static Applied Reach(MetadataSnapshot before, ReachDurabilityCommand command) =>
         before.ByGroup.TryGetValue(command.Group, out var partition)

@@ -53,6 +53,11 @@ internal sealed record TopicConfig
     /// <summary>How much a partition may hold, and whether beyond that producers are refused, or wait, or its oldest records go.</summary>
     public DepthLimits Depth { get; init; } = DepthLimits.None;
 
+    /// <summary>
+    /// Whether it gave up <c>cleanup=acked</c> when records could be freed: some replicas may hold records that others do not. No setting.
+    /// </summary>
+    public bool WasAcked { get; init; }
+
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
     public bool DeletesAcked => Cleanup.HasFlag(CleanupPolicy.Acked);
 

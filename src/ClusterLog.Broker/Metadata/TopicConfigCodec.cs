@@ -6,8 +6,8 @@ namespace ClusterLog.Broker.Metadata;
 /// A topic's settings in metadata commands and in captured metadata. Fields are appended at the end, with a default for
 /// those who do not have them; a reader skips those that it does not know.
 /// <code>
-/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?]
-/// change: the same, with nil for what stays. What is optional is absent where it is the default, or stays, unless more follows
+/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?, wasAcked?]
+/// change: the same without wasAcked, with nil for what stays. What is optional is absent where it is the default, or stays, unless more follows
 /// </code>
 /// </summary>
 internal static class TopicConfigCodec
@@ -16,13 +16,14 @@ internal static class TopicConfigCodec
     private const int FieldCountWithRecordBytes = 6;
     private const int FieldCountWithDepth = 7;
     private const int FieldCountWithDeduplication = 8;
+    private const int FieldCountWithWasAcked = 9;
 
     public static void Write(ref MessagePackWriter writer, TopicConfig config)
     {
-        var hasDeduplication = config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
+        var hasDeduplication = config.WasAcked || config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
         var hasDepth = hasDeduplication || config.Depth.IsSet;
         var hasRecordBytes = hasDepth || config.MaxRecordBytes != TopicConfig.Unlimited;
-        writer.WriteArrayHeader(FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
+        writer.WriteArrayHeader(config.WasAcked ? FieldCountWithWasAcked : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
         writer.Write((int)config.Cleanup);
         writer.Write(config.RetentionBytes);
         writer.Write(config.RetentionMs);
@@ -41,6 +42,11 @@ internal static class TopicConfigCodec
         if (hasDeduplication)
         {
             writer.Write(config.DeduplicationMs);
+        }
+
+        if (config.WasAcked)
+        {
+            writer.Write(true);
         }
     }
 
@@ -75,7 +81,12 @@ internal static class TopicConfigCodec
             config = config with { DeduplicationMs = reader.ReadInt64() };
         }
 
-        SkipFrom(FieldCountWithDeduplication, count, ref reader);
+        if (count >= FieldCountWithWasAcked)
+        {
+            config = config with { WasAcked = reader.ReadBoolean() };
+        }
+
+        SkipFrom(FieldCountWithWasAcked, count, ref reader);
         return config;
     }
 

@@ -181,7 +181,8 @@ public sealed class TopicConfigTests
     [Fact]
     public void Read_OfSettingsAppendedLater_PassesOverThem()
     {
-        var reader = new MessagePackReader(Convert.FromHexString("99" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05" + "9507000000c0" + "03" + "c3"));
+        var reader = new MessagePackReader(
+            Convert.FromHexString("9a" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05" + "9507000000c0" + "03" + "c2" + "c3"));
         Assert.Equal(
             TopicConfig.Default with { MaxRecordBytes = 5, Depth = new DepthLimits { Records = 7 }, DeduplicationMs = 3 },
             TopicConfigCodec.Read(ref reader));

@@ -70,6 +70,22 @@ public sealed class WideQueuesLevelTests
         Assert.Equal([false, true], Restored.Subscriptions.Values.Select(static one => one.HasTokensByGroup));
     }
 
+    [Fact]
+    public void Compaction_OfATopicThatMayHaveFreedRecords_IsRefused_AlsoByWayOfDelete()
+    {
+        Apply(Topic("bills"));
+        Assert.All(["orders", "bills"], name => Assert.Equal(ErrorCode.None, Alter(name, CleanupPolicy.Delete | CleanupPolicy.Acked)));
+        Assert.Equal(ErrorCode.None, Alter("bills", CleanupPolicy.Compact));
+
+        Raise();
+        Assert.Equal(ErrorCode.InvalidArgument, Alter("orders", CleanupPolicy.Compact));
+        Assert.Equal(ErrorCode.None, Alter("orders", CleanupPolicy.Delete));
+        Assert.True(Restored.Topics["orders"].Config.WasAcked);
+        Assert.Equal(ErrorCode.InvalidArgument, Alter("orders", CleanupPolicy.Compact | CleanupPolicy.Delete));
+
+        ErrorCode Alter(string name, CleanupPolicy cleanup) => Apply(new AlterTopicCommand(name, new TopicConfigChange { Cleanup = cleanup })).Error;
+    }
+
     private static CreateTopicCommand Topic(string name) => new(name, 1, 1, 0, [[1]]);
 
     private void Raise() => Assert.True(Apply(new SetFeatureLevelCommand(FeatureLevel.WideQueues)).IsOk);
