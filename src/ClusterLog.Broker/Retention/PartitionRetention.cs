@@ -67,9 +67,9 @@ internal sealed class PartitionRetention(Partition partition)
         {
             LookOnceAcked();
         }
-        else if (partition.Replica.DueAt == long.MaxValue || _depth is not null)
+        else if (partition.Replica.DueAt == long.MaxValue || _depth is not null || Config.DeletesAcked)
         {
-            // The segments have it by then. A look that is due for depth.age may be far off.
+            // The segments have it by then. A look that is due for an age may be far off.
             LookOnceWritten();
         }
 
