@@ -11,7 +11,8 @@ namespace ClusterLog.Storage;
 /// </summary>
 internal sealed class LogTail
 {
-    private (LogEntry? Entry, long Arrival)[] _ring = [];
+    private (LogEntry? Entry, long Arrival, long BytesBefore)[] _ring = [];
+    private long _bytesAdded;
     private int _head;
     private ulong _first;
 
@@ -41,6 +42,9 @@ internal sealed class LogTail
 
     public bool Contains(LogIndex index) => index.Value >= _first && index.Value - _first < (ulong)Count;
 
+    /// <summary>The bytes of the entries from a position on, which may be <see cref="Count"/>.</summary>
+    public long BytesFrom(int position) => position < Count ? _bytesAdded - _ring[(_head + position) & (_ring.Length - 1)].BytesBefore : 0;
+
     /// <param name="entry">The entry that follows the last one here.</param>
     /// <param name="arrival">When it came, by a count that the tails of all logs share.</param>
     public void Add(LogEntry entry, long arrival)
@@ -51,7 +55,8 @@ internal sealed class LogTail
             Grow();
         }
 
-        _ring[(_head + Count) & (_ring.Length - 1)] = (entry, arrival);
+        _ring[(_head + Count) & (_ring.Length - 1)] = (entry, arrival, _bytesAdded);
+        _bytesAdded += entry.SizeBytes;
         Count++;
     }
 
@@ -82,6 +87,7 @@ internal sealed class LogTail
     public LogEntry RemoveLast()
     {
         var entry = this[Count - 1];
+        _bytesAdded -= entry.SizeBytes;
         _ring[(_head + Count - 1) & (_ring.Length - 1)] = default;
         Count--;
         return entry;
@@ -102,7 +108,7 @@ internal sealed class LogTail
 
     private void Grow()
     {
-        var ring = new (LogEntry? Entry, long Arrival)[Math.Max(4, _ring.Length * 2)];
+        var ring = new (LogEntry? Entry, long Arrival, long BytesBefore)[Math.Max(4, _ring.Length * 2)];
         for (var i = 0; i < Count; i++)
         {
             ring[i] = _ring[(_head + i) & (_ring.Length - 1)];

@@ -5,15 +5,12 @@ namespace ClusterLog.Storage;
 /// <content>How much of the log is on disk, and where it would begin if less were kept.</content>
 internal sealed partial class PartitionLog
 {
-    /// <summary>The most entries in memory whose bytes are counted one by one.</summary>
-    private const int BytesCountedMax = 256;
-
     /// <summary>Bytes of the segments. What is in memory and in the WAL only does not count.</summary>
     public long StoredBytes => _progress.Segments.Items.Sum(static segment => segment.Length);
 
     /// <summary>
-    /// About how many bytes the entries behind an index take: all of the log where they are older than it. No I/O; of many
-    /// entries in memory each is taken for equally large, and so is each in a segment.
+    /// About how many bytes the entries behind an index take: all of the log where they are older than it. No I/O; of a
+    /// segment each entry is taken for equally large.
     /// </summary>
     public long BytesBehind(LogIndex index)
     {
@@ -24,7 +21,7 @@ internal sealed partial class PartitionLog
 
         // Segments may hold the beginning of what is in memory too.
         var end = _tail.FirstIndex.Value - 1;
-        var bytes = TailBytesBehind(LastIndex.Value - Math.Max(index.Value, end));
+        var bytes = _tail.BytesFrom((int)(Math.Max(index.Value, end) - end));
         var items = _progress.Segments.Items;
         for (var i = items.Count - 1; i >= 0 && items[i].LastIndex > index; i--)
         {
@@ -39,14 +36,14 @@ internal sealed partial class PartitionLog
 
     /// <summary>
     /// About how many bytes the entries from the one with an offset on take. No I/O; of a segment each record is taken for equally
-    /// large, and of many entries in memory each entry.
+    /// large.
     /// </summary>
     public long BytesFrom(long offset)
     {
         // Segments may hold the beginning of what is in memory too.
         var end = _tail.Count > 0 ? _tail[0].BaseOffset : NextOffset;
         var position = _tail.FirstWhere(offset, static (entry, wanted) => entry.NextOffset > wanted);
-        var bytes = TailBytesBehind((ulong)(_tail.Count - position));
+        var bytes = _tail.BytesFrom(position);
         var items = _progress.Segments.Items;
         for (var i = items.Count - 1; i >= 0 && items[i].NextOffset > offset; i--)
         {
@@ -57,20 +54,30 @@ internal sealed partial class PartitionLog
         return bytes;
     }
 
-    private long TailBytesBehind(ulong entries)
+    /// <summary>
+    /// How many bytes the batches that lie wholly within a range of offsets take at least, with the entries between its records. No I/O:
+    /// exact for what is in memory, and short by up to a step of the index at each end that is not.
+    /// </summary>
+    public long BytesWithin(long first, long end)
     {
-        if (entries > BytesCountedMax)
+        var from = _tail.FirstWhere(first, static (entry, at) => entry.BaseOffset >= at && entry.NextOffset > at);
+        var behind = _tail.BytesFrom(_tail.FirstWhere(end, static (entry, at) => entry.BaseOffset >= at || entry.NextOffset > at));
+        var inMemory = Math.Max(0, _tail.BytesFrom(from) - behind);
+        var items = _progress.Segments.Items;
+        if (items.Count == 0 || (_tail.Count > 0 && _tail[0].BaseOffset <= first))
         {
-            return Share(_tailBytes, entries, (ulong)_tail.Count);
+            return inMemory;
         }
 
-        var bytes = 0L;
-        for (var i = _tail.Count - (int)entries; i < _tail.Count; i++)
+        // Segments may hold the beginning of what is in memory too.
+        var unwritten = _tail.FirstWhere(items[^1].LastIndex, static (entry, last) => entry.Index > last);
+        var bytes = Math.Max(0, _tail.BytesFrom(unwritten) - behind);
+        for (var i = items.Count - 1; i >= 0 && items[i].NextOffset > first; i--)
         {
-            bytes += _tail[i].SizeBytes;
+            bytes += items[i].BytesWithin(first, end);
         }
 
-        return bytes;
+        return Math.Max(inMemory, bytes);
     }
 
     private static long Share(long bytes, ulong part, ulong whole) =>

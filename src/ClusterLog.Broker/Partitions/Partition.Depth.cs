@@ -9,6 +9,9 @@ namespace ClusterLog.Broker.Partitions;
 /// </content>
 internal sealed partial class Partition
 {
+    /// <summary>The most ranges of records that are weighed at one look, which comes with each commit. Others count for nothing.</summary>
+    public const int RangesWeighedMax = 256;
+
     private readonly DepthGate _gate;
     private readonly List<LogEntry> _found = [];
 
@@ -20,12 +23,36 @@ internal sealed partial class Partition
     }
 
     /// <summary>
-    /// The bytes of the log from an offset on. Between records that are freed the others count as average ones: how much of that part a
-    /// replica has taken out of its files must not matter.
+    /// The offset below which records are surely beyond a limit of bytes; 0 for none. For those who delete: no average enters it.
     /// </summary>
-    public long BytesFrom(long offset) => offset < Freed.End
-        ? (Freed.CountKept(offset, Freed.End) * Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End)
-        : Replica.Log.BytesFrom(offset);
+    /// <param name="ranges">The records that count, all committed, the last ones first.</param>
+    /// <param name="bytesMax">The limit.</param>
+    public long PassExcess(IEnumerable<(long First, long End)> ranges, long bytesMax)
+    {
+        foreach (var (first, end) in ranges.Take(RangesWeighedMax))
+        {
+            var bytes = Replica.Log.BytesWithin(first, end);
+            if (bytes > bytesMax)
+            {
+                var (low, high) = (first + 1, end);
+                while (low < high)
+                {
+                    var middle = low + ((high - low) / 2);
+                    (low, high) = Replica.Log.BytesWithin(middle, end) <= bytesMax ? (low, middle) : (middle + 1, high);
+                }
+
+                return low;
+            }
+
+            bytesMax -= bytes;
+        }
+
+        return 0;
+    }
+
+    /// <summary>The offsets of the committed batch that has one; that one alone where the batch is not in memory.</summary>
+    public (long First, long End) BatchAt(long offset) =>
+        TryFind(offset, out var entry) && entry is not null ? (entry.BaseOffset, entry.NextOffset) : (offset, offset + 1);
 
     /// <summary>When the batch with an offset was produced, in Unix milliseconds; null where it is not committed, or not known.</summary>
     public long? TimeAt(long offset) => TryFind(offset, out var entry) ? entry?.MaxTimestamp : Replica.Log.TimeOfNextOffset(offset);
@@ -38,6 +65,14 @@ internal sealed partial class Partition
             : Replica.Log.FindInMemoryByTimestamp(unixMilliseconds, offset, Replica.Applied)?.BaseOffset ?? HighWatermark;
         return Math.Max(offset, Math.Min(end, HighWatermark));
     }
+
+    /// <summary>
+    /// About the bytes of the log from an offset on. Between records that are freed the others count as average ones, since the files may
+    /// have all of them still; but for no more than the files have.
+    /// </summary>
+    private long BytesFrom(long offset) => offset < Freed.End
+        ? Math.Min((Freed.CountKept(offset, Freed.End) * Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End), Replica.Log.BytesFrom(offset))
+        : Replica.Log.BytesFrom(offset);
 
     /// <summary>Finds the batch with an offset, null where none is committed; false where it is not in memory.</summary>
     private bool TryFind(long offset, out LogEntry? entry)

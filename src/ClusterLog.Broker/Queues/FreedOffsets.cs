@@ -49,14 +49,14 @@ internal sealed class FreedOffsets
     public bool Contains(long offset) => Pass(offset) > offset;
 
     /// <summary>The first offset from one on that is not freed.</summary>
-    public long Pass(long offset) => offset < End && _ranges[IndexOf(offset)] is var range && range.First <= offset ? range.End : offset;
+    public long Pass(long offset) => HasFrom(offset) && _ranges[IndexOf(offset)] is var range && range.First <= offset ? range.End : offset;
 
     /// <summary>The same behind so many records that are not.</summary>
     public long Pass(long offset, long count) =>
-        Pass(offset >= End || count == 0 ? offset + count : KeptFrom(offset, count).Last().End);
+        Pass(!HasFrom(offset) || count == 0 ? offset + count : KeptFrom(offset, count).Last().End);
 
     /// <summary>The first offset from one on that is freed; <see cref="long.MaxValue"/> for none.</summary>
-    public long FirstFrom(long offset) => offset < End ? Math.Max(offset, _ranges[IndexOf(offset)].First) : long.MaxValue;
+    public long FirstFrom(long offset) => HasFrom(offset) ? Math.Max(offset, _ranges[IndexOf(offset)].First) : long.MaxValue;
 
     /// <summary>How many records of a range are not freed; 0 where it ends before it begins.</summary>
     public long CountKept(long first, long end) =>
@@ -71,6 +71,21 @@ internal sealed class FreedOffsets
             offset = Math.Min(first + count, FirstFrom(first));
             count -= offset - first;
             yield return (first, offset);
+        }
+    }
+
+    /// <summary>What of a range is not freed, as ranges, the last one first.</summary>
+    public IEnumerable<(long First, long End)> KeptBackwards(long first, long end)
+    {
+        for (var i = _ranges.Count - 1; first < end; i--)
+        {
+            var from = i < 0 ? first : Math.Max(first, _ranges[i].End);
+            if (from < end)
+            {
+                yield return (from, end);
+            }
+
+            end = i < 0 ? first : Math.Min(end, _ranges[i].First);
         }
     }
 
@@ -93,8 +108,10 @@ internal sealed class FreedOffsets
     /// <summary>Those from an offset on.</summary>
     public FreedOffsets From(long start) => FirstFrom(0) < start ? new(OffsetRanges.Except(_ranges, [(0, start)])) : this;
 
+    private bool HasFrom(long offset) => offset < End && !IsEmpty;
+
     private long CountBelow(long offset) =>
-        offset < End && IndexOf(offset) is var at ? _before[at] + Math.Max(0, offset - _ranges[at].First) : _before[^1];
+        HasFrom(offset) && IndexOf(offset) is var at ? _before[at] + Math.Max(0, offset - _ranges[at].First) : _before[^1];
 
     // Of the first range that ends behind an offset.
     private int IndexOf(long offset)

@@ -11,6 +11,15 @@ internal sealed partial class PartitionQueue
         Freed.CountKept(Next, end) + Aside.Count + Runs.Waiting,
         Math.Min(Next, Math.Min(Runs.FirstWaiting?.First ?? Next, Aside.First ?? Next)));
 
+    /// <summary>The same as ranges, the last one first. Of the runs, and of the ranges aside, only so many are looked at.</summary>
+    public IEnumerable<(long First, long End)> WaitingBackwards(long end, int rangesMax) => Freed.KeptBackwards(Next, end).Concat(
+        Runs.InOrder
+            .Take(rangesMax)
+            .Where(static run => run.State == RunState.Waiting)
+            .Select(static run => (run.First, run.End))
+            .Concat(Aside.Ranges.Take(rangesMax))
+            .OrderDescending());
+
     /// <summary>Gives up the oldest of them, as far as they are committed.</summary>
     public void Shed(ShedChange change, long highWatermark)
     {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -178,7 +179,17 @@ internal sealed partial class PartitionQueues
         var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
         if (limits.Bytes != DepthLimits.Unlimited && _partition.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
         {
-            max = Math.Min(max, (long)((double)waiting.Count * limits.Bytes / bytes));
+            if (_partition.Address.Config.DeletesAcked || !Table.Freed.IsEmpty)
+            {
+                // What is given up is deleted here, and those that wait may be far smaller than the average.
+                var ranges = Table.Find(subscription.Id)?.WaitingBackwards(_partition.HighWatermark, Partition.RangesWeighedMax)
+                    ?? Table.Freed.KeptBackwards(waiting.First, _partition.HighWatermark);
+                below = Math.Max(below, _partition.PassExcess(ranges, limits.Bytes));
+            }
+            else
+            {
+                max = Math.Min(max, (long)((double)waiting.Count * limits.Bytes / bytes));
+            }
         }
 
         return below > waiting.First || waiting.Count > max ? new ShedChange(subscription.Id, below, max) : null;

@@ -79,19 +79,11 @@ internal sealed class DepthTrimmer(Partition partition)
         return Math.Max(_weighed.Start, excess > 0 ? partition.Freed.Pass(partition.StartOffset, excess) : 0);
     }
 
-    /// <summary>The first offset from which on what is committed fits. The last batch stays, however large it is.</summary>
+    /// <summary>The first offset from which on what is committed may fit. The last batch stays, however large it is.</summary>
     private long StartByBytes(long end)
     {
-        var uncommitted = partition.BytesFrom(end);
-        var (low, high) = (partition.StartOffset, end - 1);
-        var bytesMax = Math.Max(Limits.Bytes, partition.BytesFrom(high) - uncommitted);
-        while (low < high)
-        {
-            var middle = low + ((high - low) / 2);
-            (low, high) = partition.BytesFrom(middle) - uncommitted <= bytesMax ? (low, middle) : (middle + 1, high);
-        }
-
-        return low;
+        var start = partition.PassExcess(partition.Freed.KeptBackwards(partition.StartOffset, end), Limits.Bytes);
+        return start == 0 ? 0 : Math.Min(partition.BatchAt(start - 1).End, partition.BatchAt(end - 1).First);
     }
 
     private long StartByAge() => Limits.AgeMs == DepthLimits.Unlimited ? 0 : partition.PassOlder(partition.StartOffset, KeptFrom);

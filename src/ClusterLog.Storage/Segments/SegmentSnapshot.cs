@@ -118,8 +118,42 @@ internal sealed record SegmentSnapshot(
         return MaxTimestamp;
     }
 
+    /// <summary>The bytes between those points that surely have nothing between them from outside a range of offsets.</summary>
+    public long BytesWithin(long first, long end)
+    {
+        if (Points.IsEmpty || BaseOffset >= end || NextOffset <= first)
+        {
+            return 0;
+        }
+
+        var (from, to) = (Points.Span[0].Position, Length);
+        if (BaseOffset <= first && StepAt(first) is var (before, behind))
+        {
+            from = before.BaseOffset == first && IsOneEntry(before, behind) ? before.Position : behind.Position;
+        }
+
+        if (NextOffset >= end && StepAt(end - 1) is var (last, next))
+        {
+            to = next.BaseOffset == end && IsOneEntry(last, next) ? next.Position : last.Position;
+        }
+
+        return Math.Max(0, to - from);
+
+        static bool IsOneEntry(IndexPoint one, IndexPoint other) => one.Index.Value + 1 == other.Index.Value;
+    }
+
+    // The points around the entry that holds an offset; the segment's end counts as one.
+    private (IndexPoint Before, IndexPoint Behind) StepAt(long offset)
+    {
+        var at = LastWhere(point => point.BaseOffset <= offset);
+        var end = new IndexPoint(new LogIndex(LastIndex.Value + 1), NextOffset, MaxTimestamp, Length);
+        return (Points.Span[at], at + 1 < Points.Length ? Points.Span[at + 1] : end);
+    }
+
+    private IndexPoint LastPoint(Func<IndexPoint, bool> holds) => Points.Span[LastWhere(holds)];
+
     // Invariant: the condition holds for the first point, and once it fails it fails for all that follow.
-    private IndexPoint LastPoint(Func<IndexPoint, bool> holds)
+    private int LastWhere(Func<IndexPoint, bool> holds)
     {
         var points = Points.Span;
         var (low, high) = (0, points.Length - 1);
@@ -129,6 +163,6 @@ internal sealed record SegmentSnapshot(
             (low, high) = holds(points[middle]) ? (middle, high) : (low, middle - 1);
         }
 
-        return points[low];
+        return low;
     }
 }

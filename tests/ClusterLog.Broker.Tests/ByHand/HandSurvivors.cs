@@ -25,8 +25,9 @@ internal sealed class HandSurvivors : IDisposable
     private readonly HandContext _context = new();
     private readonly HandPost _post;
 
-    public HandSurvivors()
+    public HandSurvivors(long tailBytes = 0)
     {
+        Cluster = new HandCluster { TailBytesMax = tailBytes };
         _post = new HandPost(Cluster, MetadataSnapshot.Empty with
         {
             Topics = MetadataSnapshot.Empty.Topics.Add(Letters.Topic, new TopicInfo(Letters.Topic, 1, [Letters], Letters.CreatedAt, 2)),
@@ -42,7 +43,7 @@ internal sealed class HandSurvivors : IDisposable
     /// <summary>The topic of dead letters, on the third broker alone.</summary>
     public static PartitionInfo Letters { get; } = new("work.dead", 0, new GroupId(2), new LogIndex(2), [new(3)], [new(3)]);
 
-    public HandCluster Cluster { get; } = new();
+    public HandCluster Cluster { get; }
 
     public PartitionInfo Info { get; private set; } = HandQueue.Subscribed(
         HandCluster.Info(All) with { Config = new TopicConfig { Cleanup = CleanupPolicy.Delete | CleanupPolicy.Acked } });

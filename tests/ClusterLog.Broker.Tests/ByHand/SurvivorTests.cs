@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Tests.Clients;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
@@ -149,17 +150,65 @@ public sealed class SurvivorTests : IDisposable
     [InlineData(true, true)]
     public void Depth_OfTheTopic_CountsSurvivors_AndNothingThatIsFreed(bool isOfBytes, bool drops)
     {
-        _topic.Produce();
-        _topic.DoAllBut(Queue, 0, 25);
-        _topic.AwaitKept(0, 25);
-        _topic.Thin(1);
+        // Only what is in memory is dropped to the batch.
+        using var topic = new HandSurvivors(tailBytes: isOfBytes && drops ? 1 << 20 : 0);
+        topic.Produce();
+        topic.DoAllBut(topic.Queue, 0, 25);
+        topic.AwaitKept(0, 25);
+        topic.Thin(1);
         var depth = isOfBytes ? new DepthLimits { Bytes = 20_000 } : new DepthLimits { Records = 20 };
         depth = depth with { Overflow = drops ? Overflow.DropOldest : Overflow.Reject };
-        _topic.Follow(_topic.Info with { Config = _topic.Info.Config with { Depth = depth } });
+        topic.Follow(topic.Info with { Config = topic.Info.Config with { Depth = depth } });
 
-        Assert.Equal((ErrorCode.None, 0), (_topic.ProduceBatch(60).Code, _topic.Partition.StartOffset));
-        Assert.Equal((ErrorCode.None, drops), (_topic.ProduceBatch(70).Code, _topic.Partition.StartOffset > 25));
-        Assert.Equal(drops ? ErrorCode.None : ErrorCode.QueueFull, _topic.ProduceBatch(80).Code);
+        Assert.Equal((ErrorCode.None, 0), (topic.ProduceBatch(60).Code, topic.Partition.StartOffset));
+        Assert.Equal((ErrorCode.None, drops), (topic.ProduceBatch(70).Code, topic.Partition.StartOffset > 25));
+        Assert.Equal(drops ? ErrorCode.None : ErrorCode.QueueFull, topic.ProduceBatch(80).Code);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void Depth_OfSmallSurvivorsAmongLargeRecords_IsNotThatOfTheAverage(bool isOfTopic, bool drops)
+    {
+        long[] small = [0, 1, 2, 3];
+        Cluster.Produce(1, _topic.Info, RawFrames.Batch([.. small.Select(HandSurvivors.ValueAt)]));
+        var held = _topic.DoAllBut(Queue, small);
+        Cluster.Produce(1, _topic.Info, RawFrames.Batch(new string('x', 100_000)));
+        Queue.Settle(1, HandQueue.Ack(Assert.Single(Queue.Receive(1).Leases)));
+        Queue.Settle(1, [.. held.Select(lease => HandQueue.Item(lease, SettleVerb.Release))]);
+
+        var depth = new DepthLimits { Bytes = 20_000, Overflow = drops ? Overflow.DropOldest : Overflow.Reject };
+        if (isOfTopic)
+        {
+            _topic.AwaitKept(small);
+        }
+
+        _topic.Follow(isOfTopic
+            ? _topic.Info with { Config = _topic.Info.Config with { Depth = depth } }
+            : HandQueue.Subscribed(_topic.Info, HandQueue.Subscription.Settings with { Depth = depth }));
+        _topic.AwaitKept(small);
+        _topic.Thin(1);
+        Assert.Equal(ErrorCode.None, _topic.ProduceBatch(5).Code);
+        Assert.Equal(14, _topic.Partition.Queues.ReadBacklog()!.Records);
+
+        // The limit holds nevertheless.
+        Array.ForEach([15, 25, 35], first => _topic.ProduceBatch(first));
+        Assert.InRange(_topic.Partition.Queues.ReadBacklog()!.Records, 10, 30);
+    }
+
+    [Fact]
+    public void Records_AreFreed_ThoughTheNextLookForTheirAgeIsDaysAway()
+    {
+        _topic.Follow(_topic.Info with { Config = _topic.Info.Config with { RetentionMs = 7 * 86_400_000L } });
+        for (var offset = 0; offset < 2; offset++)
+        {
+            Cluster.Produce(1, _topic.Info, RawFrames.BatchAt(Cluster.Time.GetUtcNow(), 7, offset, HandSurvivors.ValueAt(offset)));
+            _topic.DoAllBut(Queue, 0);
+            _topic.AwaitKept(0);
+            Cluster.TickUntil(() => _topic.Partition.Replica.DueAt > _topic.Partition.Replica.NowMilliseconds + 86_400_000);
+        }
     }
 
     [Fact]

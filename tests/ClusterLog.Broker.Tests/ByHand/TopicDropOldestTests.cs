@@ -60,6 +60,20 @@ public sealed class TopicDropOldestTests : IDisposable
         _cluster.TickUntil(() => _cluster[1].Replica(_info.Group).Log.FirstOffset > 0);
     }
 
+    [Theory]
+    [InlineData(InMemory)]
+    [InlineData(OnDisk)]
+    public void Bytes_OfMixedSizes_LoseNoMoreThanIsTooMuch(long tailBytes)
+    {
+        Start(new DepthLimits { Bytes = 500_000 }, tailBytes);
+        for (var i = 0; i < 270; i++)
+        {
+            Produce(new string('x', i is < 8 or >= 268 ? 50_000 : 1));
+        }
+
+        Assert.InRange(First, tailBytes == InMemory ? 1 : 0, 1);
+    }
+
     [Fact]
     public void Batch_LargerThanTheLimit_StaysUntilTheNext()
     {

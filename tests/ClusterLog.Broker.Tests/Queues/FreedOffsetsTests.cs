@@ -70,6 +70,21 @@ public sealed class FreedOffsetsTests
         Assert.Null(PartitionCommandCodec.Decode(Convert.FromHexString("9208920100"), out _));
     }
 
+    [Fact]
+    public void None_BeforeTheFirstOffset_HasNothing()
+    {
+        var none = FreedOffsets.None;
+        Assert.Equal((false, 1, long.MaxValue, 1), (none.Contains(-1), none.CountKept(-1, 0), none.FirstFrom(-1), none.Pass(-1, 2)));
+    }
+
+    [Fact]
+    public void KeptBackwards_OfARange_AreItsGaps()
+    {
+        var freed = new FreedOffsets([(1, 10), (12, 20)]);
+        Assert.Equal([(20, 25), (10, 12), (0, 1)], freed.KeptBackwards(0, 25));
+        Assert.Equal([(10, 11)], freed.KeptBackwards(5, 11));
+    }
+
     private static bool Has(PartitionQueue queue, long offset) =>
         queue.Aside.Contains(offset) || queue.Runs.InOrder.Any(run => run.First <= offset && offset < run.End);
 
