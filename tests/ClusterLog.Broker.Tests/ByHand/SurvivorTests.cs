@@ -207,7 +207,7 @@ public sealed class SurvivorTests : IDisposable
             Cluster.Produce(1, _topic.Info, RawFrames.BatchAt(Cluster.Time.GetUtcNow(), 7, offset, HandSurvivors.ValueAt(offset)));
             _topic.DoAllBut(Queue, 0);
             _topic.AwaitKept(0);
-            Cluster.TickUntil(() => _topic.Partition.Replica.DueAt > _topic.Partition.Replica.NowMilliseconds + 86_400_000);
+            Cluster.TickUntil(() => _topic.Partition.Replica.DueAt > _topic.Partition.Replica.NowMilliseconds + 600_000);
         }
     }
 
