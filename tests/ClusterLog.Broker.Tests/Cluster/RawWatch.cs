@@ -39,7 +39,16 @@ internal sealed class RawWatch(RawClient client, params string[] topics)
     {
         while (true)
         {
-            await client.SendAsync(1, Next);
+            try
+            {
+                await client.SendAsync(1, Next);
+            }
+            catch (IOException)
+            {
+                // It has stopped between the last answer and this question.
+                return;
+            }
+
             var reply = await client.ReceiveAsync();
             if (reply is not { Error: ErrorCode.None })
             {
