@@ -13,6 +13,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
+import bare  # noqa: E402
 import cluster as harness  # noqa: E402
 from cluster import Cluster, parser, say  # noqa: E402
 from process import resident_mib  # noqa: E402
@@ -55,7 +56,9 @@ def work(cluster):
     paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")
     for _ in range(LATENCY_ROUNDS):
         waits = cluster.cli("bench", "latency", *paced)["endToEndMs"]
-        say(f"to a worker at 1,000/s: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms")
+        least = bare.latency(count=2000)  # tells a busy host from a slow broker
+        say(f"to a worker at 1,000/s: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms; "
+            f"a bare commit: p50 {least['p50']:.2f} ms, p99 {least['p99']:.2f} ms")
 
 
 def run(cluster, load, numbers):
