@@ -27,6 +27,9 @@ internal sealed class WalFile
     /// <summary>Open while the lane writes to it, else null.</summary>
     public IStorageFile? File { get; private set; }
 
+    /// <summary>Null where all of it was written before, or is taken to be.</summary>
+    public ReservedRoom? Reserved { get; init; }
+
     /// <summary>Where it is: a store has another name than a file that recovery may need.</summary>
     public string Path => IsStore ? StorePathOf(Epoch) : PathOf(Epoch);
 

@@ -34,6 +34,7 @@ internal sealed class WalFiles
     private readonly Lock _gate = new();
     private readonly Queue<WalFile> _released = new();
     private readonly Queue<string> _spares;
+    private readonly HashSet<string> _onlyReserved = [];
     private readonly WalDemand _demand;
     private ulong _nextEpoch;
     private WalFile? _next;
@@ -185,6 +186,7 @@ internal sealed class WalFiles
 
     private void DeleteSpare(string path)
     {
+        _onlyReserved.Remove(path);
         _disk.Delete(path);
         _disk.SyncDirectory(StorageLayout.WalFolder);
     }
@@ -204,7 +206,10 @@ internal sealed class WalFiles
         var path = WalFile.PathOf(epoch);
         _disk.Rename(spare, path);
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        var next = new WalFile(epoch, _options.WalFileBytes, _disk.Open(path, FileUse.WalDirect));
+        var next = new WalFile(epoch, _options.WalFileBytes, _disk.Open(path, FileUse.WalDirect))
+        {
+            Reserved = _onlyReserved.Remove(spare) ? new ReservedRoom(_options.WalFileBytes) : null,
+        };
         lock (_gate)
         {
             _next = next;
@@ -222,6 +227,7 @@ internal sealed class WalFiles
         }
 
         var temporary = NewName("tmp");
+        var free = Path.ChangeExtension(temporary, "free");
         try
         {
             if (_disk.FreeBytes - _options.WalFileBytes < _options.MinFreeBytes)
@@ -231,7 +237,10 @@ internal sealed class WalFiles
                     + $"and {_options.MinFreeBytes} are to stay free.");
             }
 
-            Fill(temporary);
+            if (!Fill(temporary))
+            {
+                _onlyReserved.Add(free);
+            }
         }
         catch (DiskFullException error)
         {
@@ -248,7 +257,6 @@ internal sealed class WalFiles
             return false;
         }
 
-        var free = Path.ChangeExtension(temporary, "free");
         _disk.Rename(temporary, free);
         _disk.SyncDirectory(StorageLayout.WalFolder);
         _spares.Enqueue(free);
@@ -257,15 +265,18 @@ internal sealed class WalFiles
         return true;
     }
 
-    private void Fill(string path)
+    /// <returns>False where its room is only reserved.</returns>
+    private bool Fill(string path)
     {
         using var file = _disk.Open(path, FileUse.Create);
-        if (!_areWritesLong || !file.TryReserve(_options.WalFileBytes))
+        var writes = !_areWritesLong || !file.TryReserve(_options.WalFileBytes);
+        if (writes)
         {
             Filler.Fill(file, _options.WalFileBytes);
         }
 
         file.Sync();
+        return writes;
     }
 
     private string NewName(string extension)

@@ -34,12 +34,20 @@ internal sealed class WalFiller
         for (long position = 0; position < bytes; position += PieceBytes)
         {
             var started = Stopwatch.GetTimestamp();
-            file.WriteAt(position, Zeros.Span[..(int)Math.Min(PieceBytes, bytes - position)]);
+            FillPiece(file, position, bytes);
             if (!_isAwaited)
             {
                 Rest(Stopwatch.GetElapsedTime(started) * RestFactor);
             }
         }
+    }
+
+    /// <summary>Writes one piece of zeros, but none from <paramref name="end"/> on; returns its bytes.</summary>
+    public static int FillPiece(IStorageFile file, long position, long end)
+    {
+        var bytes = (int)Math.Min(PieceBytes, end - position);
+        file.WriteAt(position, Zeros.Span[..bytes]);
+        return bytes;
     }
 
     private static AlignedBuffer NewZeros()

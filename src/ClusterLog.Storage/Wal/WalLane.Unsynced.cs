@@ -97,6 +97,7 @@ internal sealed partial class WalLane
         var started = Stopwatch.GetTimestamp();
         if (_mustSync)
         {
+            file.Reserved?.Prepare(file.File!, file.Position, bytes.Length);
             file.File!.WriteAt(file.Position, bytes);
             file.File.Sync();
             _syncedThrough = _block.Sequence;
