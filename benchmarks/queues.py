@@ -50,7 +50,7 @@ def read_arguments():
 def work(cluster):
     cluster.cli("bench", "produce", "--topic", "work", "--partitions", "3", "--count", "600000")
     timed = ("--topic", "work", "--warm-up", "5s", "--duration", "5s")
-    for shape in ("--workers 6 --batch 1000", "--workers 64", "--workers 64 --batch 1"):
+    for shape in ("--workers 6 --batch 1000", "--workers 64", "--workers 64 --batch 1 --prefetch 256", "--workers 64 --batch 1"):
         result = cluster.cli("bench", "work", *timed, *shape.split())
         say(f"{shape}: {result['recordsPerSecond']:,.0f} records/s; the client took {result['setup']['clientCores']} cores")
     paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")

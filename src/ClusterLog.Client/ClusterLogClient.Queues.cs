@@ -50,6 +50,6 @@ public sealed partial class ClusterLogClient
         options = (options ?? new WorkerOptions()) with { IsForHandlers = aheadPerWorker > 0 };
         options.Validate();
         ObjectDisposedException.ThrowIf(_access.Stopping.IsCancellationRequested, this);
-        return new Worker(_access, subscription, options, options.Workers * aheadPerWorker);
+        return new Worker(_access, subscription, options, Math.Max(options.Prefetch, options.Workers * aheadPerWorker));
     }
 }

@@ -21,6 +21,12 @@ public sealed record WorkerOptions
     public int InFlightMax { get; init; } = 1_000;
 
     /// <summary>
+    /// How many records are received before anybody asks for them, up to four times as many while they are taken quickly; default 0. Spares
+    /// those who take few at a time the wait for a commit; one who is told that there are none may hear it half a second later.
+    /// </summary>
+    public int Prefetch { get; init; }
+
+    /// <summary>
     /// After handlers' acks have left, the next are gathered for so long, 0 to 1 s; default 20 ms. If the process dies, those records are
     /// handled again. Acks that other records may wait for are not gathered: where the subscription has <c>order=key</c> or
     /// <c>in.flight.max</c> when the work begins.
@@ -52,10 +58,14 @@ public sealed record WorkerOptions
     /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
     internal bool IsForHandlers { get; init; }
 
+    /// <summary>Whether records are received unasked: with a lease of 0 those would be the same again and again.</summary>
+    internal bool ReceivesAhead => IsForHandlers || Prefetch > 0;
+
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Workers, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(InFlightMax, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(Prefetch);
         ArgumentOutOfRangeException.ThrowIfLessThan(AckInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(AckInterval, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(ReceiveBytesMax, 1);
@@ -63,7 +73,7 @@ public sealed record WorkerOptions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Lease ?? LeaseMax, LeaseMax);
         ArgumentNullException.ThrowIfNull(ShouldRetry);
         ArgumentOutOfRangeException.ThrowIfLessThan(StopTimeout, TimeSpan.Zero);
-        if (IsForHandlers && ZeroLease.Is(Lease ?? LeaseMax))
+        if (ReceivesAhead && ZeroLease.Is(Lease ?? LeaseMax))
         {
             throw new ArgumentException($"WorkerOptions.Lease is {Lease}. {ZeroLease.Advice}");
         }

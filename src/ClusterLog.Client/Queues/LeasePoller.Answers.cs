@@ -34,7 +34,7 @@ internal sealed partial class LeasePoller
             asked.ForEach(partition => partition.EmptyAt = poll.StartedAt);
         }
 
-        if (_options.IsForHandlers && poll.Given is { } given && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
+        if (_options.ReceivesAhead && poll.Given is { } given && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
         {
             // Its records go back with those of the polls that are under way.
             _answered.Enqueue(poll);

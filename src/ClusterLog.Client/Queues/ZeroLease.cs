@@ -7,7 +7,8 @@ internal static class ZeroLease
 {
     /// <summary>Why handlers cannot have one, and what to do.</summary>
     public const string Advice =
-        "Handlers need a lease that lasts, or all of them would get the same record: set a longer WorkerOptions.Lease, or use OpenWorker.";
+        "Handlers need a lease that lasts, or all of them would get the same record: set a longer WorkerOptions.Lease, "
+        + "or use OpenWorker without Prefetch.";
 
     /// <summary>Until somebody takes it, its record waits in the client as if the lease were so long.</summary>
     public static TimeSpan WaitingLength { get; } = TimeSpan.FromSeconds(3);

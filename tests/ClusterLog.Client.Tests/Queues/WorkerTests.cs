@@ -10,6 +10,20 @@ public sealed class WorkerTests : QueueTest
     private static readonly TimeSpan Now = TimeSpan.Zero;
 
     [Fact]
+    public async Task Prefetch_LeasesRecordsUnasked_AndGivesThemBackAtTheEnd()
+    {
+        await ProduceAsync(5, partitions: 1);
+        Assert.Throws<ArgumentException>(() => Client.OpenWorker("s", new WorkerOptions { Prefetch = 4, Lease = TimeSpan.Zero }));
+        await using (var worker = Client.OpenWorker("s", new WorkerOptions { Prefetch = 4 }))
+        {
+            await worker.AckAsync(await worker.ReceiveAsync(1, cancellationToken: Cancelled), Cancelled);
+            await Cluster.WaitUntilAsync(() => Subscription.Queue().Outstanding.Count == 4);
+        }
+
+        Assert.All(Subscription.Queue().Outstanding.Values, static lease => Assert.True(lease is { IsReady: true, Failures: 0 }));
+    }
+
+    [Fact]
     public async Task Receive_RecordsOfAllBrokers_GivesEachOnce()
     {
         await ProduceAsync(300);

@@ -37,9 +37,10 @@ internal sealed class BenchSubscription : IAsyncDisposable
         cancellationToken);
 
     /// <summary>Works by hand until cancelled, and then completes. Tells of each record once it is acknowledged.</summary>
-    public async Task ReceiveAsync(int workers, int batch, Action<ConsumedRecord> onRecord, CancellationToken cancellationToken)
+    public async Task ReceiveAsync(int workers, int batch, int prefetch, Action<ConsumedRecord> onRecord, CancellationToken cancellationToken)
     {
-        await using var worker = _cluster.OpenWorker(_name, new WorkerOptions { InFlightMax = 2 * workers * batch });
+        await using var worker = _cluster.OpenWorker(
+            _name, new WorkerOptions { InFlightMax = (2 * workers * batch) + (4 * prefetch), Prefetch = prefetch });
         var options = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
         try
         {

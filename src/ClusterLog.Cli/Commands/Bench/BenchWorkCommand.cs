@@ -23,11 +23,12 @@ internal static class BenchWorkCommand
         var topic = TopicArgument.Option(host);
         var workers = Options.Integer("--workers", "How many workers; 64 when left out", 1, WorkersMax);
         var batch = Options.Integer("--batch", "Receive and acknowledge by hand, up to so many records at a time", 1, BatchMax);
+        var prefetch = Options.Integer("--prefetch", "With --batch: receive so many records ahead; none when left out", 0, BatchMax);
         var duration = Options.Duration("--duration", "Stop after so long, even if records are left");
         var warmUp = BenchLoadOptions.WarmUpOption();
         var command = new CliCommand("work", "Receive and acknowledge records as a work queue and measure it", Examples)
         {
-            topic, workers, batch, duration, warmUp,
+            topic, workers, batch, prefetch, duration, warmUp,
         };
         command.Details =
             "Workers of a new subscription, which is deleted afterwards, do as many records as the topic holds when the command begins. "
@@ -39,6 +40,7 @@ internal static class BenchWorkCommand
                 parse.GetRequiredValue(topic),
                 parse.GetValue(workers) ?? DefaultWorkers,
                 parse.GetValue(batch),
+                parse.GetValue(prefetch) ?? 0,
                 parse.GetValue(duration) ?? Timeout.InfiniteTimeSpan,
                 parse.GetValue(warmUp) ?? TimeSpan.Zero)).RunAsync(cancellationToken));
         return command;

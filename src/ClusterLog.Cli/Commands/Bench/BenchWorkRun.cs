@@ -63,7 +63,7 @@ internal sealed class BenchWorkRun(CommandContext context, BenchWorkRequest requ
 
         await using var progress = new ProgressLine(context.Console, context.Time, () => BenchText.Rates(SoFar()));
         var working = request.Batch is { } batch
-            ? subscription.ReceiveAsync(request.Workers, batch, Count, ending.Token)
+            ? subscription.ReceiveAsync(request.Workers, batch, request.Prefetch, Count, ending.Token)
             : subscription.HandleAsync(request.Workers, Count, ending.Token);
         var span = await MeasuredSpan.OfAsync(context.Time, () => SoFar().Records, () => recordsMax == 0
             ? Task.CompletedTask
@@ -93,6 +93,7 @@ internal sealed class BenchWorkRun(CommandContext context, BenchWorkRequest requ
         var workers = request.Batch is { } batch
             ? $"{HumanFormat.Count(request.Workers, "worker")}, {HumanFormat.Count(batch)} at a time"
             : HumanFormat.Count(request.Workers, "handler");
+        workers += request is { Batch: not null, Prefetch: > 0 } ? $", {HumanFormat.Count(request.Prefetch)} ahead" : string.Empty;
         var text = new StringBuilder($"Worked on {HumanFormat.Count(done.Records, "record")} of {request.Topic} "
             + $"({HumanFormat.Count(topic.Partitions.Count, "partition")}, {HumanFormat.Count(topic.ReplicaCount, "replica")}, {workers})\n\n");
         BenchText.AppendThroughput(text, context.Console.Palette, done);
