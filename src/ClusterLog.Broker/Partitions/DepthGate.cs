@@ -176,7 +176,7 @@ internal sealed class DepthGate(Partition partition)
             || (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) >= limits.Bytes)
             || (limits.AgeMs != DepthLimits.Unlimited && partition.TimeAt(waiting.First) < unixNow - limits.AgeMs));
 
-    private long UnixNow => partition.Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long UnixNow => partition.UnixNow;
 
     private string Describe(Limited full)
     {

@@ -28,7 +28,8 @@ internal sealed partial class Partition
     /// <summary>How many records have come in the last minute, while there were subscriptions.</summary>
     public long ProducedLastMinute => _arrivals?.LastMinute(UnixNow) ?? 0;
 
-    private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <summary>The time of day, in Unix milliseconds.</summary>
+    public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private void CountArrivals(int records, long timestamp)
     {

@@ -45,7 +45,7 @@ internal sealed partial class PartitionQueues
 
     private Replica Replica => _partition.Replica;
 
-    private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long UnixNow => _partition.UnixNow;
 
     /// <summary>The state was replaced by one that was captured.</summary>
     public void Restore(QueueTable table)

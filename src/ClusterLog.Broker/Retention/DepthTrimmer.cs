@@ -24,7 +24,7 @@ internal sealed class DepthTrimmer(Partition partition)
     private bool MayPropose => partition.IsServing && _trim is not { IsAnswered: false };
 
     /// <summary>What was produced before this is too old, in Unix milliseconds.</summary>
-    private long KeptFrom => Math.Max(0, Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds() - Limits.AgeMs);
+    private long KeptFrom => Math.Max(0, partition.UnixNow - Limits.AgeMs);
 
     /// <summary>Another replica leads, or this one.</summary>
     public void Reset() => (_trim, _weighed) = (null, default);

@@ -114,7 +114,7 @@ internal sealed class PartitionRetention(Partition partition)
         }
 
         _bytesUnseen = 0;
-        var unixNow = replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var unixNow = partition.UnixNow;
         var start = Math.Min(Math.Max(Math.Max(StartBySize(), StartByAge(unixNow)), StartByAcks(nowMilliseconds)), partition.HighWatermark);
         if (start > partition.StartOffset)
         {

@@ -119,5 +119,5 @@ internal sealed class Verdicts
     }
 
     /// <summary>What records have in common that leave together. A partition without a leader holds up no other.</summary>
-    private sealed record Verdict(TopicPartition Partition, SettleVerb Verb, string Reason);
+    private readonly record struct Verdict(TopicPartition Partition, SettleVerb Verb, string Reason);
 }

@@ -193,7 +193,7 @@ public sealed class QueueTests : IDisposable
     public void Consumers_AtTheEnd_SleepThroughWork()
     {
         _cluster.Produce(1, _info, 7, 0, "a");
-        var consumer = new ReceiveWaiter();
+        var consumer = new FetchWaiter();
         var fetch = new FetchWork(_info, 1, 1 << 20, 1, consumer);
         _cluster[1].Post(_info.Group, fetch);
         _queue.Settle(1, HandQueue.Ack(_queue.Receive(1).Leases[0]));
