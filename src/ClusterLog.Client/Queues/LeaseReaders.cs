@@ -10,7 +10,7 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     private Exception? _end;
     private bool _isAheadOff;
 
-    /// <summary>How many more records there should be.</summary>
+    /// <summary>How many more records there should be: none until half of those ahead are gone.</summary>
     public long Wanted
     {
         get
@@ -23,7 +23,8 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
                     wanted += reader.RecordsMax;
                 }
 
-                return wanted;
+                // A few cost as much of a commit as many.
+                return _readers.Count == 0 && wanted < ahead.Records / 2 ? 0 : wanted;
             }
         }
     }
