@@ -17,7 +17,7 @@ public sealed partial class ClusterLogClient
     /// <exception cref="RequestFailedException">The responder has failed, and says why.</exception>
     /// <exception cref="ClusterLogException">
     /// <see cref="Protocol.ErrorCode.RequestTimedOut"/>: no reply came in time; the request may have been worked on, and may still be.
-    /// <see cref="Protocol.ErrorCode.UnknownTopic"/>: one of the two topics does not exist.
+    /// <see cref="Protocol.ErrorCode.UnknownTopic"/>: the topic does not exist, or one that the options name for replies.
     /// <see cref="Protocol.ErrorCode.TooManyRequests"/>: 100,000 requests of this client wait for replies.
     /// </exception>
     public Task<ConsumedRecord> RequestAsync(

@@ -1,3 +1,5 @@
+using ClusterLog.Client.Requests;
+
 namespace ClusterLog.Client;
 
 /// <summary>
@@ -16,11 +18,12 @@ public sealed record RequestOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The topic that replies come by, which must exist; default <c>replies</c>. Many clients may share one: each reads one of its
+    /// The topic that replies come by. The default is the inbox, <c>replies</c>, which the first request creates where it is missing, with
+    /// <c>durability=memory</c> and a retention of 10 minutes; any other must exist. Many clients may share one: each reads one of its
     /// partitions, from its first request on. This chooses how durable the reply is: with the topic's <c>durability=disk</c> it is on the
     /// disks of a majority before the request is done; with <c>memory</c> it waits for no disk, and may be lost if brokers fail together.
     /// </summary>
-    public string ReplyTopic { get; init; } = "replies";
+    public string ReplyTopic { get; init; } = Inbox.Topic;
 
     /// <summary>As <see cref="ProducerRecord.Key"/>.</summary>
     public ReadOnlyMemory<byte>? Key { get; init; }

@@ -85,6 +85,11 @@ internal sealed class ReplyReader : IAsyncDisposable
     /// <summary>Of any partition: where one has no leader, another attempt may take another.</summary>
     private async Task<(int Partition, Offset End)> FindEndAsync(CancellationToken cancellationToken)
     {
+        if (_topic == Inbox.Topic)
+        {
+            await Inbox.EnsureAsync(_access, cancellationToken).ConfigureAwait(false);
+        }
+
         var topic = await _access.Metadata.GetTopicAsync(_topic, cancellationToken).ConfigureAwait(false);
         var partition = _access.Backoff.Choose(topic.Partitions.Count);
         var found = await new OffsetLookup(_access).FindAsync(_topic, [partition], OffsetLookup.Latest, cancellationToken)
