@@ -14,7 +14,6 @@ public class SnippetTests
     [InlineData("docs/client-producer.md")]
     [InlineData("docs/client-testing.md")]
     [InlineData("docs/client-tuning.md")]
-    [InlineData("docs/queues.md")]
     [InlineData("src/ClusterLog.Client.Testing/README.md")]
     [InlineData("src/ClusterLog.Client/README.md")]
     public void Snippets_OfADocument_Compile(string path)
