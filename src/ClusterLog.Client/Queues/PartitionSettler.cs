@@ -56,6 +56,9 @@ internal sealed class PartitionSettler(ClusterAccess access, string subscription
             var batch = new SettleBatch(records);
             await SettleAsync(batch).ConfigureAwait(false);
             busy = batch.Busy;
+
+            // Those who have their answers go first: what they settle next shares a commit with what waits.
+            await Task.Yield();
         }
     }
 

@@ -32,7 +32,8 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
     public ClusterLogException? Failure => _failure;
 
     /// <summary>The records that were refused since they are not the client's any more.</summary>
-    public IReadOnlyList<LeasedRecord> Lost => [.. Records.Where((_, i) => _errors[i] == ErrorCode.LeaseLost)];
+    public IReadOnlyList<LeasedRecord> Lost =>
+        Array.IndexOf(_errors, ErrorCode.LeaseLost) < 0 ? [] : [.. Records.Where((_, i) => _errors[i] == ErrorCode.LeaseLost)];
 
     /// <summary>Whether leases that are <see cref="Lost"/> may have been ended by this very call: brokers cannot tell.</summary>
     public bool MayBeDone { get; private set; }

@@ -32,6 +32,12 @@ internal sealed class SettleSender : IAsyncDisposable
             return Task.CompletedTask;
         }
 
+        if (call.Records is [var only])
+        {
+            _partitions.GetOrAdd(only.Record.Partition, _open).Add([new SettlingRecord(call, 0)]);
+            return call.Answered;
+        }
+
         foreach (var part in call.Records.Select((record, i) => (record.Record.Partition, i)).GroupBy(static one => one.Partition))
         {
             _partitions.GetOrAdd(part.Key, _open).Add(part.Select(one => new SettlingRecord(call, one.i)));
