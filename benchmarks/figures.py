@@ -107,7 +107,7 @@ def main():
         create(cluster, "thousand", 1000)
         repeat(new_space)
         repeat(reading)
-        repeat(idling, 1)
+        repeat(idling)
     print("\n| | median | least to most |\n|---|---|---|")
     for what, figures in found.items():
         print(f"| {what} | {statistics.median(figures):.4g} | {min(figures):.4g} to {max(figures):.4g} |")

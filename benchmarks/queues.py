@@ -9,6 +9,7 @@
 Each has new brokers. It fails where a record comes early, out of order or not at all; times are only told.
 """
 import pathlib
+import statistics
 import subprocess
 import sys
 
@@ -20,7 +21,7 @@ from process import resident_mib  # noqa: E402
 
 PROJECT = "benchmarks/ClusterLog.Queues"
 PROGRAM = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.Queues.dll"
-LATENCY_ROUNDS = 5
+ROUNDS = 5
 LOADS = ("work", "urgent", "keys", "delayed")
 
 
@@ -51,10 +52,10 @@ def work(cluster):
     cluster.cli("bench", "produce", "--topic", "work", "--partitions", "3", "--count", "600000")
     timed = ("--topic", "work", "--warm-up", "5s", "--duration", "5s")
     for shape in ("--workers 6 --batch 1000", "--workers 64", "--workers 64 --batch 1 --prefetch 256", "--workers 64 --batch 1"):
-        result = cluster.cli("bench", "work", *timed, *shape.split())
-        say(f"{shape}: {result['recordsPerSecond']:,.0f} records/s; the client took {result['setup']['clientCores']} cores")
+        rates = [cluster.cli("bench", "work", *timed, *shape.split())["recordsPerSecond"] for _ in range(ROUNDS)]
+        say(f"{shape}: {statistics.median(rates):,.0f} records/s ({min(rates):,.0f} to {max(rates):,.0f})")
     paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")
-    for _ in range(LATENCY_ROUNDS):
+    for _ in range(ROUNDS):
         waits = cluster.cli("bench", "latency", *paced)["endToEndMs"]
         least = bare.latency(count=2000)  # tells a busy host from a slow broker
         say(f"to a worker at 1,000/s: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms; "
