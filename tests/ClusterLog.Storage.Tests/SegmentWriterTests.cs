@@ -27,6 +27,21 @@ public sealed class SegmentWriterTests
     }
 
     [Fact]
+    public void RunOnce_EntriesOfEachGroupTakeTwoSegments_SyncsTwice()
+    {
+        var machine = new Machine(5, static options => options.SegmentFlushBytes = 20 << 10);
+        var logs = CommitToEach(machine, groups: 3, bytes: 17 << 10);
+        CommitToEach(machine, logs, FlushedBytes);
+        var calls = new List<string>();
+        OnSegments(machine, calls.Add);
+        machine.RunAll();
+
+        string[] round = ["create", "write", "create", "write", "create", "write", "sync", "sync", "sync"];
+        Assert.Equal([.. round, .. round], calls);
+        Assert.All(logs, static log => Assert.Equal(log.LastIndex, log.ColdView().LastIndex));
+    }
+
+    [Fact]
     public void RunOnce_EachGroupHasEntriesAndACheckpoint_DoesAllEntriesAndThenAllCheckpoints()
     {
         var machine = new Machine(4);

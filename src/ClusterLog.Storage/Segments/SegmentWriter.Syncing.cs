@@ -60,7 +60,13 @@ internal sealed partial class SegmentWriter
     {
         _syncs.Run(_together.FindAll(static node => node.Value.Start is not null), node => Do(node.Value));
         _together.FindAll(static node => node.Value is { Start: null, Snapshot: null }).ForEach(node => Do(node.Value));
-        SyncAppends();
+        while (_unsynced.Count > 0)
+        {
+            // What has not fitted into its segment, or the buffer, goes on: again side by side.
+            SyncAppends();
+            _together.FindAll(static node => node.Value.Entries is not null).ForEach(node => Do(node.Value));
+        }
+
         _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
     }
 

@@ -193,21 +193,16 @@ internal sealed partial class SegmentWriter : IDisposable
         {
             MoveStart(progress, start, write.Installed);
         }
-
-        for (var next = 0; next < (write.Entries?.Count ?? 0);)
+        else if (write.Entries is { } entries)
         {
-            next = WriteSome(progress, write.Entries!, next);
-            if (next < write.Entries!.Count)
-            {
-                SyncAppends();
-            }
+            WriteSome(progress, entries);
         }
     }
 
-    // Writes entries from `next` on until the buffer or the segment is full; returns the first one not written.
-    private int WriteSome(GroupProgress progress, IReadOnlyList<LogEntry> entries, int next)
+    // Writes of the entries that segments lack, until the buffer or the segment is full.
+    private void WriteSome(GroupProgress progress, IReadOnlyList<LogEntry> entries)
     {
-        var list = progress.Segments;
+        var (list, next) = (progress.Segments, 0);
         while (next < entries.Count && entries[next].Index <= list.LastIndex)
         {
             next++;
@@ -215,7 +210,7 @@ internal sealed partial class SegmentWriter : IDisposable
 
         if (next == entries.Count)
         {
-            return next;
+            return;
         }
 
         progress.Runs.ForgetThrough(list.LastIndex);
@@ -237,7 +232,6 @@ internal sealed partial class SegmentWriter : IDisposable
         }
 
         WriteBuffer(new SegmentAppend(progress, builder, position));
-        return next;
     }
 
     private SegmentBuilder BuilderFor(GroupProgress progress, SegmentList list, LogEntry next, out bool isNew)
