@@ -12,12 +12,12 @@ public sealed class WorkerTests : QueueTest
     [Fact]
     public async Task Prefetch_LeasesRecordsUnasked_AndGivesThemBackAtTheEnd()
     {
-        await ProduceAsync(5, partitions: 1);
+        await ProduceAsync(4, partitions: 1);
         Assert.Throws<ArgumentException>(() => Client.OpenWorker("s", new WorkerOptions { Prefetch = 4, Lease = TimeSpan.Zero }));
-        await using (var worker = Client.OpenWorker("s", new WorkerOptions { Prefetch = 4 }))
+        await using (var worker = Client.OpenWorker("s", new WorkerOptions { Prefetch = 3 }))
         {
             await worker.AckAsync(await worker.ReceiveAsync(1, cancellationToken: Cancelled), Cancelled);
-            await Cluster.WaitUntilAsync(() => Subscription.Queue().Outstanding.Count is 3 or 4);
+            await Cluster.WaitUntilAsync(() => Subscription.Queue().Outstanding.Count == 3);
         }
 
         Assert.All(Subscription.Queue().Outstanding.Values, static lease => Assert.True(lease is { IsReady: true, Failures: 0 }));
