@@ -22,6 +22,7 @@ namespace ClusterLog.Broker.Features;
 /// 10     queues remember why records have failed before, for their dead letters
 /// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest; tokens by group for all new subscriptions;
 ///        cleanup=acked frees records behind those that are not done
+/// 12     records that come again keep their priority (in leases, and in the runs of states)
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -67,8 +68,11 @@ internal static class FeatureLevel
     /// <summary>From here on the metadata takes what it has refused before, such as a topic's 33rd subscription.</summary>
     public const int WideQueues = 11;
 
+    /// <summary>From here on outstanding records have a priority: a replica that forgot it would lease other ones.</summary>
+    public const int KeptPriorities = 12;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, WideQueues);
+    public static FeatureLevels Spoken { get; } = new(First, KeptPriorities);
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch

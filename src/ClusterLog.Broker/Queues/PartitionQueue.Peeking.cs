@@ -10,7 +10,7 @@ internal sealed partial class PartitionQueue
     /// <param name="now">In Unix milliseconds.</param>
     public IEnumerable<QueueRun> Peek(WorkState state, long now) => state switch
     {
-        WorkState.Ready => Runs.InDueOrder.TakeWhile(run => run.At <= now),
+        WorkState.Ready => Runs.InDueOrder.TakeWhile(run => run.At <= now).OrderByDescending(static run => run.Rank),
         WorkState.Leased => Runs.InDueOrder.Where(static run => run.State == RunState.Leased),
         WorkState.Waiting => Runs.InDueOrder.Where(static run => run.State == RunState.Waiting),
         WorkState.Parked => Runs.InOrder.Where(static run => run.State == RunState.Parked),

@@ -53,22 +53,23 @@ internal sealed partial class PartitionQueue
     }
 
     /// <summary>Takes picked records as far as they are aside still, their key is free, and there is room for them.</summary>
-    private void LeasePicks(IReadOnlyList<QueuePick> picks, long room, ulong token, long until, List<QueueLease> leases)
+    /// <returns>How many it has leased.</returns>
+    private long LeasePick(QueuePick pick, long room, in Grant grant)
     {
-        foreach (var pick in picks)
+        var leased = 0L;
+        foreach (var (first, end) in Aside.RangesIn(pick.First, pick.First + pick.Count))
         {
-            foreach (var (first, end) in Aside.RangesIn(pick.First, pick.First + pick.Count))
+            if (leased >= room || Runs.IsHeld(pick.Key))
             {
-                if (room <= 0 || Runs.IsHeld(pick.Key))
-                {
-                    break;
-                }
-
-                var count = pick.Key == 0 ? Math.Min(end - first, room) : 1;
-                Aside.Remove(first, first + count);
-                Give(new QueueRun(first, first + count, RunState.Leased) { Key = pick.Key }, token, until, leases);
-                room -= count;
+                break;
             }
+
+            var count = pick.Key == 0 ? Math.Min(end - first, room - leased) : 1;
+            Aside.Remove(first, first + count);
+            Give(new QueueRun(first, first + count, RunState.Leased) { Key = pick.Key, Priority = pick.Priority }, grant);
+            leased += count;
         }
+
+        return leased;
     }
 }

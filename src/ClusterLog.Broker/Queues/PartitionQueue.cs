@@ -58,7 +58,10 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <summary>Whether <see cref="Lease"/> would find anything to do.</summary>
     public bool HasReady(long now, long end, long outstandingMax) => Runs.NextDue <= now || NewRecords(end, outstandingMax) > 0;
 
-    /// <summary>Leases records that are due, those that have been for longest first, and then those picked, or else new ones.</summary>
+    /// <summary>
+    /// Leases records that are due, the most urgent and then those that have been for longest first; and then those picked, or else new
+    /// ones. But see <see cref="LeaseChange.IsStrict"/>.
+    /// </summary>
     /// <param name="change">How many, and for how long.</param>
     /// <param name="token">The entry's index.</param>
     /// <param name="now">The command's time.</param>
@@ -66,37 +69,18 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <param name="leases">Gets what was leased, by offset.</param>
     public void Lease(LeaseChange change, ulong token, long now, long end, List<QueueLease> leases)
     {
-        var until = now + Math.Max(1, change.LeaseMs);
+        var grant = new Grant(token, now + Math.Max(1, change.LeaseMs), leases);
         long room = change.RecordsMax;
-        while (room > 0 && Runs.FirstDue(now) is { } due)
+        foreach (var pick in change.Picks ?? [])
         {
-            if (due.State == RunState.Leased && Dies(due, change.FailuresMax))
-            {
-                Runs.Take(due.First, due.End, []);
-                _counts += new QueueCounts(Expired: due.Count);
-                Bury(due, now, "the lease ran out");
-                continue;
-            }
-
-            var run = due.Cut(due.First, Math.Min(due.End, due.First + room));
-            Runs.Take(run.First, run.End, []);
-            if (run.State == RunState.Leased)
-            {
-                _counts += new QueueCounts(Expired: run.Count);
-                run = Failed(run, now);
-            }
-
-            room -= run.Count;
-            Give(run, token, until, leases);
+            room -= LeaseDue(change.IsStrict ? pick.Priority : 0, room, change.FailuresMax, now, grant);
+            room -= LeasePick(pick, Math.Min(room, change.OutstandingMax - Runs.Records), grant);
         }
 
-        if (change.Picks is { } picks)
+        room -= LeaseDue(rankMin: 0, room, change.FailuresMax, now, grant);
+        if (change.Picks is null)
         {
-            LeasePicks(picks, Math.Min(room, change.OutstandingMax - Runs.Records), token, until, leases);
-        }
-        else
-        {
-            LeaseNew(Math.Min(room, NewRecords(end, change.OutstandingMax)), token, until, leases);
+            LeaseNew(Math.Min(room, NewRecords(end, change.OutstandingMax)), grant);
         }
 
         if (leases.Count > 0)
@@ -127,22 +111,54 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         return counts;
     }
 
-    private void LeaseNew(long count, ulong token, long until, List<QueueLease> leases)
+    /// <returns>How many it has leased.</returns>
+    private long LeaseDue(int rankMin, long room, int failuresMax, long now, in Grant grant)
+    {
+        var count = 0L;
+        while (count < room && Runs.FirstDue(now, rankMin) is { } due)
+        {
+            if (due.State == RunState.Leased && Dies(due, failuresMax))
+            {
+                Runs.Take(due.First, due.End, []);
+                _counts += new QueueCounts(Expired: due.Count);
+                Bury(due, now, "the lease ran out");
+                continue;
+            }
+
+            var run = due.Cut(due.First, Math.Min(due.End, due.First + room - count));
+            Runs.Take(run.First, run.End, []);
+            if (run.State == RunState.Leased)
+            {
+                _counts += new QueueCounts(Expired: run.Count);
+                run = Failed(run, now);
+            }
+
+            count += run.Count;
+            Give(run, grant);
+        }
+
+        return count;
+    }
+
+    private void LeaseNew(long count, in Grant grant)
     {
         while (count > 0)
         {
             var end = Math.Min(Next + count, Freed.FirstFrom(Next));
-            Give(new QueueRun(Next, end, RunState.Leased), token, until, leases);
+            Give(new QueueRun(Next, end, RunState.Leased), grant);
             count -= end - Next;
             Next = end;
         }
     }
 
-    private void Give(QueueRun run, ulong token, long until, List<QueueLease> leases)
+    private void Give(QueueRun run, in Grant grant)
     {
-        run = run with { State = RunState.Leased, Token = token, At = until, Deliveries = run.Deliveries + 1 };
+        run = run with { State = RunState.Leased, Token = grant.Token, At = grant.Until, Deliveries = run.Deliveries + 1 };
         Runs.Add(run);
-        leases.Add(new QueueLease(run.First, (int)run.Count, token, run.Deliveries, run.Failures));
+        grant.Leases.Add(new QueueLease(run.First, (int)run.Count, grant.Token, run.Deliveries, run.Failures));
         _counts += new QueueCounts(Delivered: run.Count, Redelivered: run.Deliveries > 1 ? run.Count : 0);
     }
+
+    /// <summary>What all records of one lease get, and where they are listed.</summary>
+    private readonly record struct Grant(ulong Token, long Until, List<QueueLease> Leases);
 }

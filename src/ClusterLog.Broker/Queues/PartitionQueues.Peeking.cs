@@ -12,23 +12,23 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public List<QueueRun> Peek(SubscriptionInfo subscription, WorkState state, int recordsMax)
     {
-        var (queue, now) = (QueueOf(subscription), UnixNow);
-        List<QueueRun> found = [];
-        foreach (var run in queue.Peek(state, now))
-        {
-            if (recordsMax == 0)
-            {
-                return found;
-            }
-
-            var part = run.Cut(run.First, Math.Min(run.End, run.First + recordsMax));
-            found.Add(part);
-            recordsMax -= (int)part.Count;
-        }
-
+        var queue = QueueOf(subscription);
+        var runs = queue.Peek(state, UnixNow).Select(static run => (Run: run, run.Rank));
         if (state is WorkState.Ready or WorkState.Delayed)
         {
-            found.AddRange(PeekNew(subscription, queue, state, recordsMax));
+            runs = runs.Concat(PeekNew(subscription, queue, state, recordsMax).Select(static run => (run, (int)run.Priority)));
+        }
+
+        if (state == WorkState.Ready && subscription.Settings.Order == QueueOrder.Strict)
+        {
+            runs = runs.OrderByDescending(static ranked => ranked.Rank);
+        }
+
+        List<QueueRun> found = [];
+        foreach (var (run, _) in runs.TakeWhile(_ => recordsMax > 0))
+        {
+            found.Add(run.Cut(run.First, Math.Min(run.End, run.First + recordsMax)));
+            recordsMax -= (int)found[^1].Count;
         }
 
         return found;
@@ -58,6 +58,6 @@ internal sealed partial class PartitionQueues
         // As a receive does that comes to nothing.
         var picked = Pick(subscription, recordsMax)!;
         Settle(subscription, picked);
-        return picked.Picks.Select(static pick => new QueueRun(pick.First, pick.First + pick.Count, RunState.Waiting));
+        return picked.Picks.Select(static pick => new QueueRun(pick.First, pick.First + pick.Count, RunState.Waiting) { Priority = pick.Priority });
     }
 }

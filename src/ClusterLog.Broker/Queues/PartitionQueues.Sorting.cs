@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Raft;
@@ -35,7 +36,8 @@ internal sealed partial class PartitionQueues
 
         List<QueuePick> picks = [];
         backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks);
-        return new LeasedPicks(backlog, picks);
+        var keepsPriorities = Replica.Services.FeatureLevel() >= FeatureLevel.KeptPriorities;
+        return new LeasedPicks(backlog, keepsPriorities ? picks : picks.ConvertAll(static pick => pick with { Priority = 0 }));
     }
 
     /// <summary>The entry with these picks is applied, or nobody waits for it any more.</summary>

@@ -33,7 +33,11 @@ internal sealed record LeaseChange(
     int FailuresMax,
     int OutstandingMax,
     IReadOnlyList<QueuePick>? Picks = null)
-    : QueueChange(Subscription);
+    : QueueChange(Subscription)
+{
+    /// <summary>Whether a pick goes before those that are due and of a lower priority.</summary>
+    public bool IsStrict { get; init; }
+}
 
 /// <summary>
 /// Passes over new records without delivering them: some are set aside, to be picked later, and the others are none of the

@@ -1,12 +1,14 @@
 using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.Queues;
 
 /// <summary>
 /// Ranges of offsets in a <see cref="QueueCommandCodec"/>'s changes, as one flat array: most of them are small numbers.
 /// <code>
-/// kept   [gap, count ...]         of Sort, ascending
-/// picks  [gap, count, key ...]    of Lease, in any order: a gap may be negative
+/// kept        [gap, count ...]         of Sort, ascending
+/// picks       [gap, count, key ...]    of Lease, in any order: a gap may be negative
+/// priorities  [priority ...]           of Lease, one for each pick
 /// </code>
 /// </summary>
 internal static class QueueRangesCodec
@@ -58,7 +60,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Reads picks. The reader fails, with the reason, where they are none.</summary>
-    public static IReadOnlyList<QueuePick> ReadPicks(ref MessagePackReader reader)
+    public static List<QueuePick> ReadPicks(ref MessagePackReader reader)
     {
         var picks = new List<QueuePick>();
         var start = 0L;
@@ -75,5 +77,42 @@ internal static class QueueRangesCodec
         }
 
         return picks;
+    }
+
+    /// <summary>Writes the priorities of picks.</summary>
+    public static void WritePriorities(ref MessagePackWriter writer, IReadOnlyList<QueuePick> picks)
+    {
+        writer.WriteArrayHeader(picks.Count);
+        foreach (var pick in picks)
+        {
+            writer.Write(pick.Priority);
+        }
+    }
+
+    /// <summary>Gives picks their priorities. The reader fails, with the reason, where there is not one for each.</summary>
+    public static void ReadPriorities(ref MessagePackReader reader, List<QueuePick> picks)
+    {
+        var count = reader.ReadArrayHeader();
+        if (reader.Ok && count != picks.Count)
+        {
+            reader.Fail($"a priority for each of {picks.Count} picks", $"{count}");
+        }
+
+        for (var i = 0; i < count && reader.Ok; i++)
+        {
+            picks[i] = picks[i] with { Priority = ReadPriority(ref reader) };
+        }
+    }
+
+    /// <summary>Reads one priority. The reader fails, with the reason, where it is none.</summary>
+    public static byte ReadPriority(ref MessagePackReader reader)
+    {
+        var priority = reader.ReadByte();
+        if (reader.Ok && priority > DeliveryAttributes.PriorityMax)
+        {
+            reader.Fail($"a priority of 0 to {DeliveryAttributes.PriorityMax}", $"{priority}");
+        }
+
+        return priority;
     }
 }

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Batches;
+
 namespace ClusterLog.Broker.Queues;
 
 /// <summary>Adjacent outstanding records of a queue that share all but their offsets. Immutable: a change replaces it.</summary>
@@ -38,6 +40,18 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// not go by keys.
     /// </summary>
     public ulong Key { get; init; }
+
+    /// <summary>The priority that all of them were picked with; 0 where the queue does not go by priorities.</summary>
+    public byte Priority { get; init; }
+
+    /// <summary>Whether they are leased or waiting, and so come again at <see cref="At"/> unless they are settled.</summary>
+    public bool ComesAgain => State is RunState.Leased or RunState.Waiting;
+
+    /// <summary>
+    /// Of those that come again, how urgent that is: their priority. Redriven ones, which have no time and whose priority is forgotten,
+    /// rank above all.
+    /// </summary>
+    public int Rank => At == 0 ? DeliveryAttributes.PriorityMax + 1 : Priority;
 
     /// <summary>How many records it is.</summary>
     public long Count => End - First;

@@ -100,7 +100,10 @@ internal sealed class ReceiveWork(
             leaseMs,
             subscription.Settings.FailuresMax,
             queues.OutstandingMaxOf(subscription),
-            _picks?.Picks));
+            _picks?.Picks)
+        {
+            IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
+        });
     }
 
     /// <inheritdoc/>

@@ -13,11 +13,8 @@ internal sealed class RunSet
     private static readonly Comparer<QueueRun> ByLetter =
         Comparer<QueueRun>.Create((a, b) => a.At + a.Count <= b.At ? -1 : b.At + b.Count <= a.At ? 1 : 0);
 
-    private static readonly Comparer<QueueRun> ByTime =
-        Comparer<QueueRun>.Create((a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.First.CompareTo(b.First));
-
     private readonly SortedSet<QueueRun> _all = new(ByOffset);
-    private readonly SortedSet<QueueRun> _due = new(ByTime);
+    private readonly DueRuns _due = new();
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
     private readonly Dictionary<ulong, int> _runsOfKey = [];
@@ -44,10 +41,10 @@ internal sealed class RunSet
     public long? First => _all.Min?.First;
 
     /// <summary>The soonest time at which any are due, in Unix milliseconds; <see cref="long.MaxValue"/> for none.</summary>
-    public long NextDue => _due.Min?.At ?? long.MaxValue;
+    public long NextDue => _due.Soonest;
 
     /// <summary>The latest time at which any are due, in Unix milliseconds; 0 for none.</summary>
-    public long LastDue => _due.Max?.At ?? 0;
+    public long LastDue => _due.Latest;
 
     /// <summary>The dead records whose letters go next; null for none.</summary>
     public QueueRun? FirstDead => _dead.Min;
@@ -59,10 +56,10 @@ internal sealed class RunSet
     public IEnumerable<QueueRun> InOrder => _all;
 
     /// <summary>Leased and waiting runs, by when they are due.</summary>
-    public IEnumerable<QueueRun> InDueOrder => _due;
+    public IEnumerable<QueueRun> InDueOrder => _due.InOrder;
 
-    /// <summary>Those that have been due for longest, the lowest offset first; null where none are due at that time.</summary>
-    public QueueRun? FirstDue(long now) => _due.Min is { } first && first.At <= now ? first : null;
+    /// <inheritdoc cref="DueRuns.First"/>
+    public QueueRun? FirstDue(long now, int rankMin = 0) => _due.First(now, rankMin);
 
     /// <summary>The dead records that have any of the letters from one number on; null for none.</summary>
     public QueueRun? FindDead(long letter, long count = 1) =>
@@ -153,9 +150,9 @@ internal sealed class RunSet
     {
         _all.Add(run);
         OrderOf(run.State)?.Add(run);
-        if (run.State == RunState.Waiting)
+        if (run.ComesAgain)
         {
-            _waiting.Add(run);
+            _due.Add(run);
         }
 
         Tally(run, 1);
@@ -165,20 +162,19 @@ internal sealed class RunSet
     {
         _all.Remove(run);
         OrderOf(run.State)?.Remove(run);
-        if (run.State == RunState.Waiting)
+        if (run.ComesAgain)
         {
-            _waiting.Remove(run);
+            _due.Remove(run);
         }
 
         Tally(run, -1);
     }
 
-    // Parked records wait for nothing that would have to find them.
     private SortedSet<QueueRun>? OrderOf(RunState state) => state switch
     {
         RunState.Dead => _dead,
-        RunState.Parked => null,
-        _ => _due,
+        RunState.Waiting => _waiting,
+        _ => null,
     };
 
     private void Tally(QueueRun run, int sign)

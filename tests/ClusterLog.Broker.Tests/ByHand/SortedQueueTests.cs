@@ -8,7 +8,7 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.Tests.ByHand;
 
 /// <summary>How a partition's replicas hand out records that do not go by their offsets alone.</summary>
-public sealed class SortedQueueTests : IDisposable
+public sealed partial class SortedQueueTests : IDisposable
 {
     // Of two chunks whose records are not all aside.
     private const int AsideBytesMax = 2 * OffsetChunk.Size / 8;

@@ -60,6 +60,19 @@ public sealed class QueueCommandCodecTests
     }
 
     [Fact]
+    public void Encode_OfPriorities_GivesGoldenBytesThatReadBack_AndTheEarlierOnesWhereAllAre0()
+    {
+        var lease = new LeaseChange(Subscription, 64, 0, 0, 100, [new(20, 1, Priority: 31), new(21, 1)]) { IsStrict = true };
+        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, [lease, lease with { Picks = [new(21, 1)] }]));
+        Assert.Equal(
+            "930500" + "92" + "9902cd012c40000064" + "96140100000100" + "921f00" + "c3" + "9702cd012c40000064" + "93150100",
+            Convert.ToHexStringLower(bytes.Span));
+        var read = Assert.IsType<LeaseChange>(Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _)).Changes[0]);
+        Assert.Equal(lease.Picks, read.Picks);
+        Assert.True(read.IsStrict);
+    }
+
+    [Fact]
     public void Encode_OfNotes_GivesGoldenBytesThatReadBack()
     {
         QueueLease[] leases = [new(10, 2, 90, Deliveries: 1, Failures: 0), new(20, 1, 90, Deliveries: 3, Failures: 2)];
@@ -105,6 +118,8 @@ public sealed class QueueCommandCodecTests
     [InlineData("9305" + "00" + "91" + "920007", "kind 0 with 2 fields")]
     [InlineData("9305" + "00" + "91" + "930007ff", "at least 0")]
     [InlineData("9305" + "00" + "91" + "96020700000000", "at least 1")]
+    [InlineData("9305" + "00" + "91" + "98020701000000" + "93000100" + "90", "a priority for each of 1 picks")]
+    [InlineData("9305" + "00" + "91" + "98020701000000" + "93000100" + "9120", "a priority of 0 to 31")]
     [InlineData("9305" + "00" + "91" + "960307" + "0a005a01", "at least 1")]
     [InlineData("9305" + "00" + "91" + "960307" + "0a015a00", "a verb of 1 to 7")]
     [InlineData("9305" + "00" + "91" + "960307" + "0a015a08", "a verb of 1 to 7")]

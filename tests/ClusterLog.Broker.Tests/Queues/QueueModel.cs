@@ -64,32 +64,37 @@ internal sealed class QueueModel(LogIndex subscription)
     private List<QueueLease> Lease(LeaseChange lease, ulong token, long now, long end)
     {
         var leases = new SortedDictionary<long, QueueLease>();
-        while (leases.Count < lease.RecordsMax && FirstDue(now) is { } due)
+        var offsets = lease.Picks?.SelectMany(pick => Offsets(pick.First, pick.First + pick.Count).Select(offset => (offset, pick)))
+            ?? Offsets(_next, _next + lease.RecordsMax).Select(static offset => (offset, default(QueuePick)));
+        foreach (var (offset, pick) in offsets)
         {
-            if (due.State == RunState.Leased && Dies(due, lease.FailuresMax))
-            {
-                Bury(due, now, "the lease ran out");
-            }
-            else
-            {
-                Give(due.State == RunState.Leased ? Failed(due, now) : due);
-            }
-        }
-
-        var offsets = lease.Picks?.SelectMany(pick => Enumerable.Range(0, pick.Count).Select(i => (pick.First + i, pick.Key)))
-            ?? Enumerable.Range(0, lease.RecordsMax).Select(i => (_next + i, 0UL)).ToList();
-        foreach (var (offset, key) in offsets)
-        {
-            var isThere = lease.Picks is null ? offset < end : _aside.Contains(offset) && (key == 0 || !IsHeld(key));
+            GiveDue(lease.IsStrict ? pick.Priority : 0);
+            var isThere = lease.Picks is null ? offset < end : _aside.Contains(offset) && (pick.Key == 0 || !IsHeld(pick.Key));
             if (isThere && leases.Count < lease.RecordsMax && _outstanding.Count < lease.OutstandingMax)
             {
                 _aside.Remove(offset);
                 _next = Math.Max(_next, offset + 1);
-                Give(new QueueRun(offset, offset + 1, RunState.Leased) { Key = key });
+                Give(new QueueRun(offset, offset + 1, RunState.Leased) { Key = pick.Key, Priority = pick.Priority });
             }
         }
 
+        GiveDue(priorityMin: 0);
         return [.. leases.Values];
+
+        void GiveDue(int priorityMin)
+        {
+            while (leases.Count < lease.RecordsMax && FirstDue(now) is { } due && (due.At == 0 || due.Priority >= priorityMin))
+            {
+                if (due.State == RunState.Leased && Dies(due, lease.FailuresMax))
+                {
+                    Bury(due, now, "the lease ran out");
+                }
+                else
+                {
+                    Give(due.State == RunState.Leased ? Failed(due, now) : due);
+                }
+            }
+        }
 
         void Give(QueueRun record)
         {
@@ -103,7 +108,7 @@ internal sealed class QueueModel(LogIndex subscription)
 
     private QueueRun? FirstDue(long now) => _outstanding.Values
         .Where(record => record.State is RunState.Leased or RunState.Waiting && record.At <= now)
-        .MinBy(static record => (record.At, record.First));
+        .MinBy(static record => (record.At != 0, -record.Priority, record.At, record.First));
 
     private bool IsHeld(ulong key) => _outstanding.Values.Any(record => record.Key == key);
 

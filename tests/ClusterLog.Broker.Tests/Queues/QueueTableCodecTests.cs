@@ -64,6 +64,15 @@ public sealed class QueueTableCodecTests
     }
 
     [Fact]
+    public void Read_OfGoldenBytesWithAPriority_GivesItAndWritesTheSame()
+    {
+        const string bytes = "91" + "94070a00" + "91" + "9c0101020007020205" + "a000a0" + "1f";
+        var table = QueueTableHex.Read(bytes, startOffset: 0, out _);
+        Assert.Equal(31, table.Queues.Single().Runs.InOrder.Single().Priority);
+        Assert.Equal(bytes, QueueTableHex.Of(table));
+    }
+
+    [Fact]
     public void Read_OfRunsThatCouldBeOne_JoinsThem()
     {
         var table = QueueTableHex.Read("91" + "94070a00" + "92" + "980002015a07010000" + "980003015a07010000", 0, out _);
@@ -73,7 +82,7 @@ public sealed class QueueTableCodecTests
     [Fact]
     public void Read_OfFieldsAppendedLater_PassesOverThem()
     {
-        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9c0002015a07010000" + "a000a0c0" + "90c0", 0, out _);
+        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9d0002015a07010000" + "a000a000c0" + "90c0", 0, out _);
         Assert.Equal("91" + "94070a00" + "91" + "980002015a07010000", QueueTableHex.Of(table));
     }
 
@@ -93,6 +102,7 @@ public sealed class QueueTableCodecTests
     [InlineData("91" + "94070a00" + "91" + "9805010200ff000000", "leased, waiting, dead or parked")]
     [InlineData("91" + "94070a00" + "91" + "9a0501040000000000" + "a0" + "00", "parked")]
     [InlineData("91" + "94070a00" + "91" + "9a0501040001000000" + "a0" + "01", "parked")]
+    [InlineData("91" + "94070a00" + "91" + "9c0501020001000000" + "a000a0" + "20", "a priority of 0 to 31")]
     [InlineData("91" + "9507cd200000" + "91" + "98cd100001020000000000" + "91" + "9201c400", "records aside that are in no run")]
     [InlineData("91" + "95070a00" + "90" + "91" + "9200c400", "offsets 5 to 9")]
     [InlineData("91" + "94070a02" + "91" + "980502030001000000", "the dead with letters of their own")]

@@ -46,7 +46,10 @@ public sealed class RandomQueuesTests
             Judge(witness, random.Next(200) == 0 ? RandomSeek(random) : random.Next(12) switch
             {
                 < 5 => new LeaseChange(
-                    Subscription, random.Next(1, 10), random.Next(100), FailuresMax: 3, OutstandingMax: 50, RandomPicks(random)),
+                    Subscription, random.Next(1, 10), random.Next(100), FailuresMax: 3, OutstandingMax: 50, RandomPicks(random))
+                {
+                    IsStrict = random.Next(2) == 0,
+                },
                 < 10 => RandomSettle(random),
                 < 11 => RandomSort(random),
                 _ when random.Next(20) == 0 => new ShedChange(
@@ -149,7 +152,7 @@ public sealed class RandomQueuesTests
         for (var left = random.Next(10); left > 0; left--)
         {
             var first = (Queue.Aside.First ?? Queue.LowWatermark) + random.Next(20);
-            picks.Add(new QueuePick(first, random.Next(1, 4 - (int)(first % 3)), KeyOf(first)));
+            picks.Add(new QueuePick(first, random.Next(1, 4 - (int)(first % 3)), KeyOf(first), (byte)random.Next(3)));
         }
 
         return picks;

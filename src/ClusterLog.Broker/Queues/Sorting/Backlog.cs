@@ -84,13 +84,14 @@ internal sealed partial class Backlog
                 _busy.OnPicked(record.Key);
             }
 
-            if (picks.Count > 0 && picks[^1] is { Key: 0 } last && record.Key == 0 && record.Offset == last.First + last.Count)
+            var pick = new QueuePick(record.Offset, 1, record.Key, PriorityOf(record));
+            if (picks.Count > 0 && picks[^1] is var last && pick.Continues(last))
             {
                 picks[^1] = last with { Count = last.Count + 1 };
             }
             else
             {
-                picks.Add(new QueuePick(record.Offset, 1, record.Key));
+                picks.Add(pick);
             }
         }
     }
@@ -122,7 +123,9 @@ internal sealed partial class Backlog
         }
     }
 
-    private ReadyWindow WindowOf(in SortedRecord record) => _ready[Order == QueueOrder.Key ? 0 : record.Priority];
+    private ReadyWindow WindowOf(in SortedRecord record) => _ready[PriorityOf(record)];
+
+    private byte PriorityOf(in SortedRecord record) => Order == QueueOrder.Key ? default : record.Priority;
 
     private void PassDue(long now)
     {
