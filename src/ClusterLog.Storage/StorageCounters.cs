@@ -3,11 +3,13 @@ namespace ClusterLog.Storage;
 /// <summary>Figures of one broker's storage, since it was opened. Any thread may read; each value is read on its own.</summary>
 internal sealed class StorageCounters
 {
+    private const long LongWriteBytes = 64 << 10;
+
     private long _walBytesWritten;
     private long _walWrites;
     private long _walRecords;
     private long _walWriteTicks;
-    private Func<bool>? _hasWrites;
+    private Func<bool>? _hasLongWrites;
     private long _walQueueBytes;
     private long _walSubmissions;
     private long _segmentBytesWritten;
@@ -45,8 +47,8 @@ internal sealed class StorageCounters
     /// <summary>Bytes of entries submitted and not yet durable.</summary>
     public long WalQueueBytes => Volatile.Read(ref _walQueueBytes);
 
-    /// <summary>Whether something waits for the write-ahead log.</summary>
-    public Func<bool> HasWrites => _hasWrites ??= () => WalQueueBytes > 0;
+    /// <summary>Whether so much waits for the write-ahead log that the disk had better not rest, not even for a moment.</summary>
+    public Func<bool> HasLongWrites => _hasLongWrites ??= () => WalQueueBytes >= LongWriteBytes;
 
     /// <summary>WAL files that are needed for recovery, the active one included.</summary>
     public int WalFiles => Volatile.Read(ref _walFiles);

@@ -13,10 +13,9 @@ internal sealed class StorageThread
     private readonly Action<Exception> _failed;
     private readonly Func<TimeSpan> _wait;
     private readonly Thread _thread;
-    private readonly object _gate = new();
-    private bool _signaled;
-    private bool _waiting;
-    private bool _stopping;
+    private readonly WakeSignal _news = new();
+    private readonly WakeSignal _end = new();
+    private volatile bool _isStopping;
 
     /// <param name="step">True when it did something.</param>
     /// <param name="failed">Told of an exception that ended the thread.</param>
@@ -30,39 +29,23 @@ internal sealed class StorageThread
     public void Start() => _thread.Start();
 
     /// <summary>There is something to do. Any thread; cheap while the thread is busy.</summary>
-    public void Signal()
-    {
-        lock (_gate)
-        {
-            _signaled = true;
-            if (_waiting)
-            {
-                Monitor.Pulse(_gate);
-            }
-        }
-    }
+    public void Signal() => _news.Give();
 
     /// <summary>For the step itself: waits for so long, or until the thread is to end.</summary>
     public void Rest(TimeSpan duration)
     {
-        lock (_gate)
+        if (!_isStopping)
         {
-            if (!_stopping)
-            {
-                Monitor.Wait(_gate, duration);
-            }
+            _end.Wait(duration);
         }
     }
 
     /// <summary>Ends the thread once its step finds nothing more to do, and waits for that.</summary>
     public void Stop()
     {
-        lock (_gate)
-        {
-            _stopping = true;
-            Monitor.Pulse(_gate);
-        }
-
+        _isStopping = true;
+        _end.Give();
+        _news.Give();
         if (_thread.IsAlive)
         {
             _thread.Join();
@@ -88,22 +71,12 @@ internal sealed class StorageThread
     // One round: work while there is some, then wait. False at the end.
     private bool Process()
     {
+        // Read first: what was signaled before the stop is still done.
+        var isLast = _isStopping;
         while (_step())
         {
         }
 
-        lock (_gate)
-        {
-            if (!_signaled && !_stopping)
-            {
-                _waiting = true;
-                Monitor.Wait(_gate, _wait());
-                _waiting = false;
-            }
-
-            var goesOn = _signaled || !_stopping;
-            _signaled = false;
-            return goesOn;
-        }
+        return _news.Wait(isLast ? TimeSpan.Zero : _wait()) || !isLast;
     }
 }

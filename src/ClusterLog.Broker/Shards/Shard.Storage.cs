@@ -14,8 +14,8 @@ internal sealed partial class Shard
     /// <inheritdoc/>
     public void OnDurable(WalSubmission submission)
     {
-        // As long as it has nothing to write, the log's thread takes the shard's turn itself.
-        using var work = FollowUps.Begin(StorageOf(submission).Counters.HasWrites);
+        // As long as it has little to write, the log's thread takes the shard's turn itself: that takes no longer than to wake another.
+        using var work = FollowUps.Begin(StorageOf(submission).Counters.HasLongWrites);
         Inbox.Post(new DurableWork(submission));
     }
 

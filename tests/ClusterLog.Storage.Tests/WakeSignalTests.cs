@@ -1,0 +1,39 @@
+namespace ClusterLog.Storage.Tests;
+
+public sealed class WakeSignalTests
+{
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public void Wait_AfterSeveralSignals_TakesThemAsOne()
+    {
+        var signal = new WakeSignal();
+        signal.Give();
+        signal.Give();
+        Assert.True(signal.Wait(Long));
+        Assert.False(signal.Wait(TimeSpan.FromMilliseconds(1)));
+        Assert.False(signal.Wait(TimeSpan.FromMilliseconds(-5)));
+    }
+
+    [Fact]
+    public async Task Give_BackAndForthBetweenTwoThreads_IsNeverLost()
+    {
+        WakeSignal there = new(), back = new();
+        there.Give();
+        await Task.WhenAll(PassOnAsync(there, back), PassOnAsync(back, there)).WaitAsync(Long, TestContext.Current.CancellationToken);
+
+        static Task PassOnAsync(WakeSignal taken, WakeSignal given) => Task.Factory.StartNew(
+            () =>
+            {
+                for (var passed = 0; passed < 10_000;)
+                {
+                    if (taken.Wait(2 * Long))
+                    {
+                        given.Give();
+                        passed++;
+                    }
+                }
+            },
+            TaskCreationOptions.LongRunning);
+    }
+}
