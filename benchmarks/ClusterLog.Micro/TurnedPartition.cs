@@ -40,9 +40,9 @@ internal sealed class TurnedPartition : IDisposable, IMeterFactory, IReplicaTran
         partition.Replica = new Replica(
             _shard, _info.Group, new ReplicaId(1), _info.Founders, _storage.OpenLog(_info.Group), partition, new Random(1));
         _shard.Add(partition.Replica);
-        for (var tick = new TickWork(ticksPerMaintenance: 10); !partition.Replica.IsReadyToServe; tick = tick.Next())
+        while (!partition.Replica.IsReadyToServe)
         {
-            Run(tick);
+            Run(new TickWork(maintains: true));
         }
     }
 

@@ -48,6 +48,9 @@ internal sealed partial class Shard : IStorageCompletion
     /// <summary>How the replicas are, without looking at each.</summary>
     public ReplicaSummary Summary => _tally.Summary with { Awake = _awake.Count };
 
+    /// <summary>Whether no replica needs ticks.</summary>
+    public bool IsResting => _awake.Count == 0;
+
     /// <summary>Room for the entries that a replica is about to apply; one replica's for the length of a call.</summary>
     public List<LogEntry> Applying { get; } = [];
 

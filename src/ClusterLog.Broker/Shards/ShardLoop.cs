@@ -18,15 +18,19 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
     private const int HasNews = 2;
 
     private readonly Shard _shard;
+    private readonly Action _onAwake;
     private readonly Action<Exception> _onFailed;
     private readonly ILogger _logger;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _state;
+    private volatile bool _isResting = true;
 
+    /// <param name="onAwake">Told when <see cref="IsResting"/> has ended.</param>
     /// <param name="onFailed">Told when the loop itself breaks; the broker must stop then.</param>
-    public ShardLoop(Shard shard, Action<Exception> onFailed, ILogger logger)
+    public ShardLoop(Shard shard, Action onAwake, Action<Exception> onFailed, ILogger logger)
     {
         _shard = shard;
+        _onAwake = onAwake;
         _onFailed = onFailed;
         _logger = logger;
         _shard.Inbox.Changed = Wake;
@@ -37,6 +41,9 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
     }
 
     public Shard Shard => _shard;
+
+    /// <summary>Whether no replica needed ticks at the end of the last turn. Any thread.</summary>
+    public bool IsResting => _isResting;
 
     /// <summary>Lets the shard finish what is in its inbox, then stops it.</summary>
     public async ValueTask DisposeAsync()
@@ -92,6 +99,17 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
         if (works > 0)
         {
             _shard.EndTurn();
+            NoteRest();
+        }
+    }
+
+    private void NoteRest()
+    {
+        var wasResting = _isResting;
+        _isResting = _shard.IsResting;
+        if (wasResting && !_isResting)
+        {
+            _onAwake();
         }
     }
 

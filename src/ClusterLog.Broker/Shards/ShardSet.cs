@@ -10,17 +10,15 @@ namespace ClusterLog.Broker.Shards;
 internal sealed class ShardSet : IShards, IAsyncDisposable
 {
     private readonly ShardLoop[] _loops;
-    private readonly TimeSpan _tick;
-    private readonly TimeProvider _time;
+    private readonly TickTimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private Task _ticking = Task.CompletedTask;
 
     public ShardSet(int shards, TimeSpan tick, ShardServices services, Action<Exception> onFailed)
     {
-        _tick = tick;
-        _time = services.Time;
+        _timer = new TickTimer(tick, services.Time, IsResting);
         _loops = [.. Enumerable.Range(0, shards).Select(id =>
-            new ShardLoop(new Shard(id, services, new ShardInbox()), onFailed, services.Logger))];
+            new ShardLoop(new Shard(id, services, new ShardInbox()), _timer.Wake, onFailed, services.Logger))];
     }
 
     public int Count => _loops.Length;
@@ -66,12 +64,15 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
             await loop.DisposeAsync();
         }
 
+        _timer.Dispose();
         _stopping.Dispose();
     }
 
+    private bool IsResting() => Array.TrueForAll(_loops, static loop => loop.IsResting);
+
     private ShardInbox InboxOf(GroupId group) => _loops[IndexOf(group)].Shard.Inbox;
 
-    // Shards that rest take their turns on this thread, one after the other: an idle broker does little else than wake threads.
+    // Shards that rest take their turns on this thread, one after the other.
     private void Tick(TickWork work)
     {
         foreach (var loop in _loops)
@@ -83,14 +84,11 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
 
     private async Task TickAsync()
     {
-        using var timer = new PeriodicTimer(_tick, _time);
         try
         {
-            var work = new TickWork(Math.Max(1, (int)(TimeSpan.FromSeconds(1) / _tick)));
-            while (await timer.WaitForNextTickAsync(_stopping.Token))
+            while (true)
             {
-                work = work.Next();
-                Tick(work);
+                Tick(await _timer.NextAsync(_stopping.Token));
             }
         }
         catch (OperationCanceledException)

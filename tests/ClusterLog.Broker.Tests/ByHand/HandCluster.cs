@@ -153,7 +153,7 @@ internal sealed class HandCluster : IDisposable
             Time.Advance(TimeSpan.FromMilliseconds(100));
             foreach (var broker in _brokers.Values)
             {
-                broker.Post(default, new TickWork(ticksPerMaintenance: 1).Next());
+                broker.Post(default, new TickWork(maintains: true));
             }
 
             Settle();

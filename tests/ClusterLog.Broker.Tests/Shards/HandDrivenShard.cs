@@ -17,7 +17,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
     private readonly StorageEngine _storage;
     private readonly BrokerMetrics _metrics;
     private readonly Random _random = new(1);
-    private TickWork _tick = new(ticksPerMaintenance: 10);
+    private int _ticks;
     private ulong _groups;
 
     public HandDrivenShard()
@@ -99,8 +99,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
                 Run(work!);
             }
 
-            _tick = _tick.Next();
-            Run(_tick);
+            Run(new TickWork(maintains: ++_ticks % 10 == 0));
         }
     }
 

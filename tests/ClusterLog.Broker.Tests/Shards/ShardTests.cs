@@ -50,7 +50,7 @@ public sealed class ShardTests
         shard.Inbox.Post(first);
         shard.Inbox.Post(breaking);
         shard.Inbox.Post(later);
-        await using (new ShardLoop(shard, told.SetResult, NullLogger.Instance))
+        await using (new ShardLoop(shard, static () => { }, told.SetResult, NullLogger.Instance))
         {
             Assert.Equal("broken", (await told.Task).Message);
         }
@@ -62,7 +62,7 @@ public sealed class ShardTests
     public async Task Loop_WokenByAThreadThatOthersWaitFor_LeavesLongWorksToThePool()
     {
         var shard = new Shard(0, Services, new ShardInbox());
-        await using var loop = new ShardLoop(shard, static _ => { }, NullLogger.Instance);
+        await using var loop = new ShardLoop(shard, static () => { }, static _ => { }, NullLogger.Instance);
         var ranOnPool = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         var socket = new Thread(() =>
         {

@@ -134,7 +134,7 @@ internal sealed partial class BrokerLife
 
     private sealed class BrokerTick(BrokerLife life) : IScheduled
     {
-        private TickWork _work = new(Math.Max(1, (int)(WorldSettings.Second / life._world.Settings.Tick)));
+        private readonly int _ticksPerMaintenance = Math.Max(1, (int)(WorldSettings.Second / life._world.Settings.Tick));
         private int _count;
 
         public void Run()
@@ -144,10 +144,9 @@ internal sealed partial class BrokerLife
                 return;
             }
 
-            _work = _work.Next();
-            life.Shard.Inbox.Post(_work);
+            life.Shard.Inbox.Post(new TickWork(maintains: ++_count % _ticksPerMaintenance == 0));
             life._turn.Wake();
-            if (++_count % TicksPerStorageLook == 0)
+            if (_count % TicksPerStorageLook == 0)
             {
                 foreach (var step in life._steps)
                 {
