@@ -25,6 +25,7 @@ internal sealed class BatchAccumulator
     private readonly int _reserveBytes;
     private readonly long _lingerTicks;
     private ProducerBatch? _open;
+    private bool _hasLingered;
     private bool _ended;
 
     public BatchAccumulator(
@@ -230,7 +231,19 @@ internal sealed class BatchAccumulator
         }
 
         _open!.Append(record, headers, handler, now);
+        mustWake |= EndsLinger(_open, now);
         return AppendResult.Appended;
+    }
+
+    /// <summary>
+    /// True for the first record that finds the open batch due. The sender's timer would tell it up to 4 ms later: the system counts its
+    /// time in such steps.
+    /// </summary>
+    private bool EndsLinger(ProducerBatch open, long now)
+    {
+        var hadLingered = _hasLingered;
+        _hasLingered = now >= open.OpenedAt + _lingerTicks;
+        return _hasLingered && !hadLingered;
     }
 
     private void CloseLocked()
