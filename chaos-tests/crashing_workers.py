@@ -81,6 +81,15 @@ def check(tasks, done, dead):
     say(f"{len(times):,} tasks are done, {repeated:,} times one of them was done again, and {len(dead):,} are dead")
 
 
+def check_brokers(cluster, tasks, dead):
+    """What the brokers have counted adds up: each task was acknowledged once or died, and each delivery has had one end."""
+    count = {name: int(sum(cluster.metric(broker, f"clusterlog_broker_queue_{name}_total") for broker in cluster.ids()))
+             for name in ("delivered", "acked", "failed", "expired", "released", "dead", "copied")}
+    say("brokers have counted " + ", ".join(f"{number:,} {name}" for name, number in count.items()))
+    assert (count["acked"], count["dead"], count["copied"]) == (tasks - dead, dead, dead), f"{tasks} tasks, of which {dead} are dead"
+    assert count["delivered"] == count["acked"] + count["failed"] + count["expired"] + count["released"], "deliveries and their ends differ"
+
+
 def main():
     arguments = harness.arguments(__doc__, ("tasks", 1_000_000), ("processes", 5), ("handlers", 10), ("seconds", 3.0))
     harness.build(PROJECT)
@@ -107,7 +116,9 @@ def main():
             workers.stop()
             letters = subprocess.run(
                 cluster.command("dlq", "peek", SUBSCRIPTION, "--limit", str(arguments.tasks)), stdout=subprocess.PIPE, text=True, check=True)
-            check(arguments.tasks, workers.done(), [int(line.rsplit("\t", 1)[1]) for line in letters.stdout.splitlines()])
+            dead = [int(line.rsplit("\t", 1)[1]) for line in letters.stdout.splitlines()]
+            check(arguments.tasks, workers.done(), dead)
+            check_brokers(cluster, arguments.tasks, len(dead))
     print("ok")
 
 
