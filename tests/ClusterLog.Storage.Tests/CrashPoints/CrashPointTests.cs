@@ -13,12 +13,13 @@ namespace ClusterLog.Storage.Tests.CrashPoints;
 public sealed class CrashPointTests(ITestOutputHelper output)
 {
     private const long StatesMin = 50_000;
+    private const int Series = 2;
     private const int Phases = 4;
     private const int StepsOfPhase = 90;
 
     [Fact]
     public void Open_AfterACrashAtAnyWrite_FindsEverythingAcknowledged() =>
-        Run(first: 1, counts => counts.States >= StatesMin);
+        Parallel.For(0, Series, series => Run(first: 1 + (series * 1_000), counts => counts.States >= StatesMin / Series));
 
     /// <summary>As many seeds as CLUSTERLOG_SEEDS says ("first count"); run by hand.</summary>
     [Fact(Explicit = true)]
