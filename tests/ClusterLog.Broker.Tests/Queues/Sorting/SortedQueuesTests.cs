@@ -26,7 +26,7 @@ public sealed class SortedQueuesTests(DefaultBroker broker) : IClassFixture<Defa
         await worker.ProduceAsync(
             "delays",
             0,
-            Batch(("much later", new(0, dueAt + 3_600_000, "")), ("later", new(0, dueAt, "")), ("now", default)));
+            Batch(("much later", new(0, dueAt + 3_600_000, "")), ("now", default), ("later", new(0, dueAt, ""))));
         Assert.Equal(["now"], (await ReceiveAsync(worker, "delays")).Values());
         Assert.Equal(["later"], (await ReceiveAsync(worker, "delays")).Values());
         Assert.True(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() >= dueAt);
