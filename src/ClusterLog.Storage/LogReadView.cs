@@ -169,8 +169,11 @@ internal sealed class LogReadView
 
         for (var i = start; i < segments.Items.Count; i++)
         {
-            var position = i == start ? Math.Max(point.Position, SegmentHeader.SizeBytes) : SegmentHeader.SizeBytes;
-            if (!ReadSegment(segments.Items[i], position, starts, last, bytesMax, buffers, into, ref bytes))
+            var segment = segments.Items[i];
+            var from = i == start && point.Position > SegmentHeader.SizeBytes
+                ? (point.Index, point.Position)
+                : (segment.BaseIndex, SegmentHeader.SizeBytes);
+            if (!ReadSegment(segment, from, starts, last, bytesMax, buffers, into, ref bytes))
             {
                 break;
             }
@@ -182,7 +185,7 @@ internal sealed class LogReadView
     // False when the end of the read was met, true when it may go on in the next segment.
     private bool ReadSegment(
         SegmentSnapshot segment,
-        long position,
+        (LogIndex Index, long Position) from,
         Func<Seen, bool> starts,
         LogIndex last,
         int bytesMax,
@@ -196,8 +199,8 @@ internal sealed class LogReadView
             return false;
         }
 
-        var cursor = new SegmentCursor(file, position, segment.Length, ChunkBytesMin, buffers);
-        while (cursor.Position < segment.Length)
+        var cursor = new SegmentCursor(file, from.Position, segment.Length, ChunkBytesMin, buffers);
+        for (var expected = from.Index; cursor.Position < segment.Length; expected = expected.Next)
         {
             var at = cursor.Position;
             if (into.Count > 0 && bytes + LogEntry.OverheadBytes + cursor.NextPayloadBytes > bytesMax)
@@ -209,7 +212,9 @@ internal sealed class LogReadView
 
             cursor.ChunkBytes = ChunkFor(bytesMax - bytes);
             var result = cursor.TryNext(out var header, out var payload);
-            if (result != RecordReadResult.Ok || !segment.Holds(header, at))
+
+            // A misdirected write may have put another entry of this segment here, checksum and all.
+            if (result != RecordReadResult.Ok || !segment.Holds(header, at) || header.Index != expected)
             {
                 // Where it has gone, so has the WAL file that it was in, which is written anew.
                 return StillHas(segment) ? throw Corrupt(segment, at, result, header, cursor.Problem) : false;
@@ -220,8 +225,7 @@ internal sealed class LogReadView
                 return false;
             }
 
-            var seen = new Seen(
-                header.Index, header.Kind, header.BaseOffset + header.OffsetCount, header.MaxTimestamp);
+            var seen = new Seen(header.Index, header.Kind, header.BaseOffset + header.OffsetCount, header.MaxTimestamp);
             if (into.Count == 0 && (header.Index <= _start || !starts(seen)))
             {
                 continue;
@@ -275,5 +279,5 @@ internal sealed class LogReadView
             _disk,
             segment,
             position,
-            result == RecordReadResult.Ok ? $"group {header.Group}, segment {header.Epoch}" : problem);
+            result == RecordReadResult.Ok ? $"entry {header.Index} of group {header.Group}, segment {header.Epoch}" : problem);
 }

@@ -41,6 +41,7 @@ public class SimulationTests
         { 4419, "a new replica in the place of a lost one waited for metadata of today, and did not begin after a restart" },
         { 273531693956393, "records of a queue that were due, and were no more when the clock was set back, were forgotten" },
         { 8, "workers of a queue that goes by keys or filters slept through the first records that it ever had" },
+        { 87034136655698, "an entry that a misdirected write had put in the place of another was served, and that one left out" },
     };
 
     [Fact]
