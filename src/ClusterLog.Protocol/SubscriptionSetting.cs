@@ -29,10 +29,7 @@ public static class SubscriptionSetting
     /// </summary>
     public const string DeadLetterTopic = "dead.letter.topic";
 
-    /// <summary>
-    /// The most records of a partition that are with somebody, or wait to come again; 0, the default, is as many as the broker
-    /// allows.
-    /// </summary>
+    /// <summary>The most records of a partition that are with workers; 0, the default, is as many as the broker allows.</summary>
     public const string InFlightMax = "in.flight.max";
 
     /// <summary>

@@ -23,6 +23,7 @@ namespace ClusterLog.Broker.Features;
 /// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest; tokens by group for all new subscriptions;
 ///        cleanup=acked frees records behind those that are not done
 /// 12     records that come again keep their priority (in leases, and in the runs of states)
+/// 13     in.flight.max counts leased records alone (in leases)
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -71,8 +72,11 @@ internal static class FeatureLevel
     /// <summary>From here on outstanding records have a priority: a replica that forgot it would lease other ones.</summary>
     public const int KeptPriorities = 12;
 
+    /// <summary>From here on a lease says how many records may be with workers: a replica that skipped that would lease more.</summary>
+    public const int LeasedLimit = 13;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, KeptPriorities);
+    public static FeatureLevels Spoken { get; } = new(First, LeasedLimit);
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch

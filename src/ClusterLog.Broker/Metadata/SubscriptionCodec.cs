@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.Metadata;
 /// <code>
 /// subscription  [name, topic, id, creationId, producerIds, [start ...], settings, more?]
 ///               more: of a pattern its <see cref="TopicStartsCodec"/>; of others hasTokensByGroup, absent for false
-/// settings      [leaseMs, failuresMax, backoffMs, backoffMaxMs, jitterMs, deadLetterTopic, outstandingMax,
+/// settings      [leaseMs, failuresMax, backoffMs, backoffMaxMs, jitterMs, deadLetterTopic, inFlightMax,
 ///                isByKey?, isWeighted?, routingKeys?, filter?, isParking?,     these five absent where all have their defaults,
 ///                                                                              unless more follows
 ///                depth?]                                                       a <see cref="DepthLimitsCodec"/>'s; absent for none
@@ -123,7 +123,7 @@ internal static class SubscriptionCodec
         writer.Write(settings.BackoffMaxMs);
         writer.Write(settings.JitterMs);
         writer.Write(settings.DeadLetterTopic);
-        writer.Write(settings.OutstandingMax);
+        writer.Write(settings.InFlightMax);
         if (settings.IsWide || hasDepth)
         {
             writer.Write(settings.IsByKey);
@@ -151,7 +151,7 @@ internal static class SubscriptionCodec
             BackoffMaxMs = reader.ReadInt64(),
             JitterMs = reader.ReadInt64(),
             DeadLetterTopic = reader.ReadString(),
-            OutstandingMax = reader.ReadInt32(),
+            InFlightMax = reader.ReadInt32(),
         };
         if (count < WideSettingsFieldCount)
         {
@@ -181,7 +181,7 @@ internal static class SubscriptionCodec
         OptionalField.Write(ref writer, change.BackoffMaxMs);
         OptionalField.Write(ref writer, change.JitterMs);
         writer.Write(change.DeadLetterTopic);
-        OptionalField.Write(ref writer, change.OutstandingMax);
+        OptionalField.Write(ref writer, change.InFlightMax);
         if (change.IsWide || change.Depth is not null)
         {
             OptionalField.Write(ref writer, change.IsByKey);
@@ -209,7 +209,7 @@ internal static class SubscriptionCodec
             BackoffMaxMs = OptionalField.ReadInt64(ref reader),
             JitterMs = OptionalField.ReadInt64(ref reader),
             DeadLetterTopic = reader.ReadStringOrNil(),
-            OutstandingMax = OptionalField.ReadInt32(ref reader),
+            InFlightMax = OptionalField.ReadInt32(ref reader),
         };
         if (count < WideSettingsFieldCount)
         {

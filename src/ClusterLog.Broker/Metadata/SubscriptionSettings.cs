@@ -53,10 +53,10 @@ internal sealed record SubscriptionSettings
     public string DeadLetterTopic { get; init; } = string.Empty;
 
     /// <summary>
-    /// The most records of a partition that are with somebody, or wait to come again: at that many no new ones are handed out.
+    /// The most records of a partition that are with workers: at that many no others are handed out.
     /// 0, the default, for as many as the broker allows, which holds in any case.
     /// </summary>
-    public int OutstandingMax { get; init; }
+    public int InFlightMax { get; init; }
 
     /// <summary>Whether records of one key are worked on one after the other, by their offsets. Holds for what is not handed out yet.</summary>
     public bool IsByKey { get; init; }
@@ -108,7 +108,7 @@ internal sealed record SubscriptionSettings
             $"dead.letter.topic must be named unless failures.max is 0; found none with failures.max {FailuresMax}",
         { DeadLetterTopic: not "" } when !TopicName.IsValid(DeadLetterTopic) || InternalTopics.IsReserved(DeadLetterTopic) =>
             $"dead.letter.topic must be a name that a client's topic may have; found '{DeadLetterTopic}'",
-        { OutstandingMax: < 0 } => $"in.flight.max must be at least 0; found {OutstandingMax}",
+        { InFlightMax: < 0 } => $"in.flight.max must be at least 0; found {InFlightMax}",
         { IsParking: true, IsByKey: false } => "dead.keys must be skip unless order is key; found park",
         { IsParking: true, DeadLetterTopic: "" } => "dead.keys must be skip without a dead.letter.topic; found park",
         _ => Depth.Refuse() ?? RecordFilter.Refuse(RoutingKeys, Filter),

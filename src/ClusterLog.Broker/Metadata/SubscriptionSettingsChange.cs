@@ -15,7 +15,7 @@ internal sealed record SubscriptionSettingsChange
 
     public string? DeadLetterTopic { get; init; }
 
-    public int? OutstandingMax { get; init; }
+    public int? InFlightMax { get; init; }
 
     public bool? IsByKey { get; init; }
 
@@ -41,7 +41,7 @@ internal sealed record SubscriptionSettingsChange
         BackoffMaxMs = BackoffMaxMs ?? settings.BackoffMaxMs,
         JitterMs = JitterMs ?? settings.JitterMs,
         DeadLetterTopic = DeadLetterTopic ?? settings.DeadLetterTopic,
-        OutstandingMax = OutstandingMax ?? settings.OutstandingMax,
+        InFlightMax = InFlightMax ?? settings.InFlightMax,
         IsByKey = IsByKey ?? settings.IsByKey,
         IsWeighted = IsWeighted ?? settings.IsWeighted,
         RoutingKeys = RoutingKeys ?? settings.RoutingKeys,

@@ -1,6 +1,6 @@
 namespace ClusterLog.Broker.Queues;
 
-/// <summary>The leased and the waiting runs of a <see cref="RunSet"/>, by when they are due, and by which of them come first then.</summary>
+/// <summary>The leased, or the waiting runs of a <see cref="RunSet"/>, by when they are due, and by which of them come first then.</summary>
 internal sealed class DueRuns
 {
     private static readonly Comparer<QueueRun> ByTime =

@@ -10,10 +10,12 @@ internal sealed partial class PartitionQueue
     /// <param name="now">In Unix milliseconds.</param>
     public IEnumerable<QueueRun> Peek(WorkState state, long now) => state switch
     {
-        WorkState.Ready => Runs.InDueOrder.TakeWhile(run => run.At <= now).OrderByDescending(static run => run.Rank),
-        WorkState.Leased => Runs.InDueOrder.Where(static run => run.State == RunState.Leased),
-        WorkState.Waiting => Runs.InDueOrder.Where(static run => run.State == RunState.Waiting),
+        WorkState.Ready => Due(RunState.Leased, now).Concat(Due(RunState.Waiting, now)).OrderBy(static run => (-run.Rank, run.At, run.First)),
+        WorkState.Leased => Runs.InDueOrder(RunState.Leased),
+        WorkState.Waiting => Runs.InDueOrder(RunState.Waiting),
         WorkState.Parked => Runs.InOrder.Where(static run => run.State == RunState.Parked),
         _ => [],
     };
+
+    private IEnumerable<QueueRun> Due(RunState state, long now) => Runs.InDueOrder(state).TakeWhile(run => run.At <= now);
 }

@@ -52,11 +52,14 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
     /// <summary>How many new records a plain lease may deliver now.</summary>
     /// <param name="end">One past the last one that may be.</param>
-    /// <param name="outstandingMax">How many records may be outstanding then.</param>
-    public long NewRecords(long end, long outstandingMax) => Math.Max(0, Math.Min(Freed.CountKept(Next, end), outstandingMax - Runs.Records));
+    /// <param name="limits">What holds after that.</param>
+    public long NewRecords(long end, QueueLimits limits) => Math.Clamp(Freed.CountKept(Next, end), 0, limits.RoomForNew(Runs));
+
+    /// <summary>When the first record is due to come again that there is room for, in Unix milliseconds.</summary>
+    public long NextDue(QueueLimits limits) => limits.RoomForWaiting(Runs) > 0 ? Runs.NextDue : Runs.NextExpiry;
 
     /// <summary>Whether <see cref="Lease"/> would find anything to do.</summary>
-    public bool HasReady(long now, long end, long outstandingMax) => Runs.NextDue <= now || NewRecords(end, outstandingMax) > 0;
+    public bool HasReady(long now, long end, QueueLimits limits) => NextDue(limits) <= now || NewRecords(end, limits) > 0;
 
     /// <summary>
     /// Leases records that are due, the most urgent and then those that have been for longest first; and then those picked, or else new
@@ -73,14 +76,14 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         long room = change.RecordsMax;
         foreach (var pick in change.Picks ?? [])
         {
-            room -= LeaseDue(change.IsStrict ? pick.Priority : 0, room, change.FailuresMax, now, grant);
-            room -= LeasePick(pick, Math.Min(room, change.OutstandingMax - Runs.Records), grant);
+            room -= LeaseDue(change.IsStrict ? pick.Priority : 0, room, change, now, grant);
+            room -= LeasePick(pick, Math.Min(room, change.Limits.RoomForNew(Runs)), grant);
         }
 
-        room -= LeaseDue(rankMin: 0, room, change.FailuresMax, now, grant);
+        room -= LeaseDue(rankMin: 0, room, change, now, grant);
         if (change.Picks is null)
         {
-            LeaseNew(Math.Min(room, NewRecords(end, change.OutstandingMax)), grant);
+            LeaseNew(Math.Min(room, NewRecords(end, change.Limits)), grant);
         }
 
         if (leases.Count > 0)
@@ -112,12 +115,12 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     }
 
     /// <returns>How many it has leased.</returns>
-    private long LeaseDue(int rankMin, long room, int failuresMax, long now, in Grant grant)
+    private long LeaseDue(int rankMin, long room, LeaseChange change, long now, in Grant grant)
     {
         var count = 0L;
-        while (count < room && Runs.FirstDue(now, rankMin) is { } due)
+        while (count < room && FirstDue(now, rankMin, change.Limits) is { } due)
         {
-            if (due.State == RunState.Leased && Dies(due, failuresMax))
+            if (due.State == RunState.Leased && Dies(due, change.FailuresMax))
             {
                 Runs.Take(due.First, due.End, []);
                 _counts += new QueueCounts(Expired: due.Count);
@@ -125,7 +128,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
                 continue;
             }
 
-            var run = due.Cut(due.First, Math.Min(due.End, due.First + room - count));
+            var places = due.State == RunState.Leased ? due.Count : change.Limits.RoomForWaiting(Runs);
+            var run = due.Cut(due.First, Math.Min(due.End, due.First + Math.Min(room - count, places)));
             Runs.Take(run.First, run.End, []);
             if (run.State == RunState.Leased)
             {
@@ -139,6 +143,9 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
         return count;
     }
+
+    private QueueRun? FirstDue(long now, int rankMin, QueueLimits limits) =>
+        limits.RoomForWaiting(Runs) > 0 ? Runs.FirstDue(now, rankMin) : Runs.FirstExpired(now, rankMin);
 
     private void LeaseNew(long count, in Grant grant)
     {

@@ -41,7 +41,7 @@ internal sealed partial class PartitionQueues
     {
         if (BacklogOf(subscription) is not { } backlog)
         {
-            var count = state == WorkState.Ready ? Math.Min(recordsMax, queue.NewRecords(Bounds.PlainEnd, long.MaxValue)) : 0;
+            var count = state == WorkState.Ready ? Math.Min(recordsMax, queue.NewRecords(Bounds.PlainEnd, QueueLimits.None)) : 0;
             return queue.Freed.KeptFrom(queue.Next, count).Select(static range => new QueueRun(range.First, range.End, RunState.Waiting));
         }
 

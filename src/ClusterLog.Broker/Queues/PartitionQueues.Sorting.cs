@@ -95,10 +95,8 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>
-    private static long NextDueOf(PartitionQueue queue, Backlog? backlog, int outstandingMax) =>
-        backlog is null || queue.Runs.Records >= outstandingMax
-            ? queue.Runs.NextDue
-            : Math.Min(queue.Runs.NextDue, backlog.NextDue);
+    private static long NextDueOf(PartitionQueue queue, Backlog? backlog, QueueLimits limits) =>
+        backlog is null || limits.RoomForNew(queue.Runs) == 0 ? queue.NextDue(limits) : Math.Min(queue.NextDue(limits), backlog.NextDue);
 
     /// <summary>Lets the records come that have waited for keys that are free now.</summary>
     private void FreeKeys()

@@ -21,10 +21,10 @@ internal sealed partial class PartitionQueues
     /// <summary>Whether a receive would get anything.</summary>
     public bool HasReady(SubscriptionInfo subscription)
     {
-        var (queue, now, outstandingMax) = (QueueOf(subscription), UnixNow, OutstandingMaxOf(subscription));
+        var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription));
         return BacklogOf(subscription) is { } backlog
-            ? queue.Runs.NextDue <= now || (queue.Runs.Records < outstandingMax && backlog.HasReady(now, queue))
-            : queue.HasReady(now, Bounds.PlainEnd, outstandingMax);
+            ? queue.NextDue(limits) <= now || (limits.RoomForNew(queue.Runs) > 0 && backlog.HasReady(now, queue))
+            : queue.HasReady(now, Bounds.PlainEnd, limits);
     }
 
     /// <summary>Nothing was found: has its waiter woken for what comes.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class PartitionQueues
         }
 
         var (queue, backlog) = (QueueOf(subscription), BacklogOf(subscription));
-        var dueAt = NextDueOf(queue, backlog, OutstandingMaxOf(subscription));
+        var dueAt = NextDueOf(queue, backlog, LimitsOf(subscription));
         if (backlog is not null)
         {
             CallSorter(backlog, queue);
@@ -71,7 +71,7 @@ internal sealed partial class PartitionQueues
         {
             if (!waiters.IsEmpty && !IsSorted(subscription))
             {
-                var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, OutstandingMaxOf(subscription));
+                var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, LimitsOf(subscription));
                 waiters.Lease(Math.Min(records, free), Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
             }
         }
@@ -101,14 +101,14 @@ internal sealed partial class PartitionQueues
     /// <summary>How many records may be delivered now that never were, and when others are due.</summary>
     private (long Ready, long DueAt) LookAhead(SubscriptionInfo subscription)
     {
-        var (queue, outstandingMax) = (QueueOf(subscription), OutstandingMaxOf(subscription));
+        var (queue, limits) = (QueueOf(subscription), LimitsOf(subscription));
         if (BacklogOf(subscription) is not { } backlog)
         {
-            return (queue.NewRecords(Bounds.PlainEnd, outstandingMax), queue.Runs.NextDue);
+            return (queue.NewRecords(Bounds.PlainEnd, limits), queue.NextDue(limits));
         }
 
-        var ready = HasReady(subscription) ? Math.Min(backlog.Ready, outstandingMax - queue.Runs.Records) : 0;
-        return (ready, NextDueOf(queue, backlog, outstandingMax));
+        var ready = HasReady(subscription) ? Math.Min(backlog.Ready, limits.RoomForNew(queue.Runs)) : 0;
+        return (ready, NextDueOf(queue, backlog, limits));
     }
 
     private void WakeAllReceivers()

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues.Sorting;
@@ -169,11 +170,16 @@ internal sealed partial class PartitionQueues
         subscription <= _partition.Address.SubscriptionsAt
         && _partition.Address.FindSubscription(subscription) is null;
 
-    /// <summary>How many records of a subscription may be outstanding here.</summary>
-    public int OutstandingMaxOf(SubscriptionInfo subscription)
+    /// <summary>How many records of a subscription may be under way here.</summary>
+    public QueueLimits LimitsOf(SubscriptionInfo subscription)
     {
         var share = Math.Max(1, Replica.Services.QueueRecordsMax / Math.Max(1, _partition.Address.Subscriptions.Length));
-        return subscription.Settings.OutstandingMax is > 0 and var wanted ? Math.Min(wanted, share) : share;
+        return subscription.Settings.InFlightMax switch
+        {
+            0 => new QueueLimits(share),
+            var wanted when Replica.Services.FeatureLevel() >= FeatureLevel.LeasedLimit => new QueueLimits(share, wanted),
+            var wanted => new QueueLimits(Math.Min(wanted, share)),
+        };
     }
 
     /// <summary>Whether a queue has at most a tenth of its share outstanding: with reasons for all, the state might not fit into a frame.</summary>

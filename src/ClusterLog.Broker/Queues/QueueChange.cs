@@ -22,7 +22,7 @@ internal sealed record CloseChange(LogIndex Subscription) : QueueChange(Subscrip
 /// <param name="RecordsMax">The most records, 1 or more.</param>
 /// <param name="LeaseMs">Milliseconds from the command's time on; 0 counts as 1.</param>
 /// <param name="FailuresMax">At how many failures a record is dead whose lease has run out; 0 for never.</param>
-/// <param name="OutstandingMax">How many records may be outstanding after new ones were leased.</param>
+/// <param name="Limits">Beyond them nothing is leased.</param>
 /// <param name="Picks">
 /// Of a sorted queue: which of the records that are aside come behind those that are due, in this order. Null takes new ones.
 /// </param>
@@ -31,7 +31,7 @@ internal sealed record LeaseChange(
     int RecordsMax,
     long LeaseMs,
     int FailuresMax,
-    int OutstandingMax,
+    QueueLimits Limits,
     IReadOnlyList<QueuePick>? Picks = null)
     : QueueChange(Subscription)
 {

@@ -14,7 +14,8 @@ namespace ClusterLog.Broker.Queues;
 ///
 /// change   [0 Open,   subscription, start]
 ///          [1 Close,  subscription]
-///          [2 Lease,  subscription, recordsMax, leaseMs, failuresMax, outstandingMax, [gap, count, key ...]?, [priority ...]?, isStrict?]
+///          [2 Lease,  subscription, recordsMax, leaseMs, failuresMax, outstandingMax, [gap, count, key ...]?, [priority ...]?, isStrict?,
+///                     leasedMax?]
 ///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?, keepsReason?]
 ///          [4 Copied, subscription, letter, isParked?, offset?]
 ///          [5 Sort,   subscription, first, end, [gap, count ...]]
@@ -24,7 +25,7 @@ namespace ClusterLog.Broker.Queues;
 /// </code>
 /// A gap is that to the end of the range before; the first one that to 0, and of Sort that to first. Of Lease it may be negative.
 /// The optional fields are left out from the end on, as long as they are 0, empty or false; the ranges of Lease where it has none, and
-/// what follows them where all their priorities are 0.
+/// what follows them where all their priorities are 0. Before a leasedMax all are there, and the ranges nil where it has none.
 /// </summary>
 internal static partial class QueueCommandCodec
 {
@@ -139,21 +140,28 @@ internal static partial class QueueCommandCodec
 
     private static void WriteLease(ref MessagePackWriter writer, LeaseChange lease)
     {
-        var optional = lease.Picks is null ? 0 : lease.Picks.Any(static pick => pick.Priority > 0) ? 3 : 1;
+        var optional = lease.Limits.LeasedMax < int.MaxValue ? 4
+            : lease.Picks is null ? 0
+            : lease.Picks.Any(static pick => pick.Priority > 0) ? 3 : 1;
         WriteHeader(ref writer, Lease, lease, LeaseFieldCountMin + optional);
         writer.Write(lease.RecordsMax);
         writer.Write(lease.LeaseMs);
         writer.Write(lease.FailuresMax);
-        writer.Write(lease.OutstandingMax);
+        writer.Write(lease.Limits.OutstandingMax);
         if (optional > 0)
         {
-            QueueRangesCodec.Write(ref writer, lease.Picks!);
+            QueueRangesCodec.Write(ref writer, lease.Picks);
         }
 
         if (optional > 1)
         {
-            QueueRangesCodec.WritePriorities(ref writer, lease.Picks!);
+            QueueRangesCodec.WritePriorities(ref writer, lease.Picks ?? []);
             writer.Write(lease.IsStrict);
+        }
+
+        if (optional > 3)
+        {
+            writer.Write(lease.Limits.LeasedMax);
         }
     }
 
@@ -222,20 +230,22 @@ internal static partial class QueueCommandCodec
 
     private static LeaseChange ReadLease(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, LeaseFieldCountMin + 3);
-        var lease = new LeaseChange(subscription, ReadInt(ref reader, 1), ReadNumber(ref reader), ReadInt(ref reader), ReadInt(ref reader));
+        known = Math.Min(count, LeaseFieldCountMin + 4);
+        var lease = new LeaseChange(subscription, ReadInt(ref reader, 1), ReadNumber(ref reader), ReadInt(ref reader), new(ReadInt(ref reader)));
         if (known <= LeaseFieldCountMin)
         {
             return lease;
         }
 
-        var picks = QueueRangesCodec.ReadPicks(ref reader);
+        var picks = reader.TryReadNil() ? null : QueueRangesCodec.ReadPicks(ref reader);
         if (known > LeaseFieldCountMin + 1)
         {
-            QueueRangesCodec.ReadPriorities(ref reader, picks);
+            QueueRangesCodec.ReadPriorities(ref reader, picks ?? []);
         }
 
-        return lease with { Picks = picks, IsStrict = known > LeaseFieldCountMin + 2 && reader.ReadBoolean() };
+        var isStrict = known > LeaseFieldCountMin + 2 && reader.ReadBoolean();
+        var leasedMax = known > LeaseFieldCountMin + 3 ? ReadInt(ref reader, 1) : int.MaxValue;
+        return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax } };
     }
 
     private static CopiedChange ReadCopied(ref MessagePackReader reader, LogIndex subscription, int count, out int known)

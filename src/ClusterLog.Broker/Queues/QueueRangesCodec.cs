@@ -45,9 +45,15 @@ internal static class QueueRangesCodec
         return kept;
     }
 
-    /// <summary>Writes picks.</summary>
-    public static void Write(ref MessagePackWriter writer, IReadOnlyList<QueuePick> picks)
+    /// <summary>Writes picks; nil for a lease that takes new records.</summary>
+    public static void Write(ref MessagePackWriter writer, IReadOnlyList<QueuePick>? picks)
     {
+        if (picks is null)
+        {
+            writer.WriteNil();
+            return;
+        }
+
         writer.WriteArrayHeader(3 * picks.Count);
         var start = 0L;
         foreach (var pick in picks)

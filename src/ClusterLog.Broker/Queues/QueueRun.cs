@@ -44,9 +44,6 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The priority that all of them were picked with; 0 where the queue does not go by priorities.</summary>
     public byte Priority { get; init; }
 
-    /// <summary>Whether they are leased or waiting, and so come again at <see cref="At"/> unless they are settled.</summary>
-    public bool ComesAgain => State is RunState.Leased or RunState.Waiting;
-
     /// <summary>
     /// Of those that come again, how urgent that is: their priority. Redriven ones, which have no time and whose priority is forgotten,
     /// rank above all.

@@ -86,9 +86,9 @@ internal sealed class ReceiveWork(
     {
         AddOpening(queues, subscription, changes);
         _leasedAt = unixNow;
-        var room = RoomFor(queues.RecordBytes);
+        var (room, limits) = (RoomFor(queues.RecordBytes), queues.LimitsOf(subscription));
         _picks = queues.Pick(subscription, room);
-        if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).Runs.NextDue > unixNow)
+        if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
         {
             // Others have got it in this turn.
             return;
@@ -99,7 +99,7 @@ internal sealed class ReceiveWork(
             room,
             leaseMs,
             subscription.Settings.FailuresMax,
-            queues.OutstandingMaxOf(subscription),
+            limits,
             _picks?.Picks)
         {
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,

@@ -14,7 +14,8 @@ internal sealed class RunSet
         Comparer<QueueRun>.Create((a, b) => a.At + a.Count <= b.At ? -1 : b.At + b.Count <= a.At ? 1 : 0);
 
     private readonly SortedSet<QueueRun> _all = new(ByOffset);
-    private readonly DueRuns _due = new();
+    private readonly DueRuns _expiries = new();
+    private readonly DueRuns _retries = new();
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
     private readonly Dictionary<ulong, int> _runsOfKey = [];
@@ -41,10 +42,13 @@ internal sealed class RunSet
     public long? First => _all.Min?.First;
 
     /// <summary>The soonest time at which any are due, in Unix milliseconds; <see cref="long.MaxValue"/> for none.</summary>
-    public long NextDue => _due.Soonest;
+    public long NextDue => Math.Min(_expiries.Soonest, _retries.Soonest);
+
+    /// <summary>The same of leased ones alone.</summary>
+    public long NextExpiry => _expiries.Soonest;
 
     /// <summary>The latest time at which any are due, in Unix milliseconds; 0 for none.</summary>
-    public long LastDue => _due.Latest;
+    public long LastDue => Math.Max(_expiries.Latest, _retries.Latest);
 
     /// <summary>The dead records whose letters go next; null for none.</summary>
     public QueueRun? FirstDead => _dead.Min;
@@ -55,11 +59,20 @@ internal sealed class RunSet
     /// <summary>All runs, by offset.</summary>
     public IEnumerable<QueueRun> InOrder => _all;
 
-    /// <summary>Leased and waiting runs, by when they are due.</summary>
-    public IEnumerable<QueueRun> InDueOrder => _due.InOrder;
+    /// <summary>The leased, or the waiting runs, by when they are due.</summary>
+    public IEnumerable<QueueRun> InDueOrder(RunState state) => DueOf(state)?.InOrder ?? [];
 
     /// <inheritdoc cref="DueRuns.First"/>
-    public QueueRun? FirstDue(long now, int rankMin = 0) => _due.First(now, rankMin);
+    public QueueRun? FirstDue(long now, int rankMin = 0)
+    {
+        var (expired, retry) = (FirstExpired(now, rankMin), _retries.First(now, rankMin));
+        return expired is null || (retry is not null && (-retry.Rank, retry.At, retry.First).CompareTo((-expired.Rank, expired.At, expired.First)) < 0)
+            ? retry
+            : expired;
+    }
+
+    /// <summary>The same of leased ones alone.</summary>
+    public QueueRun? FirstExpired(long now, int rankMin) => _expiries.First(now, rankMin);
 
     /// <summary>The dead records that have any of the letters from one number on; null for none.</summary>
     public QueueRun? FindDead(long letter, long count = 1) =>
@@ -150,11 +163,7 @@ internal sealed class RunSet
     {
         _all.Add(run);
         OrderOf(run.State)?.Add(run);
-        if (run.ComesAgain)
-        {
-            _due.Add(run);
-        }
-
+        DueOf(run.State)?.Add(run);
         Tally(run, 1);
     }
 
@@ -162,11 +171,7 @@ internal sealed class RunSet
     {
         _all.Remove(run);
         OrderOf(run.State)?.Remove(run);
-        if (run.ComesAgain)
-        {
-            _due.Remove(run);
-        }
-
+        DueOf(run.State)?.Remove(run);
         Tally(run, -1);
     }
 
@@ -174,6 +179,13 @@ internal sealed class RunSet
     {
         RunState.Dead => _dead,
         RunState.Waiting => _waiting,
+        _ => null,
+    };
+
+    private DueRuns? DueOf(RunState state) => state switch
+    {
+        RunState.Leased => _expiries,
+        RunState.Waiting => _retries,
         _ => null,
     };
 

@@ -112,7 +112,7 @@ internal sealed class SettleWork(
 
         // A letter is in its topic a little before that is noted here, and only then can be said what is to become of the record.
         return runs.Exists(static run => run.State == RunState.Dead)
-            || (added > 0 && queue.Runs.Records + added > queues.OutstandingMaxOf(subscription))
+            || (added > 0 && queue.Runs.Records + added > queues.LimitsOf(subscription).OutstandingMax)
                 ? ErrorCode.TooManyRequests
                 : ErrorCode.None;
     }

@@ -40,7 +40,7 @@ internal sealed class HandCluster : IDisposable
     public RaftOptions Raft { get; init; } = new() { QuietGroups = false };
 
     /// <summary>The feature level that shards go by.</summary>
-    public int Level { get; set; } = FeatureLevel.KeptPriorities;
+    public int Level { get; set; } = FeatureLevel.LeasedLimit;
 
     public int AsideBytesMax { get; init; } = 8 << 20;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
@@ -229,7 +230,8 @@ public sealed class QueueTests : IDisposable
         _cluster.Produce(1, _info, 7, 0, "a", "b");
         _queue.Settle(1, HandQueue.Ack(_queue.Receive(1).Leases[0]));
         _queue.Receive(1);
-        var full = HandQueue.Subscription with { Settings = HandQueue.Subscription.Settings with { OutstandingMax = 1 } };
+        _cluster.Level = FeatureLevel.LeasedLimit - 1; // where a setting makes a queue full
+        var full = HandQueue.Subscription with { Settings = HandQueue.Subscription.Settings with { InFlightMax = 1 } };
         Assert.Equal(
             [ErrorCode.TooManyRequests, ErrorCode.None],
             _queue.Settle(1, full, Unleased(0, SettleVerb.Redeliver), Unleased(1, SettleVerb.Redeliver)));

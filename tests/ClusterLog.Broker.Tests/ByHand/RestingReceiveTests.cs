@@ -9,7 +9,7 @@ public sealed class RestingReceiveTests : IDisposable
 {
     private readonly HandCluster _cluster = new();
     private readonly PartitionInfo _info = HandQueue.Subscribed(
-        HandCluster.Info(1, 2, 3), HandQueue.Subscription.Settings with { OutstandingMax = 3 });
+        HandCluster.Info(1, 2, 3), HandQueue.Subscription.Settings with { InFlightMax = 3 });
 
     private readonly HandQueue _queue;
 

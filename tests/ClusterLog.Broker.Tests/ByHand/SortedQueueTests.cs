@@ -165,7 +165,7 @@ public sealed partial class SortedQueueTests : IDisposable
     [Fact]
     public void DueRecord_ThatHasNoRoom_IsWaitedForUntilOthersAreDone()
     {
-        Subscribe(HandQueue.Subscription.Settings with { OutstandingMax = 1 });
+        Subscribe(HandQueue.Subscription.Settings with { InFlightMax = 1 });
         Produce(new DeliveryAttributes(0, UnixNow + 5_000, ""), default);
         var lease = Assert.Single(Ask(1).Leases);
         _cluster.Tick(51);

@@ -62,7 +62,7 @@ public sealed class MetadataCodecTests
             "93" + "33" + "a173" + "97" + "c0" + "03" + "c0" + "c0" + "c0" + "c0" + "c0"),
         (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange
             {
-                LeaseMs = 1, BackoffMs = 2, BackoffMaxMs = 3, JitterMs = 4, DeadLetterTopic = "d", OutstandingMax = 5,
+                LeaseMs = 1, BackoffMs = 2, BackoffMaxMs = 3, JitterMs = 4, DeadLetterTopic = "d", InFlightMax = 5,
             }),
             "93" + "33" + "a173" + "97" + "01" + "c0" + "02" + "03" + "04" + "a164" + "05"),
         (new CreateSubscriptionCommand("s", "t", 5, [], new SubscriptionSettings { DeadLetterTopic = "d", Filter = "a=1", IsByKey = true }),

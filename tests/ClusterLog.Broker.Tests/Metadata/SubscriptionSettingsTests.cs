@@ -24,7 +24,7 @@ public sealed class SubscriptionSettingsTests
         ("found none with failures.max 5", new SubscriptionSettings()),
         ("found 'a/b'", Usable with { DeadLetterTopic = "a/b" }),
         ("found '__groups'", Usable with { DeadLetterTopic = "__groups" }),
-        ("in.flight.max must be at least 0; found -1", Usable with { OutstandingMax = -1 }),
+        ("in.flight.max must be at least 0; found -1", Usable with { InFlightMax = -1 }),
         ("dead.keys must be skip unless order is key; found park", Usable with { IsParking = true }),
         ("dead.keys must be skip without a dead.letter.topic", new() { FailuresMax = 0, IsByKey = true, IsParking = true }),
         ("routing.keys must have a pattern at character 1; found none", Usable with { RoutingKeys = " " }),

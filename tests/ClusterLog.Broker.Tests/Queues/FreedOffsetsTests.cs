@@ -36,7 +36,7 @@ public sealed class FreedOffsetsTests
                 Assert.True(freed.SetEquals(All.Where(table.Freed.Contains)), $"seed {seed}, step {step}");
                 Assert.True(
                     table.Queues.All(queue => !freed.Any(offset => offset == queue.Next || Has(queue, offset))
-                        && queue.NewRecords(End, long.MaxValue) == All.Count(offset => offset >= queue.Next && !freed.Contains(offset))),
+                        && queue.NewRecords(End, QueueLimits.None) == All.Count(offset => offset >= queue.Next && !freed.Contains(offset))),
                     $"seed {seed}, step {step}");
             }
 
@@ -99,7 +99,7 @@ public sealed class FreedOffsetsTests
             3 or 4 => new SortChange(id, queue.Next, queue.Next + 9, [(queue.Next + 1, queue.Next + 4)]),
             < 9 when queue.Runs.InOrder.LastOrDefault() is { } run =>
                 new SettleChange(id, run.First, (int)run.Count, run.Token, offset % 4 == 0 ? SettleVerb.Reject : SettleVerb.Ack, 0, 0, ""),
-            _ => new LeaseChange(id, 7, 1_000, 0, 1_000),
+            _ => new LeaseChange(id, 7, 1_000, 0, new(1_000)),
         };
     }
 }

@@ -29,10 +29,10 @@ public sealed class PartitionQueueTests
     public void Lease_AtTheHighWatermarkOrTheMostOutstanding_GivesNoNewRecords()
     {
         Assert.Equal(40, Lease(1, 0, recordsMax: 100).Sum(lease => lease.Count));
-        Assert.False(_queue.HasReady(now: 0, HighWatermark, outstandingMax: 1_000));
-        Assert.True(_queue.HasReady(now: 0, HighWatermark + 1, outstandingMax: 1_000));
-        Assert.False(_queue.HasReady(now: 0, HighWatermark + 1, outstandingMax: 40));
-        Assert.True(_queue.HasReady(now: LeaseMs, HighWatermark, outstandingMax: 40));
+        Assert.False(_queue.HasReady(now: 0, HighWatermark, new(OutstandingMax: 1_000)));
+        Assert.True(_queue.HasReady(now: 0, HighWatermark + 1, new(OutstandingMax: 1_000)));
+        Assert.False(_queue.HasReady(now: 0, HighWatermark + 1, new(OutstandingMax: 40)));
+        Assert.True(_queue.HasReady(now: LeaseMs, HighWatermark, new(OutstandingMax: 40)));
         Assert.Empty(Lease(2, 0, recordsMax: 100));
     }
 
@@ -40,14 +40,14 @@ public sealed class PartitionQueueTests
     public void Lease_NearTheMostOutstanding_FillsIt()
     {
         List<QueueLease> leases = [];
-        _queue.Lease(new LeaseChange(Subscription, 20, LeaseMs, FailuresMax, OutstandingMax: 8), 1, 0, HighWatermark, leases);
+        _queue.Lease(new LeaseChange(Subscription, 20, LeaseMs, FailuresMax, new(OutstandingMax: 8)), 1, 0, HighWatermark, leases);
         Assert.Equal([new QueueLease(10, 8, 1, 1, 0)], leases);
     }
 
     [Fact]
     public void Lease_OfNoTime_IsOverAMillisecondLater()
     {
-        _queue.Lease(new LeaseChange(Subscription, 1, LeaseMs: 0, FailuresMax, 1_000), 1, now: 5, HighWatermark, []);
+        _queue.Lease(new LeaseChange(Subscription, 1, LeaseMs: 0, FailuresMax, QueueLimits.None), 1, now: 5, HighWatermark, []);
         Assert.Equal(6, _queue.Runs.NextDue);
     }
 
@@ -107,7 +107,7 @@ public sealed class PartitionQueueTests
             List<QueueLease> leases = [];
             var token = (ulong)round + 1;
             _queue.Lease(
-                new LeaseChange(Subscription, 1, LeaseMs, FailuresMax: 0, 1), token, round * LeaseMs, HighWatermark, leases);
+                new LeaseChange(Subscription, 1, LeaseMs, FailuresMax: 0, new(1)), token, round * LeaseMs, HighWatermark, leases);
             Assert.Equal([new QueueLease(10, 1, token, round + 1, round)], leases);
         }
     }
@@ -279,7 +279,7 @@ public sealed class PartitionQueueTests
     public void Settle_WhenNoMoreCanDie_GoesOnTrying()
     {
         var queue = new PartitionQueue(Subscription, 0, nextLetter: PartitionQueue.LettersMax - 1);
-        queue.Lease(new LeaseChange(Subscription, 2, LeaseMs, FailuresMax: 1, 1_000), 1, 0, HighWatermark, []);
+        queue.Lease(new LeaseChange(Subscription, 2, LeaseMs, FailuresMax: 1, QueueLimits.None), 1, 0, HighWatermark, []);
         Assert.Equal(ErrorCode.TooManyRequests, queue.Settle(Change(SettleVerb.Reject, 0, 2, 1), 0, 0));
         Assert.Equal(ErrorCode.None, queue.Settle(Change(SettleVerb.Reject, 0, 1, 1), 0, 0));
         Assert.Equal(ErrorCode.None, queue.Settle(Change(SettleVerb.Fail, 1, 1, 1) with { FailuresMax = 1 }, 0, 0));
@@ -293,7 +293,7 @@ public sealed class PartitionQueueTests
     private List<QueueLease> Lease(ulong token, long now, int recordsMax)
     {
         List<QueueLease> leases = [];
-        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, FailuresMax, 1_000), token, now, HighWatermark, leases);
+        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, FailuresMax, QueueLimits.None), token, now, HighWatermark, leases);
         return leases;
     }
 

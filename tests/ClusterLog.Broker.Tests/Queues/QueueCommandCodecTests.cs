@@ -19,7 +19,8 @@ public sealed class QueueCommandCodecTests
         [
             (new OpenChange(Subscription, 10), "9300cd012c0a"),
             (new CloseChange(new LogIndex(7)), "920107"),
-            (new LeaseChange(Subscription, 64, 30_000, 5, 100_000), "9602cd012c40cd753005ce000186a0"),
+            (new LeaseChange(Subscription, 64, 30_000, 5, new(100_000)), "9602cd012c40cd753005ce000186a0"),
+            (new LeaseChange(Subscription, 64, 0, 5, new(100, LeasedMax: 7)), "9a02cd012c40000564c090c207"),
             (Settle(20, 3, SettleVerb.Ack), "9603cd012c14035a01"),
             (Settle(23, 1, SettleVerb.Release, Now), "9703cd012c17015a02" + GoldenNow),
             (Settle(24, 1, SettleVerb.Fail, Now, 5), "9803cd012c18015a03" + GoldenNow + "05"),
@@ -33,7 +34,7 @@ public sealed class QueueCommandCodecTests
             (new ShedChange(Subscription, 20, 100), "9407cd012c1464"),
         ];
         var bytes = QueueCommandCodec.Encode(new QueueCommand(Now, [.. golden.Select(pair => pair.Change)]));
-        Assert.Equal("9305" + GoldenNow + "9e" + string.Concat(golden.Select(pair => pair.Bytes)), Convert.ToHexStringLower(bytes.Span));
+        Assert.Equal("9305" + GoldenNow + "9f" + string.Concat(golden.Select(pair => pair.Bytes)), Convert.ToHexStringLower(bytes.Span));
         var decoded = Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _));
         Assert.Equal(Now, decoded.Now);
         Assert.Equal(golden.Select(pair => pair.Change), decoded.Changes);
@@ -44,7 +45,7 @@ public sealed class QueueCommandCodecTests
     {
         var sort = new SortChange(Subscription, 10, 40, [(10, 12), (20, 40)]);
         QueuePick[] picks = [new(300, 2, ulong.MaxValue), new(20, 1), new(21, 1, 5)];
-        var lease = new LeaseChange(Subscription, 64, 0, 0, 100, picks);
+        var lease = new LeaseChange(Subscription, 64, 0, 0, new(100), picks);
         var bytes = QueueCommandCodec.Encode(new QueueCommand(0, [sort, lease, lease with { Picks = [] }]));
         Assert.Equal(
             "930500" + "93"
@@ -62,7 +63,7 @@ public sealed class QueueCommandCodecTests
     [Fact]
     public void Encode_OfPriorities_GivesGoldenBytesThatReadBack_AndTheEarlierOnesWhereAllAre0()
     {
-        var lease = new LeaseChange(Subscription, 64, 0, 0, 100, [new(20, 1, Priority: 31), new(21, 1)]) { IsStrict = true };
+        var lease = new LeaseChange(Subscription, 64, 0, 0, new(100), [new(20, 1, Priority: 31), new(21, 1)]) { IsStrict = true };
         var bytes = QueueCommandCodec.Encode(new QueueCommand(0, [lease, lease with { Picks = [new(21, 1)] }]));
         Assert.Equal(
             "930500" + "92" + "9902cd012c40000064" + "96140100000100" + "921f00" + "c3" + "9702cd012c40000064" + "93150100",

@@ -70,7 +70,7 @@ internal sealed class QueueModel(LogIndex subscription)
         {
             GiveDue(lease.IsStrict ? pick.Priority : 0);
             var isThere = lease.Picks is null ? offset < end : _aside.Contains(offset) && (pick.Key == 0 || !IsHeld(pick.Key));
-            if (isThere && leases.Count < lease.RecordsMax && _outstanding.Count < lease.OutstandingMax)
+            if (isThere && leases.Count < lease.RecordsMax && _outstanding.Count < lease.Limits.OutstandingMax && HasPlace())
             {
                 _aside.Remove(offset);
                 _next = Math.Max(_next, offset + 1);
@@ -81,9 +81,11 @@ internal sealed class QueueModel(LogIndex subscription)
         GiveDue(priorityMin: 0);
         return [.. leases.Values];
 
+        bool HasPlace() => _outstanding.Values.Count(static record => record.State == RunState.Leased) < lease.Limits.LeasedMax;
+
         void GiveDue(int priorityMin)
         {
-            while (leases.Count < lease.RecordsMax && FirstDue(now) is { } due && (due.At == 0 || due.Priority >= priorityMin))
+            while (leases.Count < lease.RecordsMax && FirstDue(now, HasPlace()) is { } due && (due.At == 0 || due.Priority >= priorityMin))
             {
                 if (due.State == RunState.Leased && Dies(due, lease.FailuresMax))
                 {
@@ -106,8 +108,8 @@ internal sealed class QueueModel(LogIndex subscription)
         }
     }
 
-    private QueueRun? FirstDue(long now) => _outstanding.Values
-        .Where(record => record.State is RunState.Leased or RunState.Waiting && record.At <= now)
+    private QueueRun? FirstDue(long now, bool hasPlace) => _outstanding.Values
+        .Where(record => (record.State == RunState.Leased || (record.State == RunState.Waiting && hasPlace)) && record.At <= now)
         .MinBy(static record => (record.At != 0, -record.Priority, record.At, record.First));
 
     private bool IsHeld(ulong key) => _outstanding.Values.Any(record => record.Key == key);

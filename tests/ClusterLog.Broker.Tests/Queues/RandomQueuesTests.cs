@@ -46,7 +46,7 @@ public sealed class RandomQueuesTests
             Judge(witness, random.Next(200) == 0 ? RandomSeek(random) : random.Next(12) switch
             {
                 < 5 => new LeaseChange(
-                    Subscription, random.Next(1, 10), random.Next(100), FailuresMax: 3, OutstandingMax: 50, RandomPicks(random))
+                    Subscription, random.Next(1, 10), random.Next(100), FailuresMax: 3, RandomLimits(random), RandomPicks(random))
                 {
                     IsStrict = random.Next(2) == 0,
                 },
@@ -184,6 +184,8 @@ public sealed class RandomQueuesTests
         _model.TrimTo(_startOffset);
         _counts += _table.Counts;
     }
+
+    private static QueueLimits RandomLimits(Random random) => random.Next(2) == 0 ? new(50) : new(50, LeasedMax: random.Next(1, 20));
 
     private void Restore()
     {

@@ -84,7 +84,7 @@ public sealed class SortedQueueTests
     {
         Sort(10, 20, (10, 20));
         List<QueueLease> leases = [];
-        _queue.Lease(new LeaseChange(Subscription, 9, LeaseMs, 0, OutstandingMax: 3, [new(10, 2), new(15, 5)]), 1, 0, HighWatermark, leases);
+        _queue.Lease(new LeaseChange(Subscription, 9, LeaseMs, 0, new(OutstandingMax: 3), [new(10, 2), new(15, 5)]), 1, 0, HighWatermark, leases);
         Assert.Equal([new(10, 2, 1, 1, 0), new(15, 1, 1, 1, 0)], leases);
     }
 
@@ -193,7 +193,7 @@ public sealed class SortedQueueTests
     private List<QueueLease> Lease(ulong token, long now, int recordsMax, params QueuePick[] picks)
     {
         List<QueueLease> leases = [];
-        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, 0, 1_000, picks), token, now, HighWatermark, leases);
+        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, 0, new(1_000), picks), token, now, HighWatermark, leases);
         return leases;
     }
 

@@ -61,8 +61,13 @@ internal sealed record PlannedSubscription(
             },
         };
 
+    /// <summary>A quarter of them limit how many records workers may have.</summary>
+    public PlannedSubscription LimitInFlight(SimulatedRandom random) =>
+        random.Next(4) > 0 ? this : this with { Settings = Settings with { InFlightMax = random.Next(4, 20) } };
+
     public override string ToString() =>
         $"{Name}{(Settings.IsByKey ? " by key" : "")}{(Settings.IsParking ? ", parking" : "")}{(Settings.IsWeighted ? ", weighted" : "")}"
         + (Settings.Depth.IsLimited ? $", {Settings.Depth.Records} at most ({Settings.Depth.Overflow})" : "")
+        + (Settings.InFlightMax > 0 ? $", {Settings.InFlightMax} in flight" : "")
         + $" ({Filter.RoutingKeys}; {Filter.Condition})";
 }

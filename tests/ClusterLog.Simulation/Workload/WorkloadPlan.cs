@@ -136,13 +136,14 @@ internal sealed record WorkloadPlan(
     {
         var random = SimulatedRandom.For(seed, (ulong)RandomStream.Workers);
         var limits = SimulatedRandom.For(seed, (ulong)RandomStream.Limits);
+        var inFlight = SimulatedRandom.For(seed, (ulong)RandomStream.InFlight);
         var workers = new List<PlannedWorker>();
         PlannedTopic[] worked = [.. topics.Where(topic => random.Next(4) > 0 && !topic.IsKeyed)];
         var isShared = worked.Length > 1 && random.Next(2) == 0;
         var shared = isShared ? PlannedSubscription.Draw(random, string.Join(',', worked.Select(static topic => topic.Name))).Limit(limits) : null;
         foreach (var topic in worked)
         {
-            var subscription = shared ?? PlannedSubscription.Draw(random, topic.Name).Limit(limits);
+            var subscription = shared ?? PlannedSubscription.Draw(random, topic.Name).Limit(limits).LimitInFlight(inFlight);
             for (var partition = 0; partition < topic.Partitions; partition++)
             {
                 for (var count = random.Next(2, 5); count > 0; count--)

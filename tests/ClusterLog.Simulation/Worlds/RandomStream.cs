@@ -16,6 +16,7 @@ internal enum RandomStream
     Workers,
     Limits,
     MessageIds,
+    InFlight,
 
     /// <summary>The first of the brokers' own; broker n has this plus 16 n and the 15 that follow.</summary>
     Broker = 64,

@@ -100,7 +100,7 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
         _backlog.Take(random.Next(1, 6), _now, Queue, picks);
         Assert.Equal(isReady, picks.Count > 0);
         Propose(
-            new LeaseChange(Subscription, random.Next(1, 6), LeaseMs, FailuresMax: 0, OutstandingMax, picks),
+            new LeaseChange(Subscription, random.Next(1, 6), LeaseMs, FailuresMax: 0, new(OutstandingMax), picks),
             _ => _backlog.Settle(picks, Queue));
     }
 
