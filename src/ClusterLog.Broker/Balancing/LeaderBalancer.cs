@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using ClusterLog.Broker.Compaction;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 

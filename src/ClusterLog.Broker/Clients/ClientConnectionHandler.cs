@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Broker.Threads;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Clients;
@@ -87,7 +88,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
 
     private async Task CheckDeadlinesAsync()
     {
-        using var timer = new PeriodicTimer(CheckInterval, _services.Time);
+        var time = Beat.Of(_services.Time);
+        using var timer = new PeriodicTimer(CheckInterval, time);
         try
         {
             while (await timer.WaitForNextTickAsync(_stopping.Token))

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Compaction.Horizons;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Compaction;

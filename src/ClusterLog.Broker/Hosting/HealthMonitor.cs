@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Http;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -169,7 +170,8 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
 
     private async Task ProcessAsync()
     {
-        using var timer = new PeriodicTimer(Interval, _time);
+        var time = Beat.Of(_time);
+        using var timer = new PeriodicTimer(Interval, time);
         do
         {
             var shards = await _shards.AskAllAsync(static shard => shard.Summary);

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Compaction;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 

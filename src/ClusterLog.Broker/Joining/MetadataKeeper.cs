@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -79,9 +80,10 @@ internal sealed class MetadataKeeper : IAsyncDisposable
 
     private async Task ProcessAsync()
     {
+        var time = Beat.Of(_time);
         while (true)
         {
-            await Task.Delay(_group.Snapshot.ClusterId == 0 ? FirstInterval : Interval, _time, _stopping.Token);
+            await Task.Delay(_group.Snapshot.ClusterId == 0 ? FirstInterval : Interval, time, _stopping.Token);
             if (!_group.IsLeader)
             {
                 _awaySince.Clear();

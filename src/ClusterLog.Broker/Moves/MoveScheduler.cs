@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Compaction;
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Threads;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Moves;

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Sockets;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.Logging;
@@ -153,8 +154,10 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
 
     private async Task RunWatchAsync()
     {
+        var time = Beat.Of(_context.Time);
+
         // Twice per ping interval, so that a ping is late by no more than half of it.
-        using var timer = new PeriodicTimer(_options.PingInterval / 2, _context.Time);
+        using var timer = new PeriodicTimer(_options.PingInterval / 2, time);
         var last = _context.Time.GetTimestamp();
         try
         {

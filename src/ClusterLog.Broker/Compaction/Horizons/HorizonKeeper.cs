@@ -2,6 +2,7 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 

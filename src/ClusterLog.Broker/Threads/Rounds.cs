@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.Compaction;
+namespace ClusterLog.Broker.Threads;
 
 /// <summary>
 /// Does a round of work in the background again and again, with a pause before each, until it is disposed of. A round that
@@ -15,7 +15,7 @@ internal sealed class Rounds : IAsyncDisposable
 
     public Rounds(TimeSpan pause, TimeProvider time, Func<CancellationToken, Task> round, Action<Exception> onFault)
     {
-        (_pause, _time, _round, _onFault) = (pause, time, round, onFault);
+        (_pause, _time, _round, _onFault) = (pause, Beat.Of(time), round, onFault);
     }
 
     public void Start() => _running = Task.Run(RunAsync);
