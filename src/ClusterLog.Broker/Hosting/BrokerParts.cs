@@ -1,16 +1,17 @@
+using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Balancing;
 using ClusterLog.Broker.Clients;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using System.Diagnostics.Metrics;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -20,9 +21,13 @@ namespace ClusterLog.Broker.Hosting;
 /// </summary>
 internal sealed partial class BrokerParts : IAsyncDisposable
 {
+    /// <summary>Memory for payloads that was not needed for so long goes back to the system.</summary>
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(1);
+
     private readonly ServiceProvider _meters = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly CancellationTokenSource _stopping = new();
     private Task _registering = Task.CompletedTask;
+    private ITimer? _trimming;
 
     private BrokerParts(BrokerOptions options, TimeProvider time, PayloadMemory? payloads)
     {
@@ -105,6 +110,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Moves.Start();
             parts.Keeper.Start();
             parts.Finder.Start();
+            parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Payloads.Trim(), null, TrimInterval, TrimInterval);
             parts._registering = Task.Run(() => parts.JoinAsync(loggers), CancellationToken.None);
             return parts;
         }
@@ -126,6 +132,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
+        await DisposeAsync(_trimming);
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
         await DisposeAsync(Courier);

@@ -16,7 +16,7 @@ internal sealed class StorageSettings
     // Appends and replies on their way, and what blocks have beside the payloads in them.
     private const long PayloadBytesBeside = 128L << 20;
 
-    private const long PayloadBytesFreeMin = 32L << 20;
+    private const long PayloadBytesFreeMin = 9L << 20;
 
     /// <summary>Bytes of one WAL file; default 64 MiB; two frames to 1 GiB, a multiple of 4 KiB.</summary>
     public long WalFileBytes { get; set; } = 64L << 20;
@@ -84,7 +84,7 @@ internal sealed class StorageSettings
     /// <summary>The memory of payloads: as much as may wait for the disks, beside the newest entries, and what is on its way.</summary>
     public PayloadMemory ToPayloadMemory() => new(
         bytesMax: (2 * TailBytesMax) + PayloadBytesBeside,
-        freeBytesMax: Math.Max(PayloadBytesFreeMin, TailBytesMax / 4),
+        freeBytesMax: Math.Max(PayloadBytesFreeMin, TailBytesMax / 8),
         poisons: PayloadsArePoisoned);
 
     /// <summary>The same as storage takes it.</summary>

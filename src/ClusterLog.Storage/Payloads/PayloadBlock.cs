@@ -49,6 +49,13 @@ internal sealed class PayloadBlock
         }
     }
 
+    /// <summary>It takes no memory until it is written again. Nobody else has the block.</summary>
+    public unsafe void ReleasePages()
+    {
+        UnusedPages.Release(AddressOf(0), Bytes.Length);
+        GC.KeepAlive(this);
+    }
+
     /// <summary>Where a byte of the block lies; it stays there.</summary>
     public unsafe void* AddressOf(int position) => (byte*)Unsafe.AsPointer(ref Bytes[0]) + position;
 }

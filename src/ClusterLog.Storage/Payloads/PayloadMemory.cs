@@ -10,8 +10,8 @@ namespace ClusterLog.Storage.Payloads;
 /// </summary>
 internal sealed class PayloadMemory
 {
-    /// <summary>Bytes of a block: sixteen batches as producers make them, four appends as followers get them.</summary>
-    public const int DefaultBlockBytes = 4 << 20;
+    /// <summary>Bytes of a block: sixteen batches as producers make them, four appends as followers get them, which are a little over round sizes.</summary>
+    public const int DefaultBlockBytes = (4 << 20) + (128 << 10);
 
     /// <summary>What blocks are filled with when they come back, where that is asked for.</summary>
     public const byte Poison = 0xDB;
@@ -25,12 +25,18 @@ internal sealed class PayloadMemory
     private readonly Queue<PayloadBlock> _free = new();
 
     // Those beyond what is kept: used again until the collector has them, so that a load that swings does not pile up garbage.
-    private readonly Stack<WeakReference<PayloadBlock>> _surplus = new();
+    private readonly List<WeakReference<PayloadBlock>> _surplus = [];
+
+    // The same, of which the system has the pages back.
+    private readonly List<WeakReference<PayloadBlock>> _released = [];
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
     private PayloadBlock? _open;
     private int _filled;
+
+    // So many of the first surplus blocks were not needed since the last trim.
+    private int _unneeded;
     private long _blocksInUse;
     private long _blocksLost;
 
@@ -94,6 +100,40 @@ internal sealed class PayloadMemory
         return GC.AllocateUninitializedArray<byte>(bytes);
     }
 
+    /// <summary>
+    /// Gives the system the pages of surplus blocks that were not needed since the last call. The collector would do so only at a full
+    /// collection, which a broker that makes little garbage hardly ever has. To be called now and then.
+    /// </summary>
+    /// <returns>Their bytes.</returns>
+    public long Trim()
+    {
+        List<PayloadBlock> blocks = [];
+        lock (_gate)
+        {
+            for (var i = 0; i < _unneeded; i++)
+            {
+                if (_surplus[i].TryGetTarget(out var block))
+                {
+                    blocks.Add(block);
+                }
+            }
+
+            _surplus.RemoveRange(0, _unneeded);
+            _unneeded = _surplus.Count;
+        }
+
+        foreach (var block in blocks)
+        {
+            block.ReleasePages();
+            lock (_gate)
+            {
+                _released.Add(new(block));
+            }
+        }
+
+        return (long)blocks.Count * BlockBytes;
+    }
+
     /// <summary>All slices of a block have ended, and no more are cut from it. Whoever calls has it for himself.</summary>
     internal void Return(PayloadBlock block)
     {
@@ -111,7 +151,7 @@ internal sealed class PayloadMemory
             }
             else
             {
-                _surplus.Push(new(block));
+                _surplus.Add(new(block));
             }
         }
     }
@@ -135,7 +175,7 @@ internal sealed class PayloadMemory
                 return false;
             }
 
-            block = new PayloadBlock(this);
+            block = TakeLast(_released) ?? new PayloadBlock(this);
         }
         else if (_poisons && block.Bytes.AsSpan().IndexOfAnyExcept(Poison) is >= 0 and var position)
         {
@@ -151,10 +191,18 @@ internal sealed class PayloadMemory
 
     private PayloadBlock? TakeFree()
     {
-        _free.TryDequeue(out var block);
-        while (block is null && _surplus.TryPop(out var surplus))
+        var block = _free.TryDequeue(out var free) ? free : TakeLast(_surplus);
+        _unneeded = Math.Min(_unneeded, _surplus.Count);
+        return block;
+    }
+
+    private static PayloadBlock? TakeLast(List<WeakReference<PayloadBlock>> blocks)
+    {
+        PayloadBlock? block = null;
+        while (block is null && blocks.Count > 0)
         {
-            surplus.TryGetTarget(out block);
+            blocks[^1].TryGetTarget(out block);
+            blocks.RemoveAt(blocks.Count - 1);
         }
 
         return block;

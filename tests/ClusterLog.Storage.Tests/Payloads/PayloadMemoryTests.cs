@@ -37,6 +37,39 @@ public sealed class PayloadMemoryTests
         GC.KeepAlive(rented);
     }
 
+    [Fact]
+    public void Trim_OfASurplusBlock_GivesItsPagesBackOnceItWasNotNeededForAWhile_AndNoOthers()
+    {
+        const int Bytes = 256 << 10;
+        var memory = new PayloadMemory(bytesMax: 8 * Bytes, freeBytesMax: 0, blockBytes: 2 * Bytes);
+        Memory<byte>[] rented = [memory.Rent(Bytes), memory.Rent(Bytes), memory.Rent(Bytes)];
+        Array.ForEach(rented, static bytes => bytes.Span.Fill(1));
+        Array.ForEach(rented[..2], static bytes => PayloadSlice.Discard(bytes));
+
+        Assert.Equal([0, 2 * Bytes, 0], new[] { memory.Trim(), memory.Trim(), memory.Trim() });
+        Assert.Equal(-1, rented[2].Span.IndexOfAnyExcept((byte)1));
+        memory.Rent(Bytes);
+        Assert.Equal(OperatingSystem.IsLinux() ? 0 : 1, memory.Rent(Bytes).Span[Bytes / 2]);
+        GC.KeepAlive(rented);
+    }
+
+    [Fact]
+    public void Trim_OfABlockThatWasUsedAgainMeanwhile_LeavesIt()
+    {
+        var memory = new PayloadMemory(bytesMax: 4 * BlockBytes, freeBytesMax: 0, BlockBytes);
+        List<Memory<byte>> rented = [];
+        for (var i = 0; i < 12; i++)
+        {
+            rented.Add(memory.Rent(SliceBytes));
+            if (i > 0)
+            {
+                PayloadSlice.Discard(rented[i - 1]);
+            }
+
+            Assert.Equal(0, i % 2 == 0 ? memory.Trim() : 0);
+        }
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData((BlockBytes / 2) + 1)]
