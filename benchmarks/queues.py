@@ -55,7 +55,7 @@ def work(cluster):
         rates = [cluster.cli("bench", "work", *timed, *shape.split())["recordsPerSecond"] for _ in range(ROUNDS)]
         say(f"{shape}: {statistics.median(rates):,.0f} records/s ({min(rates):,.0f} to {max(rates):,.0f})")
     paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")
-    for linger in ("0", "2") * ROUNDS:
+    for linger in ("0", "2", "5") * ROUNDS:
         waits = cluster.cli("bench", "latency", *paced, "--linger", linger)["endToEndMs"]
         least = bare.latency(count=2000)  # tells a busy host from a slow broker
         say(f"to a worker at 1,000/s, linger {linger} ms: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms; "
