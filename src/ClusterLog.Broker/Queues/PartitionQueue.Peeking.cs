@@ -10,7 +10,7 @@ internal sealed partial class PartitionQueue
     /// <param name="now">In Unix milliseconds.</param>
     public IEnumerable<QueueRun> Peek(WorkState state, long now) => state switch
     {
-        WorkState.Ready => Due(RunState.Leased, now).Concat(Due(RunState.Waiting, now)).OrderBy(static run => (-run.Rank, run.At, run.First)),
+        WorkState.Ready => Due(RunState.Leased, now).Concat(Due(RunState.Waiting, now)).OrderBy(static run => run.DueOrder),
         WorkState.Leased => Runs.InDueOrder(RunState.Leased),
         WorkState.Waiting => Runs.InDueOrder(RunState.Waiting),
         WorkState.Parked => Runs.InOrder.Where(static run => run.State == RunState.Parked),

@@ -50,6 +50,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// </summary>
     public int Rank => At == 0 ? DeliveryAttributes.PriorityMax + 1 : Priority;
 
+    /// <summary>Of runs that are due, the least of these comes first: by rank, then by time, then by offset.</summary>
+    public (int, long, long) DueOrder => (-Rank, At, First);
+
     /// <summary>How many records it is.</summary>
     public long Count => End - First;
 

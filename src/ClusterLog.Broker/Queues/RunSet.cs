@@ -66,9 +66,7 @@ internal sealed class RunSet
     public QueueRun? FirstDue(long now, int rankMin = 0)
     {
         var (expired, retry) = (FirstExpired(now, rankMin), _retries.First(now, rankMin));
-        return expired is null || (retry is not null && (-retry.Rank, retry.At, retry.First).CompareTo((-expired.Rank, expired.At, expired.First)) < 0)
-            ? retry
-            : expired;
+        return expired is null || (retry is not null && retry.DueOrder.CompareTo(expired.DueOrder) < 0) ? retry : expired;
     }
 
     /// <summary>The same of leased ones alone.</summary>

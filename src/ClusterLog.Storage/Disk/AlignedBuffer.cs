@@ -50,12 +50,12 @@ internal sealed unsafe class AlignedBuffer : IDisposable
     private static byte* Allocate(int lengthMin, out int length)
     {
         var isHuge = lengthMin > SmallBytesMax;
-        var unit = isHuge ? HugePages.PageBytes : Alignment;
+        var unit = isHuge ? PageAdvice.HugePageBytes : Alignment;
         length = (lengthMin + unit - 1) & -unit;
         var start = (byte*)NativeMemory.AlignedAlloc((nuint)length, (nuint)unit);
         if (isHuge)
         {
-            HugePages.Advise(start, length);
+            PageAdvice.UseHuge(start, length);
         }
 
         return start;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Payloads;
 
@@ -52,7 +53,7 @@ internal sealed class PayloadBlock
     /// <summary>It takes no memory until it is written again. Nobody else has the block.</summary>
     public unsafe void ReleasePages()
     {
-        UnusedPages.Release(AddressOf(0), Bytes.Length);
+        PageAdvice.Release(AddressOf(0), Bytes.Length);
         GC.KeepAlive(this);
     }
 

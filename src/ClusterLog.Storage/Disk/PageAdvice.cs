@@ -1,0 +1,38 @@
+using System.Runtime.InteropServices;
+
+namespace ClusterLog.Storage.Disk;
+
+/// <summary>What Linux is told about pages of memory (<c>madvise</c>); other systems are told nothing. Safe to use from any thread.</summary>
+internal static unsafe partial class PageAdvice
+{
+    /// <summary>Bytes of a transparent huge page, on x64 and on Arm64 with pages of 4 KiB.</summary>
+    public const int HugePageBytes = 2 << 20;
+
+    private const int DontNeed = 4;
+    private const int HugePage = 14;
+
+    /// <summary>Asks for huge pages, for whole ones that nobody has touched yet. Whether it is taken changes nothing but time.</summary>
+    /// <remarks>
+    /// A write past the page cache hands the device a list of the pieces of physical memory that it is in: 256 for a megabyte of
+    /// ordinary pages, one for a huge page. Virtual disks take a third more of the latter (docs/performance.md).
+    /// </remarks>
+    public static void UseHuge(void* start, int bytes) => Advise((nuint)start, (nuint)start + (nuint)bytes, HugePage);
+
+    /// <summary>The whole pages within these bytes take no memory, and hold anything, until they are written.</summary>
+    public static void Release(void* start, int bytes)
+    {
+        var page = (nuint)Environment.SystemPageSize;
+        Advise(((nuint)start + page - 1) / page * page, ((nuint)start + (nuint)bytes) / page * page, DontNeed);
+    }
+
+    private static void Advise(nuint first, nuint end, int advice)
+    {
+        if (OperatingSystem.IsLinux() && first < end)
+        {
+            _ = MadviseCall(first, end - first, advice);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int MadviseCall(nuint start, nuint bytes, int advice);
+}
