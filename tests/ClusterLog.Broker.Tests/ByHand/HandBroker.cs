@@ -149,6 +149,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Time = _cluster.Time,
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
+        QueueRecordsMax = _cluster.QueueRecordsMax,
         AsideBytesMax = _cluster.AsideBytesMax,
         MessageIdsInMemoryMax = _cluster.MessageIdsInMemoryMax,
         MessageIdArchive = Archive,

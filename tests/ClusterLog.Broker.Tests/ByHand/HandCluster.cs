@@ -42,6 +42,8 @@ internal sealed class HandCluster : IDisposable
     /// <summary>The feature level that shards go by.</summary>
     public int Level { get; set; } = FeatureLevel.LeasedLimit;
 
+    public int QueueRecordsMax { get; init; } = 100_000;
+
     public int AsideBytesMax { get; init; } = 8 << 20;
 
     /// <summary>How many message ids of a partition are in memory; the others are with <see cref="HandArchive"/>.</summary>

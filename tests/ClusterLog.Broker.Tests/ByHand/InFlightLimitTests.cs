@@ -2,13 +2,14 @@ using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 
-/// <summary>What <c>in.flight.max</c> counts; it is 2 here.</summary>
+/// <summary>What <c>in.flight.max</c> counts; it is 2 here, and brokers allow 4 outstanding records.</summary>
 public sealed class InFlightLimitTests : IDisposable
 {
-    private readonly HandCluster _cluster = new();
+    private readonly HandCluster _cluster = new() { QueueRecordsMax = 4 };
     private readonly PartitionInfo _info = HandQueue.Subscribed(HandCluster.Info(1, 2, 3), HandQueue.Subscription.Settings with { InFlightMax = 2 });
     private readonly HandQueue _queue;
 
@@ -60,6 +61,19 @@ public sealed class InFlightLimitTests : IDisposable
         _cluster.Tick(21);
         Assert.Equal((2L, 2), RangeOf(Receive()));
     }
+
+    [Fact]
+    public void Redeliver_NeedsNoPlace_ButRoomAmongTheOutstanding()
+    {
+        _queue.Settle(1, HandQueue.Ack(Receive()));
+        FailFor(60_000, Receive());
+        Assert.Equal((4L, 1), RangeOf(Receive()));
+
+        Assert.Equal([ErrorCode.None], _queue.Settle(1, Redeliver(0)));
+        Assert.Equal([ErrorCode.TooManyRequests], _queue.Settle(1, Redeliver(1)));
+    }
+
+    private static SettledItem Redeliver(long offset) => new(offset, 1, 0, SettleVerb.Redeliver, 0, "");
 
     private static (long First, int Count) RangeOf(QueueLease lease) => (lease.First, lease.Count);
 

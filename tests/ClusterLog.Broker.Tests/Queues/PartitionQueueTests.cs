@@ -47,7 +47,7 @@ public sealed class PartitionQueueTests
     [Fact]
     public void Lease_OfNoTime_IsOverAMillisecondLater()
     {
-        _queue.Lease(new LeaseChange(Subscription, 1, LeaseMs: 0, FailuresMax, QueueLimits.None), 1, now: 5, HighWatermark, []);
+        _queue.Lease(new LeaseChange(Subscription, 1, LeaseMs: 0, FailuresMax, new(1_000)), 1, now: 5, HighWatermark, []);
         Assert.Equal(6, _queue.Runs.NextDue);
     }
 
@@ -279,7 +279,7 @@ public sealed class PartitionQueueTests
     public void Settle_WhenNoMoreCanDie_GoesOnTrying()
     {
         var queue = new PartitionQueue(Subscription, 0, nextLetter: PartitionQueue.LettersMax - 1);
-        queue.Lease(new LeaseChange(Subscription, 2, LeaseMs, FailuresMax: 1, QueueLimits.None), 1, 0, HighWatermark, []);
+        queue.Lease(new LeaseChange(Subscription, 2, LeaseMs, FailuresMax: 1, new(1_000)), 1, 0, HighWatermark, []);
         Assert.Equal(ErrorCode.TooManyRequests, queue.Settle(Change(SettleVerb.Reject, 0, 2, 1), 0, 0));
         Assert.Equal(ErrorCode.None, queue.Settle(Change(SettleVerb.Reject, 0, 1, 1), 0, 0));
         Assert.Equal(ErrorCode.None, queue.Settle(Change(SettleVerb.Fail, 1, 1, 1) with { FailuresMax = 1 }, 0, 0));
@@ -293,7 +293,7 @@ public sealed class PartitionQueueTests
     private List<QueueLease> Lease(ulong token, long now, int recordsMax)
     {
         List<QueueLease> leases = [];
-        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, FailuresMax, QueueLimits.None), token, now, HighWatermark, leases);
+        _queue.Lease(new LeaseChange(Subscription, recordsMax, LeaseMs, FailuresMax, new(1_000)), token, now, HighWatermark, leases);
         return leases;
     }
 

@@ -72,7 +72,7 @@ public sealed class SeekingTests
         Assert.Equal(5, Queue.Next);
     }
 
-    private static LeaseChange Lease(int recordsMax) => new(Subscription, recordsMax, LeaseMs: 100, FailuresMax: 3, QueueLimits.None);
+    private static LeaseChange Lease(int recordsMax) => new(Subscription, recordsMax, LeaseMs: 100, FailuresMax: 3, new(OutstandingMax: 100));
 
     private static SettleChange Settle(long first, int count, SettleVerb verb) =>
         new(Subscription, first, count, Token: 2, verb, At: 0, FailuresMax: 0, verb == SettleVerb.Reject ? "no" : string.Empty);
