@@ -115,9 +115,14 @@ internal sealed class ClusterSnapshot
         // Who does not tell when it was created tells all of it. As of later metadata it may be another topic of that name,
         // whose terms begin anew.
         var isSame = (told.CreatedAt != 0 && told.CreatedAt == known.CreatedAt) || !isLater;
-        return isSame && told.Error == ErrorCode.None && known.Error == ErrorCode.None
-            ? Merge(known with { ReplicaCount = told.ReplicaCount }, told.Partitions)
-            : told;
+        if (!isSame || told.Error != ErrorCode.None || known.Error != ErrorCode.None)
+        {
+            return told;
+        }
+
+        // The date stays with it: by that alone a few partitions that are told later are known to be a part, and not all of it.
+        var createdAt = Math.Max(told.CreatedAt, known.CreatedAt);
+        return Merge(known with { ReplicaCount = told.ReplicaCount, CreatedAt = createdAt }, told.Partitions);
     }
 
     /// <summary>A topic with partitions that have changed or were added, in their order.</summary>

@@ -80,6 +80,12 @@ internal sealed partial class MetadataCache
             // What it adds to may have been let go of meanwhile: then this broker is asked for everything.
             if (_restarts == restarts)
             {
+                if (TakesALeaderAway(answer.Metadata))
+                {
+                    // Others may know it still, and would not tell it a second time.
+                    Restart();
+                }
+
                 _told[broker.Address] = After(answer, topics, answer.IsWhole ? [] : told.Leaderless);
                 _current = _current.With(Dated(answer.Metadata));
             }
@@ -93,6 +99,12 @@ internal sealed partial class MetadataCache
 
         return hasNews;
     }
+
+    /// <summary>Whether a broker knows no leader in a term of which one is known. The caller holds the lock.</summary>
+    private bool TakesALeaderAway(MetadataResponse told) => told.Topics.Any(topic => topic.Partitions.Any(partition =>
+        partition.LeaderId == 0
+        && _current.FindPartition(new TopicPartition(topic.Name, partition.Partition)) is { LeaderId: not 0 } known
+        && known.LeaderTerm == partition.LeaderTerm));
 
     private static Told After(WatchMetadataResponse answer, ImmutableHashSet<string> topics, HashSet<TopicPartition> leaderless)
     {

@@ -58,6 +58,16 @@ public sealed class ClusterSnapshotTests
     }
 
     [Fact]
+    public void With_ChangedPartitionsAfterABrokerTooOldToDateTopics_KeepsTheOthers()
+    {
+        MetadataPartition[] all = [new(0, 1, 5, [1, 2]), new(1, 2, 5, [2, 3])];
+        var after = _known.With(Told(51, Topic(createdAt: 0, all)))
+            .With(Told(51, Topic(createdAt: 40, all)))
+            .With(Told(52, Topic(createdAt: 40, new MetadataPartition(1, 3, 9, [2, 3]))));
+        Assert.Equal(((1, 5ul), (3, 9ul)), (LeaderOf(after, First), LeaderOf(after, Second)));
+    }
+
+    [Fact]
     public void With_ALeaderHeardOfOtherwise_KeepsItsAddressUntilBrokersTellOfIt()
     {
         var heard = new PartitionLeader(7, 8, new BrokerAddress("new", 7));

@@ -1,4 +1,6 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Client.Tests.Support;
+using ClusterLog.Protocol;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Client.Tests.Metadata;
@@ -94,6 +96,21 @@ public sealed class MetadataWatchTests : IAsyncDisposable
         await _cluster.WaitUntilAsync(() => _cluster.Brokers.Any(broker => broker != teller && broker.Watches > 0));
         Move(_partition, from: 1, to: 2);
         await reading.GetsAsync("a", _partition);
+    }
+
+    [Fact]
+    public async Task Ask_AnotherBrokerKnewNoLeaderSinceThisOneToldOfIt_HearsOfTheLeaderAgain()
+    {
+        await using var access = new ClusterAccess(new ClusterLogClientOptions { Bootstrap = ["127.0.0.1:1"] });
+        _cluster.CutOff.Add(2);
+        Assert.Equal((1, 0, 1), (await LeaderAfterAskingAsync(1), await LeaderAfterAskingAsync(2), await LeaderAfterAskingAsync(1)));
+
+        async Task<int> LeaderAfterAskingAsync(int broker)
+        {
+            var connection = await access.Connections.GetAsync(new BrokerAddress("127.0.0.1", _cluster.Brokers[broker - 1].Port));
+            await access.Metadata.AskAsync(connection, ["t"], wait: TimeSpan.Zero, Cancel);
+            return access.Metadata.Current.FindPartition(new TopicPartition("t", 0))!.LeaderId;
+        }
     }
 
     [Fact]

@@ -129,7 +129,7 @@ internal sealed partial class FakeConnection
     private MetadataTopic Topic(string name) => _cluster.Topics.TryGetValue(name, out var partitions)
         ? new MetadataTopic(name, ErrorCode.None, 1, [.. partitions.Select((partition, i) =>
             _cluster.CutOff.Contains(_broker.Id)
-                ? new MetadataPartition(i, 0, 0, [partition.LeaderId])
+                ? new MetadataPartition(i, 0, partition.Term, [partition.LeaderId])
                 : new MetadataPartition(i, partition.LeaderId, partition.Term, [partition.LeaderId]))])
         : new MetadataTopic(name, ErrorCode.UnknownTopic, 0, []);
 
