@@ -40,8 +40,8 @@ internal sealed partial class PeerConnection
                     var (messages, written) = Write(writer, frames, ref next, ref room);
                     var result = await output.FlushAsync();
                     Volatile.Write(ref _lastSent, _mesh.Time.GetTimestamp());
-                    _counters.CountSent(next - first, messages, written);
                     _outbound.Release(room);
+                    _counters.CountSent(next - first, messages, written);
                     if (result.IsCompleted || result.IsCanceled)
                     {
                         return;

@@ -165,8 +165,12 @@ public sealed class PeerFaultTests : IAsyncLifetime
         for (var i = 0; i < 4; i++)
         {
             // While it speaks, silence begins anew.
+            var sent = node.Mesh.Counters.FramesSent;
             time.Advance(TimeSpan.FromSeconds(1));
             Assert.IsType<PeerPing>(await peer.ReceiveAsync());
+
+            // The sender looks at the clock when the ping has left: were it later by then, the next would not be due.
+            await EventuallyAsync(() => node.Mesh.Counters.FramesSent > sent);
             await peer.SendAsync(new HeartbeatResponse(default, default, new(1)));
             await node.Events.NextMessageAsync();
         }
