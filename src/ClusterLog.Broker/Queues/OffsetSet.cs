@@ -123,7 +123,7 @@ internal sealed class OffsetSet
     {
         while (FirstFrom(first) is { } start && start < end)
         {
-            first = Math.Min(EndAt(start), end);
+            first = EndAt(start, end);
             yield return (start, first);
         }
     }
@@ -168,10 +168,10 @@ internal sealed class OffsetSet
         return low;
     }
 
-    // Where the range ends that an offset lies in.
-    private long EndAt(long offset)
+    // Where the range ends that an offset lies in, or a limit before that: it may go on for millions.
+    private long EndAt(long offset, long limit)
     {
-        for (var at = IndexOf(offset / OffsetChunk.Size); at < _chunks.Count && _chunks[at].Start <= offset; at++)
+        for (var at = IndexOf(offset / OffsetChunk.Size); offset < limit && at < _chunks.Count && _chunks[at].Start <= offset; at++)
         {
             var position = _chunks[at].Find(PositionIn(_chunks[at], offset), isIn: false);
             offset = _chunks[at].Start + position;
@@ -181,6 +181,6 @@ internal sealed class OffsetSet
             }
         }
 
-        return offset;
+        return Math.Min(offset, limit);
     }
 }
