@@ -44,7 +44,7 @@ def read_arguments():
     reader.add_argument("--clients", type=int, default=4, help="keys: how many clients share the workers (4)")
     reader.add_argument("--task-ms", type=int, default=20, help="keys: how long a task takes (20)")
     reader.add_argument("--delayed", type=int, default=10_000_000, help="delayed: how many records")
-    reader.add_argument("--lead", type=int, default=40, help="delayed: seconds to produce and sort them before the first is due (40)")
+    reader.add_argument("--lead", type=int, default=60, help="delayed: seconds to produce and sort them before the first is due (60)")
     return reader.parse_args()
 
 

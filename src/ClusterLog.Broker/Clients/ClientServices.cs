@@ -3,6 +3,7 @@ using ClusterLog.Broker.Groups;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Broker.Watching;
@@ -49,6 +50,9 @@ internal sealed class ClientServices
     public required ByteBudget BytesBuffered { get; init; }
 
     public required ColdFetches ColdFetches { get; init; }
+
+    /// <summary>Has delayed records that are due soon.</summary>
+    public required ReadAhead ReadAhead { get; init; }
 
     public required KeyIndex Keys { get; init; }
 

@@ -177,7 +177,8 @@ internal sealed class ReceiveHandler(ClientServices services)
         var (isGiven, unread) = (false, leases);
         try
         {
-            var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory);
+            var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
+            var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory, ahead);
             if (read.Leases.Count > 0)
             {
                 request.Connection.Closed.ThrowIfCancellationRequested();

@@ -1,8 +1,10 @@
 using ClusterLog.Broker.Clients;
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Raft;
+using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -45,6 +47,10 @@ internal sealed partial class BrokerParts
 
     private void OnToSort(GroupId group, LogIndex subscription) => Sorter.OnToSort(group, subscription);
 
+    private void OnDueSoon(GroupId group, LogIndex subscription) => Clients.ReadAhead.OnDueSoon(group, subscription);
+
+    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, new LeaseReader(Shards, coldFetches.ReadAsync), Time);
+
     private MessageIdArchive NewMessageIdArchive(ILogger logger) => new(
         Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger);
 
@@ -52,7 +58,10 @@ internal sealed partial class BrokerParts
     private void CreateQueues(ILoggerFactory loggers)
     {
         var reader = new LeaseReader(Shards, Clients.ColdFetches.ReadAsync);
-        Sorter = new QueueSorter(Shards, reader, Time, loggers.CreateLogger<QueueSorter>());
+        var home = Storage.Engines[0];
+        var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger<Timetables>());
+        timetables.Start();
+        Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger<QueueSorter>());
         Letters = new LetterBox(
             Shards,
             () => Metadata.Snapshot,

@@ -150,6 +150,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Shards);
         await DisposeAsync(MessageIds);
         await DisposeAsync(Sorter);
+        await DisposeAsync(Clients?.ReadAhead);
         await DisposeAsync(ColdReads);
         await DisposeAsync(Storage);
         Clients?.ColdFetches.Dispose();
@@ -221,6 +222,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         AsideBytesMax = Options.Limits.PeerFrameBytesMax / 4,
         OnDeadLetters = OnDeadLetters,
         OnToSort = OnToSort,
+        OnDueSoon = OnDueSoon,
         Metrics = Metrics,
         Time = Time,
         Raft = Options.Raft.ToRaftOptions(),
@@ -242,6 +244,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     private void CreateClients(ILogger logger)
     {
+        var coldFetches = new ColdFetches(Shards);
         Clients = new ClientServices
         {
             Options = Options,
@@ -256,7 +259,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Metrics = Metrics,
             BytesWaiting = new ByteBudget(Options.Limits.BytesWaitingMax),
             BytesBuffered = new ByteBudget(Options.Limits.BytesBufferedMax),
-            ColdFetches = new ColdFetches(Shards),
+            ColdFetches = coldFetches,
+            ReadAhead = NewReadAhead(coldFetches),
             Keys = Keys,
             Groups = Groups,
             RandomOf = RandomOf,

@@ -243,7 +243,7 @@ internal sealed partial class Partition : IPartitionMachine
     {
         ServeParked(Replica.NowMilliseconds);
         WakeWaiters();
-        _queues?.OnChanged();
+        _queues?.OnLeaderChanged();
     }
 
     private void ApplyBatch(LogEntry entry)

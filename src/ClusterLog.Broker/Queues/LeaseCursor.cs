@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -48,11 +49,24 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         {
             if (entries[i].Kind == EntryKind.Data && entries[i].NextOffset > first)
             {
-                isNeeded |= Take(entries[i], first);
+                isNeeded |= Take(entries[i], entries[i].OffsetCount, LeasedOf(entries[i], first));
             }
         }
 
         return isNeeded;
+    }
+
+    /// <summary>Takes what is leased of the next batch from an excerpt of it; false where that lacks any of it.</summary>
+    public bool TryTake(BatchExcerpt excerpt)
+    {
+        var leased = LeasedOf(excerpt.Entry, Offset!.Value);
+        if (excerpt.Entry.Payload.IsEmpty || !leased.TrueForAll(range => excerpt.Covers(range.First, range.End)))
+        {
+            return false;
+        }
+
+        Take(excerpt.Entry, excerpt.Offsets.Length, leased);
+        return true;
     }
 
     /// <summary>Passes over records below an offset, which are deleted.</summary>
@@ -78,18 +92,23 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
 
     private static long End(in QueueLease lease) => lease.First + lease.Count;
 
-    private bool Take(LogEntry entry, long first)
+    private List<(long First, long End)> LeasedOf(LogEntry entry, long first)
     {
         List<(long First, long End)> leased = [];
-        var end = first;
         for (var lease = _next; lease < leases.Count && leases[lease].First < entry.NextOffset; lease++)
         {
-            end = Math.Min(End(leases[lease]), entry.NextOffset);
-            leased.Add((Math.Max(first, leases[lease].First), end));
+            leased.Add((Math.Max(first, leases[lease].First), Math.Min(End(leases[lease]), entry.NextOffset)));
         }
 
+        return leased;
+    }
+
+    private bool Take(LogEntry entry, int records, List<(long First, long End)> leased)
+    {
+        var end = leased[^1].End;
+
         // To cut takes the batch apart, and perhaps its decompression: whole ones leave as they are stored.
-        var isWhole = 2 * leased.Sum(static range => range.End - range.First) >= entry.NextOffset - entry.BaseOffset;
+        var isWhole = 2 * leased.Sum(static range => range.End - range.First) >= records;
         var cut = isWhole ? null : CompactedBatch.TryExtract(entry.Payload, leased);
         ReadOnlyMemory<byte> batch = cut ?? entry.Payload;
         if (_batches.Count > 0 && batch.Length > BytesLeft)

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -24,13 +25,19 @@ internal sealed class LeaseReader(
     /// <param name="leases">By offset.</param>
     /// <param name="bytesMax">Of batches, about.</param>
     /// <param name="memory">Gets the memory that the batches lie in.</param>
+    /// <param name="ahead">What was read ahead for the queue, if anything.</param>
     /// <exception cref="BrokerException">The records cannot be read here: NotLeader, StorageFailed and the like.</exception>
     public async Task<LeaseRead> ReadAsync(
-        PartitionInfo partition, IReadOnlyList<QueueLease> leases, int bytesMax, ReadBuffers memory)
+        PartitionInfo partition, IReadOnlyList<QueueLease> leases, int bytesMax, ReadBuffers memory, BatchExcerpts? ahead = null)
     {
         var cursor = new LeaseCursor(leases, bytesMax);
         while (cursor.Offset is { } offset)
         {
+            if (ahead?.Find(offset) is { } excerpt && cursor.TryTake(excerpt))
+            {
+                continue;
+            }
+
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
             var part = new ReadBuffers();
             memory.Keep(part);

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Raft;
 
@@ -14,6 +15,8 @@ internal sealed partial class PartitionQueues
     private readonly Dictionary<LogIndex, Backlog> _backlogs = [];
     private SortingShare _share;
 
+    private long Soon => UnixNow + (long)ReadAhead.Lead.TotalMilliseconds;
+
     /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
     public long DelayedOf(LogIndex subscription) =>
         _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
@@ -22,8 +25,8 @@ internal sealed partial class PartitionQueues
 
     /// <summary>From where on the log has to be read to say what a queue has ready, and how far it goes; null where it has not.</summary>
     public (long First, long HighWatermark)? FindUnsorted(SubscriptionInfo subscription) =>
-        BacklogOf(subscription) is { } backlog && FindGap(backlog, QueueOf(subscription)) is { } gap
-            ? (gap.First, _partition.HighWatermark)
+        BacklogOf(subscription) is { } backlog && (backlog.Delayed.NeedsMore ? 0 : FindGap(backlog, QueueOf(subscription))?.First) is { } first
+            ? (first, _partition.HighWatermark)
             : null;
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
@@ -43,8 +46,8 @@ internal sealed partial class PartitionQueues
     /// <summary>The entry with these picks is applied, or nobody waits for it any more.</summary>
     public void Settle(SubscriptionInfo subscription, LeasedPicks picks) => picks.Backlog.Settle(picks.Picks, QueueOf(subscription));
 
-    /// <summary>What is to be read from the log next for a subscription; null for nothing.</summary>
-    public SortTask? FindToSort(LogIndex subscription)
+    /// <summary>What is to be done next for a subscription, which the caller then has to do; null where it has no backlog.</summary>
+    public SortNeed? FindToSort(LogIndex subscription)
     {
         if (_partition.Address.FindSubscription(subscription) is not { } info || BacklogOf(info) is not { } backlog)
         {
@@ -56,8 +59,19 @@ internal sealed partial class PartitionQueues
         // What cannot go leaves room for others.
         var queue = QueueOf(info);
         backlog.HasReady(UnixNow, queue);
-        return FindGap(backlog, queue) is { } gap ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd } : null;
+        var exchange = backlog.Delayed.BeginExchange(queue.Aside.Count);
+        var task = exchange is null && FindGap(backlog, queue) is { } gap
+            ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd }
+            : null;
+        return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
     }
+
+    /// <summary>The records of a subscription that are due within <see cref="ReadAhead.Lead"/>; null for none.</summary>
+    public DueSoon? FindDueSoon(LogIndex subscription) =>
+        _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
+        && backlog.Delayed.FindDue(UnixNow, Soon, queue.Aside) is { Count: > 0 } records
+            ? new DueSoon(_partition.Address, records, RecordBytes)
+            : null;
 
     /// <summary>Gives a backlog what was read for it. One that is no longer in use does not matter.</summary>
     public void Fill(SortTask task, SortRead read) =>
@@ -128,9 +142,31 @@ internal sealed partial class PartitionQueues
 
     private void CallSorter(Backlog backlog, PartitionQueue queue)
     {
-        if (FindGap(backlog, queue) is not null)
+        if (backlog.Delayed.NeedsExchange || FindGap(backlog, queue) is not null)
         {
             Replica.Services.OnToSort(Replica.Group, queue.Subscription);
+        }
+
+        if (backlog.NextDue <= Soon)
+        {
+            Replica.Services.OnDueSoon(Replica.Group, queue.Subscription);
+        }
+    }
+
+    private void DropBacklog(LogIndex subscription)
+    {
+        if (_backlogs.Remove(subscription, out var backlog) && backlog.Delayed.HasTimetable)
+        {
+            // Which deletes it.
+            Replica.Services.OnToSort(Replica.Group, subscription);
+        }
+    }
+
+    private void DropBacklogs()
+    {
+        foreach (var subscription in _backlogs.Keys)
+        {
+            DropBacklog(subscription);
         }
     }
 
@@ -144,7 +180,7 @@ internal sealed partial class PartitionQueues
 
         foreach (var seek in command.Changes.OfType<SeekChange>())
         {
-            _backlogs.Remove(seek.Subscription);
+            DropBacklog(seek.Subscription);
         }
     }
 
@@ -157,7 +193,7 @@ internal sealed partial class PartitionQueues
         {
             if (_share != before || _partition.Address.FindSubscription(id)?.Settings.Order != backlog.Order)
             {
-                _backlogs.Remove(id);
+                DropBacklog(id);
             }
         }
     }

@@ -48,11 +48,15 @@ internal sealed partial class PartitionQueues
 
     private long UnixNow => _partition.UnixNow;
 
+    /// <summary>The queues of a partition, where a shard's replica leads it and serves; else null.</summary>
+    public static PartitionQueues? LedOn(Shard shard, GroupId group) =>
+        shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition } ? partition.Queues : null;
+
     /// <summary>The state was replaced by one that was captured.</summary>
     public void Restore(QueueTable table)
     {
         Table = table;
-        _backlogs.Clear();
+        DropBacklogs();
         _notes.Clear();
     }
 
@@ -91,7 +95,7 @@ internal sealed partial class PartitionQueues
     /// <summary>Another replica leads, or this one does in another term: what it knew of the order of records may be wrong.</summary>
     public void OnLeaderChanged()
     {
-        _backlogs.Clear();
+        DropBacklogs();
         _notes.Clear();
         _goesBackAt = LogIndex.Zero;
         OnChanged();

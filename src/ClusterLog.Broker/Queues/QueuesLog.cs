@@ -16,4 +16,7 @@ internal static partial class QueuesLog
 
     [LoggerMessage(5722, LogLevel.Error, "Subscription {Subscription} gets records of {Partition} without regard to their keys, headers, priorities and times, since they cannot be read: {Problem}")]
     public static partial void RecordsUnreadable(this ILogger logger, string subscription, PartitionInfo partition, string problem);
+
+    [LoggerMessage(5723, LogLevel.Warning, "{Path} cannot be used. No record is lost, but the log is read again for delayed ones, which may come late: {Reason}")]
+    public static partial void TimetableLost(this ILogger logger, string path, string reason);
 }

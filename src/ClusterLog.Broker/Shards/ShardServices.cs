@@ -89,6 +89,9 @@ internal sealed class ShardServices
     /// </summary>
     public Action<GroupId, LogIndex> OnToSort { get; init; } = static (_, _) => { };
 
+    /// <summary>Told likewise of a queue that has delayed records which are due soon.</summary>
+    public Action<GroupId, LogIndex> OnDueSoon { get; init; } = static (_, _) => { };
+
     /// <summary>How many message ids of a partition are in memory, about, where there is an archive.</summary>
     public int MessageIdsInMemoryMax { get; init; } = 100_000;
 

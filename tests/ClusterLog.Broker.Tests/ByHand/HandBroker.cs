@@ -64,6 +64,12 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
     /// <summary>Hears of the queues that have something to be read from the log, in partitions that this broker leads.</summary>
     public Action<GroupId, LogIndex> OnToSort { get; set; } = static (_, _) => { };
 
+    /// <summary>Hears of the queues that have records which are due soon.</summary>
+    public Action<GroupId, LogIndex> OnDueSoon { get; set; } = static (_, _) => { };
+
+    /// <summary>How often records were asked of its logs.</summary>
+    public int Fetches { get; private set; }
+
     /// <summary>As of which metadata entry a partition's durability was last reported by this broker.</summary>
     public LogIndex DurabilityReached { get; set; }
 
@@ -123,7 +129,11 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         return any | Storage.Files.RunOnce() | Storage.Lane.RunOnce() | Storage.SegmentWriter.RunOnce();
     }
 
-    public bool Post(GroupId group, IShardWork work) => Shard.Inbox.Post(work);
+    public bool Post(GroupId group, IShardWork work)
+    {
+        Fetches += work is FetchWork ? 1 : 0;
+        return Shard.Inbox.Post(work);
+    }
 
     public void Enqueue(Action read) => _reads.Enqueue(read);
 
@@ -157,6 +167,8 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Logger = NullLogger.Instance,
         OnDeadLetters = (source, subscription) => OnDeadLetters(source, subscription),
         OnToSort = (group, subscription) => OnToSort(group, subscription),
+        OnDueSoon = (group, subscription) => OnDueSoon(group, subscription),
+        Backlogs = _cluster.Backlogs,
         OnDurabilityReached = (_, at) => DurabilityReached = at,
         OnStorageFailed = failure => StorageFailure = failure,
     };

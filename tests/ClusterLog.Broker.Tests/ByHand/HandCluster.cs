@@ -2,6 +2,7 @@ using ClusterLog.Broker.Features;
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Broker.Tests.Clients;
@@ -45,6 +46,8 @@ internal sealed class HandCluster : IDisposable
     public int QueueRecordsMax { get; init; } = 100_000;
 
     public int AsideBytesMax { get; init; } = 8 << 20;
+
+    public BacklogSizes Backlogs { get; init; } = new();
 
     /// <summary>How many message ids of a partition are in memory; the others are with <see cref="HandArchive"/>.</summary>
     public int MessageIdsInMemoryMax { get; init; } = int.MaxValue;

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -20,12 +21,17 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
     /// <summary>Whether answers between brokers are lost, though what was asked for is done.</summary>
     public bool LosesAnswers { get; set; }
 
+    /// <summary>Whether the disks have room for timetables.</summary>
+    public bool HasRoom { get; set; } = true;
+
     /// <summary>Gives a broker a sorter, a courier and a letter box.</summary>
     public LetterBox Open(HandBroker broker)
     {
         var box = _boxes[broker.Id] = new LetterBox(broker, () => metadata, static _ => null, 1 << 20, cluster.Time);
         var reader = new LeaseReader(broker, static (_, read) => Task.FromResult(read()));
-        var sorter = new QueueSorter(broker, reader, cluster.Time, NullLogger.Instance);
+        var timetables = new Timetables(broker.Storage.Disk, () => HasRoom, NullLogger.Instance);
+        timetables.Start();
+        var sorter = new QueueSorter(broker, reader, timetables, cluster.Time, NullLogger.Instance);
         var courier = new DeadLetterCourier(
             broker.Id,
             broker,
@@ -74,6 +80,13 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
         return answer.Item1;
     }
 
+    /// <summary>Begins something that goes on whenever all settles.</summary>
+    public void Begin(Action action) => _context.Begin(() =>
+    {
+        action();
+        return Task.CompletedTask;
+    });
+
     private sealed class Link(HandPost post, int from) : IPeerRequests
     {
         public async Task<ReadOnlyMemory<byte>> RequestAsync(
@@ -88,12 +101,6 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
             return post.LosesAnswers ? throw new PeerUnavailableException("lost", outcomeUnknown: true) : answer;
         }
     }
-
-    private void Begin(Action action) => _context.Begin(() =>
-    {
-        action();
-        return Task.CompletedTask;
-    });
 
     private bool IsConnected(int from, int to) => cluster.IsConnected(from, to);
 }

@@ -40,6 +40,7 @@ public sealed class ReplyWriterTests
                 BytesWaiting = null!,
                 BytesBuffered = new ByteBudget(1 << 20),
                 ColdFetches = null!,
+                ReadAhead = null!,
                 Keys = null!,
                 Groups = null!,
                 RandomOf = null!,

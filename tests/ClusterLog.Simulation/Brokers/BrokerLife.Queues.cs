@@ -2,11 +2,13 @@ using ClusterLog.Broker;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
@@ -23,6 +25,9 @@ internal sealed partial class BrokerLife
     /// <summary>Reads the records of leases.</summary>
     public LeaseReader Leases { get; }
 
+    /// <summary>Has delayed records that are due soon.</summary>
+    public ReadAhead ReadAhead { get; }
+
     /// <summary>A request to settle records, as the product's handler makes it.</summary>
     public SettleWork NewSettle(PartitionInfo partition, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items) =>
         new(partition, subscription, items, _pauses)
@@ -36,8 +41,13 @@ internal sealed partial class BrokerLife
     private DeadLetterCourier NewCourier(LetterBox box, SimulatedLoggers loggers) =>
         new(_broker.Id, this, Leases, box, Mesh, Leaders, () => Metadata.Snapshot, Time, loggers.Logger);
 
-    private QueueSorter NewSorter(SimulatedLoggers loggers) =>
-        new(this, Leases, Time, loggers.Logger, _world.Settings.SortReadBytes);
+    /// <summary>Timetables last no longer than a life, and so have a disk of its own. They fail with the broker's.</summary>
+    private QueueSorter NewSorter(SimulatedLoggers loggers)
+    {
+        var disk = new SimulatedDisk(_pauses, writesAreDirect: false);
+        var timetables = new Timetables(disk, () => Storage.State == StorageState.Ok, loggers.Logger);
+        return new QueueSorter(this, Leases, timetables, Time, loggers.Logger, _world.Settings.SortReadBytes);
+    }
 
     private BrokerException? RefuseWrite(GroupId group) => Storage.State == StorageState.Ok
         ? null

@@ -87,7 +87,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Reports = new AssignmentReports(Metadata, MetadataService, Time, loggers);
         var keeper = NewHorizonKeeper(loggers);
         Leases = new LeaseReader(this, ReadColdAsync);
-        _sorter = NewSorter(loggers);
+        (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Time));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters);
@@ -241,6 +241,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         MessageIdsInMemoryMax = _world.Seed % 2 == 0 ? SimulatedArchive.IdsInMemoryMax : int.MaxValue,
         MessageIdArchive = new SimulatedArchive(),
         OnToSort = (group, subscription) => _sorter.OnToSort(group, subscription),
+        OnDueSoon = (group, subscription) => ReadAhead.OnDueSoon(group, subscription),
     };
 
     /// <summary>As the product's composition root does.</summary>

@@ -117,7 +117,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
         var unread = leases;
         try
         {
-            var read = await life.Leases.ReadAsync(partition, leases, bytesMax, memory);
+            var read = await life.Leases.ReadAsync(partition, leases, bytesMax, memory, life.ReadAhead.Of(partition.Group, subscription.Id));
             unread = read.Surplus;
             if (read.Leases.Count == 0)
             {

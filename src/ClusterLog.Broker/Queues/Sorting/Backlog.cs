@@ -1,4 +1,5 @@
 using System.Numerics;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.Queues.Sorting;
@@ -35,6 +36,9 @@ internal sealed partial class Backlog
 
     /// <summary>The rule by which records go.</summary>
     public QueueOrder Order { get; }
+
+    /// <summary>Those that are not due yet.</summary>
+    public DelayedWindow Delayed => _delayed;
 
     /// <summary>How many records can go, at most.</summary>
     public int Ready => _ready.Sum(static window => window.Count);

@@ -1,8 +1,8 @@
 namespace ClusterLog.Broker.Queues.Sorting;
 
 /// <summary>
-/// How many records a <see cref="Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again.
-/// Each is at least 4.
+/// How many records a <see cref="Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again,
+/// or the timetable on disk. Each is at least 4.
 /// </summary>
 internal sealed record BacklogSizes
 {

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.Queues.Sorting;
 
 /// <summary>
 /// Reads the log for the sorted queues of the partitions that this broker leads: of each queue one part after the other, until its
-/// <see cref="Backlog"/> knows all that it wants to. Safe to use from any thread.
+/// <see cref="Backlog"/> knows all that it wants to. In between it keeps their timetables. Safe to use from any thread.
 /// </summary>
 internal sealed class QueueSorter : IAsyncDisposable
 {
@@ -28,6 +28,7 @@ internal sealed class QueueSorter : IAsyncDisposable
 
     private readonly IShards _shards;
     private readonly LeaseReader _reader;
+    private readonly Timetables _timetables;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly int _readBytes;
@@ -36,13 +37,13 @@ internal sealed class QueueSorter : IAsyncDisposable
 
     /// <param name="readBytes">See <see cref="ReadBytesDefault"/>.</param>
     public QueueSorter(
-        IShards shards, LeaseReader reader, TimeProvider time, ILogger logger, int readBytes = ReadBytesDefault)
+        IShards shards, LeaseReader reader, Timetables timetables, TimeProvider time, ILogger logger, int readBytes = ReadBytesDefault)
     {
-        (_shards, _reader, _time, _logger, _readBytes) = (shards, reader, time, logger, readBytes);
+        (_shards, _reader, _timetables, _time, _logger, _readBytes) = (shards, reader, timetables, time, logger, readBytes);
         _loops = new QueueLoops((group, subscription, isRetry, _) => SortNextAsync(group, subscription, isRetry), time);
     }
 
-    /// <summary>A queue of a partition that is led here has something to be read. To say so again does no harm.</summary>
+    /// <summary>A queue of a partition that is led here has something to be read, or a timetable that is of no more use. To say so again does no harm.</summary>
     /// <param name="group">The partition's.</param>
     /// <param name="subscription">The <see cref="Metadata.SubscriptionInfo.Id"/>.</param>
     public void OnToSort(GroupId group, LogIndex subscription) => _loops.Call(group, subscription);
@@ -56,16 +57,39 @@ internal sealed class QueueSorter : IAsyncDisposable
 
     private async Task<QueueStep> SortNextAsync(GroupId group, LogIndex subscription, bool isRetry)
     {
-        var task = await _shards.AskAsync(group, shard =>
-            shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition } ? partition.Queues.FindToSort(subscription) : null);
-        if (task is null)
+        var need = await _shards.AskAsync(group, shard => PartitionQueues.LedOn(shard, group)?.FindToSort(subscription));
+        if (need?.Exchange is { } exchange)
         {
-            return QueueStep.None;
+            var rest = await OffTheShardAsync(() => _timetables.Exchange(group, subscription, exchange));
+            await _shards.AskAsync(group, shard =>
+            {
+                need.Delayed.EndExchange(exchange, rest);
+                PartitionQueues.LedOn(shard, group)?.WakeReceivers();
+                return true;
+            });
+            return QueueStep.Done;
         }
 
+        if (need is not { HasTimetable: true } && _timetables.Has(group, subscription))
+        {
+            await Task.Yield();
+            _timetables.Delete(group, subscription);
+        }
+
+        return need?.Task is { } task ? await SortAsync(task, isRetry) : QueueStep.None;
+    }
+
+    private Task<T> OffTheShardAsync<T>(Func<T> work) => InTurnAsync(async () =>
+    {
+        await Task.Yield();
+        return work();
+    });
+
+    private async Task<QueueStep> SortAsync(SortTask task, bool isRetry)
+    {
         try
         {
-            return await PostAsync(new SortedWork(task, await ReadAsync(task, isRetry))
+            return await PostAsync(new SortedWork(task, await InTurnAsync(() => ReadAsync(task, isRetry)))
             {
                 DeadlineMilliseconds = _time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             });
@@ -83,12 +107,12 @@ internal sealed class QueueSorter : IAsyncDisposable
         }
     }
 
-    private async Task<SortRead> ReadAsync(SortTask task, bool isRetry)
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> read)
     {
         await _places.WaitAsync();
         try
         {
-            return await ReadNowAsync(task, isRetry);
+            return await read();
         }
         finally
         {
@@ -96,7 +120,7 @@ internal sealed class QueueSorter : IAsyncDisposable
         }
     }
 
-    private async Task<SortRead> ReadNowAsync(SortTask task, bool isRetry)
+    private async Task<SortRead> ReadAsync(SortTask task, bool isRetry)
     {
         using var memory = new ReadBuffers();
         using var sorter = new RecordSorter(task);

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Queues.Delays;
+
 namespace ClusterLog.Broker.Queues.Sorting;
 
 /// <summary>What a <see cref="Backlog"/> knows of a record that is aside.</summary>
@@ -5,4 +7,8 @@ namespace ClusterLog.Broker.Queues.Sorting;
 /// <param name="NotBefore">When it is due, in Unix milliseconds; 0 for at once.</param>
 /// <param name="Priority">0 to 31, the most urgent.</param>
 /// <param name="Key">The hash of its key; 0 for none, and where the queue does not go by keys.</param>
-internal readonly record struct SortedRecord(long Offset, long NotBefore = 0, byte Priority = 0, ulong Key = 0);
+internal readonly record struct SortedRecord(long Offset, long NotBefore = 0, byte Priority = 0, ulong Key = 0)
+{
+    /// <summary>Its place among delayed records.</summary>
+    public DueRank Rank => new(NotBefore, Offset);
+}

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -21,6 +22,8 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
     private readonly HashSet<long> _delivered = [];
     private readonly Queue<Entry> _entries = new();
     private readonly QueueTable _table = new();
+    private readonly SortedDictionary<DueRank, SortedRecord> _timetable = [];
+    private TimetableExchange? _exchange;
     private Backlog _backlog = new(order, Sizes);
     private ulong _index;
     private long _now = 1;
@@ -61,10 +64,10 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
         }
     }
 
-    /// <summary>Has the backlog get something from the log, one part at a time.</summary>
+    /// <summary>Has the backlog get something from the log or its timetable, one part at a time.</summary>
     public void Read()
     {
-        if (_isReading || _backlog.FindGap(Queue, _log.Count) is not { } gap)
+        if (_isReading || TryExchange() || _backlog.FindGap(Queue, _log.Count) is not { } gap)
         {
             return;
         }
@@ -163,7 +166,30 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
             _entries.Enqueue(entry);
         }
 
-        (_backlog, _isReading) = (new Backlog(order, Sizes), false);
+        (_backlog, _isReading, _exchange) = (new Backlog(order, Sizes), false, null);
+    }
+
+    /// <summary>Begins an exchange with the timetable, or ends the one under way, which fails now and then.</summary>
+    private bool TryExchange()
+    {
+        if (_exchange is not { } exchange)
+        {
+            return (_exchange = _backlog.Delayed.BeginExchange(Queue.Aside.Count)) is not null;
+        }
+
+        if (exchange.IsFirst)
+        {
+            _timetable.Clear();
+        }
+
+        exchange.Records.ForEach(record => _timetable[record.Rank] = record);
+        exchange.Records.Clear();
+        exchange.Records.AddRange(_timetable.Values.Take(exchange.Wanted));
+        exchange.Records.ForEach(record => _timetable.Remove(record.Rank));
+        var rest = new TimetableRest(_timetable.Count, _timetable.Keys.FirstOrDefault(DueRank.Never));
+        _backlog.Delayed.EndExchange(exchange, random.Next(10) == 0 ? null : rest);
+        _exchange = null;
+        return true;
     }
 
     private void Propose(QueueChange change, Action<QueueOutcome?> then) => _entries.Enqueue(new Entry(change, _now) { Then = then });

@@ -1,34 +1,38 @@
-namespace ClusterLog.Broker.Queues.Sorting;
+using ClusterLog.Broker.Queues.Sorting;
+
+namespace ClusterLog.Broker.Queues.Delays;
 
 /// <summary>
-/// The records that are due next of those that are not due yet. Where there is no room for all, the latest go, and once the others
-/// have become due the log is read again for them. Owned by its <see cref="Backlog"/>.
+/// The records that are due next of those that are not due yet. Where there is no room for all, the latest go to a
+/// <see cref="Timetable"/> on disk, and come back before their time. Should that fail, the log is read again for them. Owned by its <see cref="Backlog"/>.
 /// </summary>
 /// <param name="recordsMax">The most records; 4 or more.</param>
-internal sealed class DelayedWindow(int recordsMax)
+internal sealed partial class DelayedWindow(int recordsMax)
 {
-    private static readonly (long NotBefore, long Offset) Never = (long.MaxValue, long.MaxValue);
-
-    private readonly PriorityQueue<SortedRecord, (long NotBefore, long Offset)> _records = new();
+    private readonly PriorityQueue<SortedRecord, DueRank> _records = new();
 
     // From there on records are missing, since there was no room.
-    private (long NotBefore, long Offset) _horizon = Never;
+    private DueRank _horizon = DueRank.Never;
+
+    // How many of those only the log has: all, or none.
     private long _dropped;
 
     // The log is read up to _seenTo, save for this part, of which those that are due before _known are here already.
     private (long First, long End) _unread;
-    private (long NotBefore, long Offset) _known;
+    private DueRank _known;
     private long _seenTo;
 
     // What of the part that is being filled in is to be taken, by offset and by time.
     private (long First, long End) _filling;
-    private (long NotBefore, long Offset) _fillsFrom;
+    private DueRank _fillsFrom;
 
     /// <summary>How many records are not due yet, as far as the log was read.</summary>
-    public long Count => _records.Count + _dropped;
+    public long Count => _records.Count + _later.Count + _filed + _dropped;
 
     /// <summary>When the first of them is, in Unix milliseconds; <see cref="long.MaxValue"/> for none.</summary>
     public long NextDue => _records.TryPeek(out var first, out _) ? first.NotBefore : long.MaxValue;
+
+    private bool IsLow => _records.Count < recordsMax / 4;
 
     /// <summary>Whether a record below an offset may be due that is not here, since the log is yet to be read for it.</summary>
     public bool MayLack(long offset, long now) =>
@@ -39,9 +43,9 @@ internal sealed class DelayedWindow(int recordsMax)
     public long? FindUnread(long next)
     {
         See(next);
-        if (_unread.First >= _unread.End && _horizon != Never && _records.Count < recordsMax / 4)
+        if (_unread.First >= _unread.End && _dropped > 0 && IsLow)
         {
-            (_unread, _known, _horizon, _dropped) = ((0, _seenTo), _horizon, Never, 0);
+            (_unread, _known, _horizon, _dropped) = ((0, _seenTo), _horizon, DueRank.Never, 0);
         }
 
         return _unread.First < _unread.End ? _unread.First : null;
@@ -72,19 +76,19 @@ internal sealed class DelayedWindow(int recordsMax)
         record.NotBefore > 0
         && record.Offset >= _filling.First
         && record.Offset < _filling.End
-        && RankOf(record).CompareTo(_fillsFrom) >= 0;
+        && record.Rank.CompareTo(_fillsFrom) >= 0;
 
     /// <summary>Adds a record that is not due yet.</summary>
     public void Add(in SortedRecord record)
     {
-        if (RankOf(record).CompareTo(_horizon) >= 0)
+        if (record.Rank.CompareTo(_horizon) >= 0)
         {
-            _dropped++;
+            PutOff(record);
             return;
         }
 
-        _records.Enqueue(record, RankOf(record));
-        if (_records.Count > recordsMax)
+        _records.Enqueue(record, record.Rank);
+        if (_records.Count == recordsMax)
         {
             Cut(recordsMax / 2);
         }
@@ -106,11 +110,24 @@ internal sealed class DelayedWindow(int recordsMax)
             first.Add(record);
         }
 
-        first.ForEach(record => _records.Enqueue(record, RankOf(record)));
+        first.ForEach(record => _records.Enqueue(record, record.Rank));
         return first;
     }
 
-    private static (long NotBefore, long Offset) RankOf(in SortedRecord record) => (record.NotBefore, record.Offset);
+    /// <summary>Those that are aside still, and due after one time and by another, in Unix milliseconds; in no order.</summary>
+    public List<SortedRecord> FindDue(long after, long by, OffsetSet aside)
+    {
+        List<SortedRecord> due = [];
+        foreach (var (record, _) in _records.UnorderedItems)
+        {
+            if (record.NotBefore > after && record.NotBefore <= by && aside.Contains(record.Offset))
+            {
+                due.Add(record);
+            }
+        }
+
+        return due;
+    }
 
     /// <summary>The queue has passed records up to an offset: those that never came here are to be read.</summary>
     private void See(long next)
@@ -124,15 +141,19 @@ internal sealed class DelayedWindow(int recordsMax)
 
     private void Cut(int count)
     {
-        var kept = new (SortedRecord Record, (long NotBefore, long Offset) Rank)[count];
+        var kept = new SortedRecord[count];
         for (var i = 0; i < count; i++)
         {
-            _records.TryDequeue(out kept[i].Record, out kept[i].Rank);
+            kept[i] = _records.Dequeue();
         }
 
-        _horizon = RankOf(_records.Peek());
-        _dropped += _records.Count;
+        _horizon = _records.Peek().Rank;
+        foreach (var (record, _) in _records.UnorderedItems)
+        {
+            PutOff(record);
+        }
+
         _records.Clear();
-        _records.EnqueueRange(kept);
+        Array.ForEach(kept, record => _records.Enqueue(record, record.Rank));
     }
 }
