@@ -11,8 +11,9 @@ internal sealed partial class PartitionQueues
 {
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
-    // The last entry that has followed a batch at once.
+    // The last two entries that have followed a batch at once.
     private (Term Term, LogIndex Index) _followed;
+    private (Term Term, LogIndex Index) _followedBefore;
 
     /// <summary>The queue of a subscription; where nobody has asked for any of it yet, as it will begin, and no part of the state.</summary>
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
@@ -60,7 +61,7 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public void OnAppended(int records, int sizeBytes)
     {
-        if (_followed.Term == Replica.Term && _followed.Index > Replica.Applied)
+        if (_followedBefore.Term == Replica.Term && _followedBefore.Index > Replica.Applied)
         {
             // Should nothing be committed any more, the others are free for other partitions.
             return;
@@ -80,7 +81,7 @@ internal sealed partial class PartitionQueues
         {
             // At the end of the turn the batch would have left, in a message of its own.
             ProposeNext();
-            _followed = (Replica.Term, Replica.Log.LastIndex);
+            (_followedBefore, _followed) = (_followed, (Replica.Term, Replica.Log.LastIndex));
         }
     }
 

@@ -18,6 +18,12 @@ internal sealed class LeasePoll(BrokerAddress broker, IReadOnlyList<PolledPartit
 
     public long EndsAt { get; } = endsAt;
 
+    /// <summary>The most records that it asks for.</summary>
+    public required int RecordsMax { get; init; }
+
+    /// <summary>Whether it only waits beside another, which is the one that its partitions go by.</summary>
+    public bool IsSpare { get; init; }
+
     /// <summary>The records; null if none came.</summary>
     public ReceiveResponse? Given { get; set; }
 

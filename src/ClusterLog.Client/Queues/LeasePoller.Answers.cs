@@ -16,6 +16,7 @@ internal sealed partial class LeasePoller
     private void Take(LeasePoll poll)
     {
         _underWay.Remove(poll);
+        NoteTrickle(poll);
         var asked = poll.Partitions.Where(partition => partition.Poll == poll).ToList();
         asked.ForEach(static partition => partition.Poll = null);
         if (poll.Error is { } error)

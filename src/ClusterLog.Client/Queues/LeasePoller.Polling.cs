@@ -74,12 +74,14 @@ internal sealed partial class LeasePoller
             Pause(leaderless, NoLeader(snapshot, leaderless[0].Id));
         }
 
+        // Each is asked for its part of what is wanted: all of them may have it.
+        var ofEach = (int)Math.Min(int.MaxValue, (wanted + leaders.Count - 1) / Math.Max(1, leaders.Count));
         foreach (var (broker, partitions) in free)
         {
-            // Each is asked for its part of what is wanted: all of them may have it.
-            StartPoll(broker, partitions, (int)Math.Min(int.MaxValue, (wanted + leaders.Count - 1) / leaders.Count), now);
+            StartPoll(broker, partitions, ofEach - SpareRecordsOf(broker, ofEach), now);
         }
 
+        StartSpares(ofEach, now);
         _isAskingAll = _underWay.Count > 0 && _topics.Partitions.TrueForAll(static partition => partition.Poll is not null);
     }
 
@@ -92,7 +94,7 @@ internal sealed partial class LeasePoller
     {
         var lastOver = _readers.LastOver(now);
         var until = partitions.TrueForAll(partition => partition.WasEmptyAt(lastOver)) ? _readers.NextEnd(now) : now;
-        var other = _underWay.Find(poll => poll.Broker == broker);
+        var other = _underWay.Find(poll => poll.Broker == broker && !poll.IsSpare);
         if (until is null || other?.EndsAt <= now)
         {
             return;
@@ -102,16 +104,21 @@ internal sealed partial class LeasePoller
 
         // Who gave last is asked last.
         PolledPartition[] ordered = [.. partitions.OrderBy(static partition => partition.GaveAt)];
-        var poll = new LeasePoll(broker, ordered, now, endsAt);
+        var poll = new LeasePoll(broker, ordered, now, endsAt) { RecordsMax = recordsMax };
         Array.ForEach(ordered, partition => partition.Poll = poll);
+        Send(poll);
+    }
+
+    private void Send(LeasePoll poll)
+    {
         _underWay.Add(poll);
-        var wait = _access.Time.GetTimeUntil(endsAt);
+        var wait = _access.Time.GetTimeUntil(poll.EndsAt);
         var request = new ReceiveRequest(
             _subscription,
-            ToTopics(ordered),
+            ToTopics([.. poll.Partitions]),
             (int?)_options.Lease?.TotalMilliseconds ?? -1,
             (int)wait.TotalMilliseconds,
-            recordsMax,
+            poll.RecordsMax,
             _options.ReceiveBytesMax);
         _running.Add(PollAsync(poll, request, wait + _access.Options.RequestTimeout));
     }

@@ -38,16 +38,17 @@ public sealed class RestingReceiveTests : IDisposable
     }
 
     [Fact]
-    public void Partition_ThatCannotCommit_HoldsTheReceivesOfOneBatchOnly()
+    public void Partition_ThatCannotCommit_HoldsTheReceivesOfTwoBatchesOnly()
     {
-        ReceiveWaiter[] waiters = [Rest(), Rest()];
+        ReceiveWaiter[] waiters = [Rest(), Rest(), Rest()];
         Array.ForEach([2, 3], _cluster.Cut);
         _cluster.Produce(1, _info, 7, 0, "a");
         _cluster.Produce(1, _info, 7, 1, "b");
-        Assert.Equal([true, false], waiters.Select(static waiter => waiter.IsDone));
+        _cluster.Produce(1, _info, 7, 2, "c");
+        Assert.Equal([true, true, false], waiters.Select(static waiter => waiter.IsDone));
 
         _cluster.Heal(2);
-        _cluster.TickUntil(() => waiters[1].IsDone);
+        _cluster.TickUntil(() => waiters[2].IsDone);
     }
 
     [Fact]

@@ -1,0 +1,34 @@
+using ClusterLog.Client.Connections;
+
+namespace ClusterLog.Client.Queues;
+
+/// <content>
+/// Where records come one by one, a broker gets two polls that share what is wanted of it. One of them waits there while the answer
+/// to the other is on its way, so that the next record is leased in its own commit too (ADR 0029).
+/// </content>
+internal sealed partial class LeasePoller
+{
+    // Brokers whose last answer had some records, and room for as many again.
+    private readonly HashSet<BrokerAddress> _trickling = [];
+
+    private void NoteTrickle(LeasePoll poll)
+    {
+        var isTrickle = _options.ReceivesAhead && poll.Given is { } given && 2 * given.Leases.Sum(static lease => lease.Count) < poll.RecordsMax;
+        _ = isTrickle ? _trickling.Add(poll.Broker) : _trickling.Remove(poll.Broker);
+    }
+
+    /// <summary>How many of the records that are wanted of a broker its spare poll asks for; 0 where it gets none.</summary>
+    private int SpareRecordsOf(BrokerAddress broker, int wanted) => _trickling.Contains(broker) ? wanted / 2 : 0;
+
+    private void StartSpares(int wantedOfEach, long now)
+    {
+        foreach (var broker in _trickling)
+        {
+            if (_underWay.FindAll(poll => poll.Broker == broker) is [{ IsSpare: false } alone] && wantedOfEach > alone.RecordsMax)
+            {
+                var endsAt = _access.Time.GetTimestampIn(WaitMax);
+                Send(new LeasePoll(broker, alone.Partitions, now, endsAt) { RecordsMax = wantedOfEach - alone.RecordsMax, IsSpare = true });
+            }
+        }
+    }
+}
