@@ -29,7 +29,7 @@ internal sealed class ReadAhead : IAsyncDisposable
     private readonly long _bytesMax;
     private readonly QueueLoops _loops;
 
-    /// <param name="bytesMax">What all queues have together, in equal shares; up to as much again while the next records are read.</param>
+    /// <param name="bytesMax">What all queues have together, in equal shares as of each one's last look; more while they read.</param>
     public ReadAhead(IShards shards, LeaseReader reader, TimeProvider time, long bytesMax = 16 << 20)
     {
         (_shards, _reader, _time, _bytesMax) = (shards, reader, time, bytesMax);
