@@ -100,6 +100,12 @@ internal sealed partial class LeasePoller
             return;
         }
 
+        if (recordsMax <= 0 || (until <= now && SpareAt(broker) is not null))
+        {
+            // The spare has asked for all that is wanted, or may be getting what this one would say is not there. Its answer wakes the loop.
+            return;
+        }
+
         var endsAt = Math.Min(Math.Min(until.Value, other?.EndsAt ?? long.MaxValue), _access.Time.GetTimestampIn(WaitMax));
 
         // Who gave last is asked last.

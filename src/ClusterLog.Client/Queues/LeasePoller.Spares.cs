@@ -17,8 +17,11 @@ internal sealed partial class LeasePoller
         _ = isTrickle ? _trickling.Add(poll.Broker) : _trickling.Remove(poll.Broker);
     }
 
-    /// <summary>How many of the records that are wanted of a broker its spare poll asks for; 0 where it gets none.</summary>
-    private int SpareRecordsOf(BrokerAddress broker, int wanted) => _trickling.Contains(broker) ? wanted / 2 : 0;
+    private LeasePoll? SpareAt(BrokerAddress broker) => _underWay.Find(poll => poll.Broker == broker && poll.IsSpare);
+
+    /// <summary>How many of the records that are wanted of a broker its spare poll has asked for, or is going to; 0 for none.</summary>
+    private int SpareRecordsOf(BrokerAddress broker, int wanted) =>
+        SpareAt(broker)?.RecordsMax ?? (_trickling.Contains(broker) ? wanted / 2 : 0);
 
     private void StartSpares(int wantedOfEach, long now)
     {
