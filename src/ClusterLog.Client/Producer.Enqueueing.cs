@@ -136,8 +136,9 @@ public sealed partial class Producer
     {
         var found = await _access.Metadata.GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
         var count = found.Partitions.Count;
+        var sticky = new StickyPartition(name, _access.Backoff.Choose(count), _access.Metadata, _access.Time);
         var topic = new TopicProducer(
-            name, count, _access.Backoff.Choose(count), _access.Metadata, Options.Partitioner, (partition, onBatchClosed) =>
+            name, count, sticky, _access.Metadata, Options.Partitioner, (partition, onBatchClosed) =>
             {
                 var sender = new PartitionSender(
                     _access, Options, _counters, _unheard, _identities, _budget, _loop, partition, onBatchClosed);

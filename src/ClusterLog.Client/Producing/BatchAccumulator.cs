@@ -20,7 +20,7 @@ internal sealed class BatchAccumulator
     private readonly BufferBudget _budget;
     private readonly TimeProvider _time;
     private readonly Action _wakeSender;
-    private readonly Action _onBatchClosed;
+    private readonly BatchClosed _onBatchClosed;
     private readonly int _batchBytesMax;
     private readonly int _reserveBytes;
     private readonly long _lingerTicks;
@@ -29,7 +29,7 @@ internal sealed class BatchAccumulator
     private bool _ended;
 
     public BatchAccumulator(
-        ProducerOptions options, BufferBudget budget, TimeProvider time, Action wakeSender, Action onBatchClosed)
+        ProducerOptions options, BufferBudget budget, TimeProvider time, Action wakeSender, BatchClosed onBatchClosed)
     {
         _budget = budget;
         _time = time;
@@ -62,7 +62,7 @@ internal sealed class BatchAccumulator
         {
             // Not on the sender's thread, which all partitions share: so as many compress as enqueue.
             open!.Compress(Compression);
-            _onBatchClosed();
+            _onBatchClosed(isDue: false);
         }
 
         if (mustWake)
@@ -86,7 +86,7 @@ internal sealed class BatchAccumulator
             CloseLocked();
         }
 
-        _onBatchClosed();
+        _onBatchClosed(isDue: false);
         _wakeSender();
     }
 
@@ -138,7 +138,7 @@ internal sealed class BatchAccumulator
 
         if (closed)
         {
-            _onBatchClosed();
+            _onBatchClosed(isDue: true);
         }
 
         return batch;

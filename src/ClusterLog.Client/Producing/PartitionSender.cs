@@ -51,7 +51,7 @@ internal sealed partial class PartitionSender
         BufferBudget budget,
         SenderLoop loop,
         TopicPartition partition,
-        Action onBatchClosed)
+        BatchClosed onBatchClosed)
     {
         _access = access;
         _options = options;

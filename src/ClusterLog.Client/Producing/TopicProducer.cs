@@ -10,30 +10,30 @@ internal sealed class TopicProducer
     private readonly Lock _gate = new();
     private readonly MetadataCache _metadata;
     private readonly Partitioner? _partitioner;
-    private readonly Func<TopicPartition, Action, PartitionSender> _makeSender;
+    private readonly StickyPartition _sticky;
+    private readonly Func<TopicPartition, BatchClosed, PartitionSender> _makeSender;
     private volatile PartitionSender[] _senders = [];
     private volatile ClusterSnapshot? _seen;
-    private int _sticky;
 
     /// <param name="name">The topic.</param>
     /// <param name="partitionCount">How many partitions it has at least.</param>
-    /// <param name="firstSticky">Where records without a key go at first.</param>
-    /// <param name="metadata">Tells which partitions there are, and which have a leader.</param>
+    /// <param name="sticky">Where records without a key go.</param>
+    /// <param name="metadata">Tells which partitions there are.</param>
     /// <param name="partitioner">The caller's choice of partitions, or null.</param>
     /// <param name="makeSender">Makes a partition's sender, which is told what to call when a batch is closed.</param>
     public TopicProducer(
         string name,
         int partitionCount,
-        int firstSticky,
+        StickyPartition sticky,
         MetadataCache metadata,
         Partitioner? partitioner,
-        Func<TopicPartition, Action, PartitionSender> makeSender)
+        Func<TopicPartition, BatchClosed, PartitionSender> makeSender)
     {
         Name = name;
         _metadata = metadata;
         _partitioner = partitioner;
         _makeSender = makeSender;
-        _sticky = firstSticky;
+        _sticky = sticky;
         Grow(partitionCount);
     }
 
@@ -43,7 +43,7 @@ internal sealed class TopicProducer
 
     /// <summary>
     /// The partition that the record names, or the partitioner, or that of its key's hash, or of its message id's, or, without any of
-    /// them, the one whose batch is being filled: few large batches cost less than many small ones.
+    /// them, the sticky one.
     /// </summary>
     public BatchAccumulator Choose(in ProducerRecord record)
     {
@@ -53,7 +53,7 @@ internal sealed class TopicProducer
         {
             { Key: { } key } => KeyHash.PartitionOf(key.Span, senders.Length),
             { MessageId: { } id } => KeyHash.PartitionOf(Encoding.UTF8.GetBytes(id), senders.Length),
-            _ => Volatile.Read(ref _sticky),
+            _ => _sticky.Partition,
         };
         return (uint)partition < (uint)senders.Length
             ? senders[partition].Accumulator
@@ -87,29 +87,10 @@ internal sealed class TopicProducer
             for (var i = _senders.Length; i < partitionCount; i++)
             {
                 var partition = i;
-                senders[i] = _makeSender(new TopicPartition(Name, i), () => MoveOn(partition));
+                senders[i] = _makeSender(new TopicPartition(Name, i), isDue => _sticky.OnBatchClosed(partition, isDue, _senders.Length));
             }
 
             _senders = senders;
         }
-    }
-
-    /// <summary>When the batch of the sticky partition is closed, the next partition with a leader takes its place.</summary>
-    private void MoveOn(int closed)
-    {
-        if (Volatile.Read(ref _sticky) != closed)
-        {
-            return;
-        }
-
-        var count = _senders.Length;
-        var next = (closed + 1) % count;
-        var snapshot = _metadata.Current;
-        while (next != closed && snapshot.FindLeader(new TopicPartition(Name, next)) is null)
-        {
-            next = (next + 1) % count;
-        }
-
-        Interlocked.CompareExchange(ref _sticky, next, closed);
     }
 }

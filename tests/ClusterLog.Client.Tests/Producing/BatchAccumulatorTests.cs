@@ -9,7 +9,7 @@ public sealed class BatchAccumulatorTests
     public void Append_OnceTheBatchHasLingered_WakesTheSenderOnce_WithoutATimer()
     {
         var (time, options, wakes) = (new ManualTimeProvider(), new ProducerOptions { Linger = TimeSpan.FromMilliseconds(2) }, 0);
-        var accumulator = new BatchAccumulator(options, new BufferBudget(options.BufferBytesMax), time, () => wakes++, static () => { });
+        var accumulator = new BatchAccumulator(options, new BufferBudget(options.BufferBytesMax), time, () => wakes++, static _ => { });
         for (var batch = 0; batch < 2; batch++)
         {
             wakes = 0;

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Producing;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 using ClusterLog.Testing;
@@ -107,6 +108,23 @@ public sealed class BatchingTests : IAsyncDisposable
         await producer.FlushAsync(Cancel);
         Assert.All(_partitions, partition => Assert.InRange(partition.Records.Count(), 36, 64));
         Assert.InRange(_cluster.ReceivedProduces, 18, 26);
+    }
+
+    [Fact]
+    public async Task Produce_KeylessWithoutLinger_StaysWithAPartitionForItsTurn()
+    {
+        var time = new ManualTimeProvider();
+        await using var client = _cluster.CreateClient(time);
+        await using var producer = client.CreateProducer(new ProducerOptions { Linger = TimeSpan.Zero });
+        var offsets = new List<long>();
+        for (var i = 0; i < 7; i++)
+        {
+            offsets.Add((await producer.ProduceAsync(Text.Record($"{i}", partition: null), Cancel)).Offset.Value);
+            time.Advance(StickyPartition.TurnMin / 2);
+        }
+
+        // The record that finds a turn over is the last of it.
+        Assert.Equal([0, 1, 2, 0, 1, 0, 1], offsets);
     }
 
     [Fact]
