@@ -45,7 +45,7 @@ internal static class LeaseNoteCodec
     /// <summary>Reads them. The reader fails, with the reason, where they are none.</summary>
     public static IReadOnlyList<LeaseNote> Read(ref MessagePackReader reader, long now)
     {
-        var notes = new List<LeaseNote>();
+        var notes = new List<LeaseNote>(capacity: 1);
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
@@ -61,7 +61,7 @@ internal static class LeaseNoteCodec
 
     private static List<QueueLease> ReadLeases(ref MessagePackReader reader, ulong token)
     {
-        var leases = new List<QueueLease>();
+        var leases = new List<QueueLease>(capacity: 1);
         var end = 0L;
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= NumbersOfLease)
         {

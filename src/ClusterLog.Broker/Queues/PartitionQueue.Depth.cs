@@ -29,7 +29,7 @@ internal sealed partial class PartitionQueue
         {
             end = Math.Min(end, first + Math.Max(excess, change.Below - first));
             excess -= end - first;
-            Runs.Take(first, end, []);
+            Runs.Remove(first, end);
             Aside.Remove(first, end);
         }
 

@@ -10,7 +10,7 @@ internal sealed partial class PartitionQueue
     {
         // Without its run a record has no lease, and a dead one no letter: whoever comes with either is told so.
         var first = skipsEarlier ? 0 : offset;
-        Runs.Take(first, long.MaxValue, []);
+        Runs.Remove(first, long.MaxValue);
         Aside.Remove(first, long.MaxValue);
         Next = skipsEarlier ? offset : Math.Min(Next, offset);
     }

@@ -5,6 +5,9 @@ namespace ClusterLog.Broker.Queues;
 /// <content>What becomes of records that were delivered.</content>
 internal sealed partial class PartitionQueue
 {
+    // Those of the last call to settle.
+    private readonly List<QueueRun> _settled = [];
+
     /// <summary>
     /// Settles records from the partition's start on, all of them or none. How many may be outstanding is no matter of this: the
     /// leader refuses a <see cref="SettleVerb.Redeliver"/> that is one too many, and one of records whose letters are on their way.
@@ -26,10 +29,9 @@ internal sealed partial class PartitionQueue
                 return ErrorCode.None;
         }
 
-        List<QueueRun> runs = [];
-        Runs.Peek(first, end, runs);
-        if (runs.Sum(run => run.Count) < end - first
-            || runs.Exists(run => run.State != RunState.Leased || run.Token != change.Token))
+        _settled.Clear();
+        Runs.Peek(first, end, _settled);
+        if (CountLeased(_settled, change.Token) < end - first)
         {
             return ErrorCode.LeaseLost;
         }
@@ -39,8 +41,8 @@ internal sealed partial class PartitionQueue
             return ErrorCode.TooManyRequests;
         }
 
-        Runs.Take(first, end, []);
-        foreach (var run in runs)
+        Runs.Remove(first, end);
+        foreach (var run in _settled)
         {
             Settle(run, change, now);
         }
@@ -54,13 +56,24 @@ internal sealed partial class PartitionQueue
         if (Runs.FindDead(letter) is { } run)
         {
             var offset = run.First + (letter - run.At);
-            Runs.Take(offset, offset + 1, []);
+            Runs.Remove(offset, offset + 1);
             _counts += new QueueCounts(Copied: 1);
             if (isParked && run.Key != 0)
             {
                 Runs.Add(run with { First = offset, End = offset + 1, State = RunState.Parked, At = 0 });
             }
         }
+    }
+
+    private static long CountLeased(List<QueueRun> runs, ulong token)
+    {
+        var count = 0L;
+        foreach (var run in runs)
+        {
+            count += run.State == RunState.Leased && run.Token == token ? run.Count : 0;
+        }
+
+        return count;
     }
 
     private static QueueRun Failed(QueueRun run, long now) =>
@@ -82,7 +95,7 @@ internal sealed partial class PartitionQueue
             done.Remove(run.First, run.End);
             if (run.State == RunState.Parked)
             {
-                Runs.Take(run.First, run.End, []);
+                Runs.Remove(run.First, run.End);
                 Runs.Add(new QueueRun(run.First, run.End, RunState.Waiting) { Key = run.Key });
             }
         }
@@ -106,7 +119,7 @@ internal sealed partial class PartitionQueue
         Runs.Peek(first, end, runs);
         foreach (var run in runs.Where(static run => run.State == RunState.Parked))
         {
-            Runs.Take(run.First, run.End, []);
+            Runs.Remove(run.First, run.End);
             _counts += new QueueCounts(Dropped: run.Count);
         }
     }

@@ -98,7 +98,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     public long TrimTo(long start)
     {
         List<QueueRun> gone = [];
-        Runs.Take(0, start, gone);
+        Runs.Peek(0, start, gone);
+        Runs.Remove(0, start);
         var trimmed = gone.Sum(run => run.Count) + Aside.CountIn(0, start) + Freed.CountKept(Next, start);
         Aside.Remove(0, start);
         Next = Math.Max(Next, start);
@@ -122,7 +123,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         {
             if (due.State == RunState.Leased && Dies(due, change.FailuresMax))
             {
-                Runs.Take(due.First, due.End, []);
+                Runs.Remove(due.First, due.End);
                 _counts += new QueueCounts(Expired: due.Count);
                 Bury(due, now, "the lease ran out");
                 continue;
@@ -130,7 +131,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
             var places = due.State == RunState.Leased ? due.Count : change.Limits.RoomForWaiting(Runs);
             var run = due.Cut(due.First, Math.Min(due.End, due.First + Math.Min(room - count, places)));
-            Runs.Take(run.First, run.End, []);
+            Runs.Remove(run.First, run.End);
             if (run.State == RunState.Leased)
             {
                 _counts += new QueueCounts(Expired: run.Count);

@@ -68,10 +68,13 @@ internal sealed partial class PartitionQueues
         FreeKeys();
         Count();
         ForgetSought(command);
-        if (Table.Count > 0 && command.Changes.Any(change => change is OpenChange && IsGone(change.Subscription)))
+        for (var i = 0; i < command.Changes.Count; i++)
         {
-            // The metadata said so while this was under way.
-            LookSoon();
+            if (command.Changes[i] is OpenChange open && IsGone(open.Subscription))
+            {
+                // The metadata said so while this was under way.
+                LookSoon();
+            }
         }
     }
 

@@ -32,6 +32,8 @@ internal static partial class QueueCommandCodec
     /// <summary>The kind of the command.</summary>
     public const int Kind = 5;
 
+    // The entry keeps the whole buffer for as long as it is in memory.
+    private const int UsualBytes = 112;
     private const int FieldCount = 3;
     private const int Open = 0;
     private const int Close = 1;
@@ -50,7 +52,7 @@ internal static partial class QueueCommandCodec
     /// <summary>Encodes a command, with its kind.</summary>
     public static ReadOnlyMemory<byte> Encode(QueueCommand command)
     {
-        var output = new ArrayBufferWriter<byte>();
+        var output = new ArrayBufferWriter<byte>(UsualBytes);
         var writer = new MessagePackWriter(output);
         writer.WriteArrayHeader(command.Notes.Count > 0 ? FieldCount + 1 : FieldCount);
         writer.Write(Kind);
@@ -78,7 +80,7 @@ internal static partial class QueueCommandCodec
     {
         StateFields.Require(ref reader, count, FieldCount, "a command about queues");
         var now = ReadNumber(ref reader);
-        var changes = new List<QueueChange>();
+        var changes = new List<QueueChange>(capacity: 1);
         var left = reader.ReadArrayHeader();
         for (; left > 0 && reader.Ok; left--)
         {

@@ -38,9 +38,9 @@ internal sealed partial class QueueTable
     public void Apply(LogIndex index, QueueCommand command, in QueueBounds bounds, List<QueueOutcome> outcomes)
     {
         Forget();
-        foreach (var change in command.Changes)
+        for (var i = 0; i < command.Changes.Count; i++)
         {
-            outcomes.Add(Change(index, change, command.Now, bounds));
+            outcomes.Add(Change(index, command.Changes[i], command.Now, bounds));
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed partial class QueueTable
                 _queues.Remove(queue.Subscription);
                 break;
             case LeaseChange lease:
-                List<QueueLease> leases = [];
+                var leases = new List<QueueLease>(capacity: 1);
                 queue.Lease(lease, index.Value, now, bounds.PlainEnd, leases);
                 outcome = outcome with { Leases = leases };
                 break;

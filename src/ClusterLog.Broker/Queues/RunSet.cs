@@ -19,6 +19,7 @@ internal sealed class RunSet
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
     private readonly Dictionary<ulong, int> _runsOfKey = [];
+    private readonly List<QueueRun> _removed = [];
 
     /// <summary>How many runs there are.</summary>
     public int Count => _all.Count;
@@ -100,14 +101,12 @@ internal sealed class RunSet
         Insert(run);
     }
 
-    /// <summary>Takes out what is outstanding from one offset up to another, by offset; runs are cut at both.</summary>
-    public void Take(long first, long end, List<QueueRun> into)
+    /// <summary>Takes out what is outstanding from one offset up to another; runs are cut at both.</summary>
+    public void Remove(long first, long end)
     {
-        var taken = into.Count;
-        Peek(first, end, into);
-        for (; taken < into.Count; taken++)
+        Peek(first, end, _removed);
+        foreach (var part in _removed)
         {
-            var part = into[taken];
             var whole = Find(part.First)!;
             Remove(whole);
             if (whole.First < part.First)
@@ -120,9 +119,11 @@ internal sealed class RunSet
                 Insert(whole.Cut(part.End, whole.End));
             }
         }
+
+        _removed.Clear();
     }
 
-    /// <summary>What <see cref="Take"/> would take out.</summary>
+    /// <summary>Lists what is outstanding from one offset up to another, by offset; runs are cut at both.</summary>
     public void Peek(long first, long end, List<QueueRun> into)
     {
         if (first >= end)

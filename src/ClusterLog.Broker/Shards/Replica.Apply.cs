@@ -43,8 +43,9 @@ internal sealed partial class Replica
     private void Apply(IReadOnlyList<LogEntry> entries)
     {
         var hadCaughtUp = HasCaughtUp;
-        foreach (var entry in entries)
+        for (var i = 0; i < entries.Count; i++)
         {
+            var entry = entries[i];
             if (entry.Index != Applied.Next)
             {
                 throw new InvalidOperationException(

@@ -8,11 +8,11 @@ namespace ClusterLog.Client.Queues;
 /// <param name="partitions">Of which partitions.</param>
 /// <param name="startedAt">Since when, as a timestamp.</param>
 /// <param name="endsAt">When it is answered at the latest, if there is nothing.</param>
-internal sealed class LeasePoll(BrokerAddress broker, IReadOnlyList<PolledPartition> partitions, long startedAt, long endsAt)
+internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitions, long startedAt, long endsAt)
 {
     public BrokerAddress Broker { get; } = broker;
 
-    public IReadOnlyList<PolledPartition> Partitions { get; } = partitions;
+    public PolledPartition[] Partitions { get; } = partitions;
 
     public long StartedAt { get; } = startedAt;
 

@@ -121,7 +121,7 @@ internal sealed partial class LeasePoller
         var wait = _access.Time.GetTimeUntil(poll.EndsAt);
         var request = new ReceiveRequest(
             _subscription,
-            ToTopics([.. poll.Partitions]),
+            ToTopics(poll.Partitions),
             (int?)_options.Lease?.TotalMilliseconds ?? -1,
             (int)wait.TotalMilliseconds,
             poll.RecordsMax,

@@ -26,7 +26,8 @@ public sealed class RunSetTests
         _runs.Add(second);
         List<QueueRun> peeked = [], taken = [];
         _runs.Peek(4, 12, peeked);
-        _runs.Take(4, 12, taken);
+        _runs.Peek(4, 12, taken);
+        _runs.Remove(4, 12);
         Assert.Equal([first.Cut(4, 10), second.Cut(10, 12)], taken);
         Assert.Equal(taken, peeked);
         Assert.Equal([first.Cut(0, 4), second.Cut(12, 20)], _runs.InOrder);
@@ -44,7 +45,7 @@ public sealed class RunSetTests
         Assert.Equal(20, _runs.NextDue);
         Assert.Null(_runs.FirstDue(19));
         Assert.Equal(waiting, _runs.FirstDue(20));
-        _runs.Take(2, 3, []);
+        _runs.Remove(2, 3);
         Assert.Equal(leased, _runs.FirstDue(100));
         Assert.Equal(dead, _runs.FirstDead);
     }
@@ -66,10 +67,10 @@ public sealed class RunSetTests
         _runs.Add(new QueueRun(0, 3, RunState.Waiting) { Key = 5 });
         _runs.Add(new QueueRun(3, 4, RunState.Waiting) { Key = 6 });
         Assert.Equal(2, _runs.Count);
-        _runs.Take(1, 2, []);
-        _runs.Take(0, 1, []);
+        _runs.Remove(1, 2);
+        _runs.Remove(0, 1);
         Assert.True(_runs.IsHeld(5));
-        _runs.Take(2, 3, []);
+        _runs.Remove(2, 3);
         Assert.Equal((false, true, false), (_runs.IsHeld(5), _runs.IsHeld(6), _runs.IsHeld(0)));
     }
 
@@ -86,7 +87,8 @@ public sealed class RunSetTests
             var first = random.Next(offsets);
             var end = first + random.Next(1, 20);
             var taken = new List<QueueRun>();
-            _runs.Take(first, end, taken);
+            _runs.Peek(first, end, taken);
+            _runs.Remove(first, end);
             AssertSame(TakeEach(records, first, end), taken);
 
             if (random.Next(3) > 0)
