@@ -18,6 +18,7 @@ internal sealed class StorageCounters
     private long _tailBytes;
     private long _tailArrived;
     private long _segmentQueueBytes;
+    private long _segmentWritingBytes;
     private long _walUnsyncedBytes;
     private long _scrubbedBytes;
     private long _damageFound;
@@ -71,6 +72,9 @@ internal sealed class StorageCounters
     /// <summary>Bytes of committed entries that are not in segments yet. What is not committed does not count.</summary>
     public long SegmentQueueBytes => Volatile.Read(ref _segmentQueueBytes);
 
+    /// <summary>Gauge: those of them that the segment writer has been given; the others wait for more to come.</summary>
+    public long SegmentWritingBytes => Volatile.Read(ref _segmentWritingBytes);
+
     /// <summary>Bytes of segments and checkpoints that were read through in the background.</summary>
     public long ScrubbedBytes => Volatile.Read(ref _scrubbedBytes);
 
@@ -116,6 +120,8 @@ internal sealed class StorageCounters
     }
 
     internal void AddSegmentQueueBytes(long bytes) => Interlocked.Add(ref _segmentQueueBytes, bytes);
+
+    internal void AddSegmentWritingBytes(long bytes) => Interlocked.Add(ref _segmentWritingBytes, bytes);
 
     /// <summary>An entry has come into memory; returns <see cref="TailArrived"/> without it.</summary>
     internal long AddToTail(int bytes)

@@ -148,12 +148,14 @@ internal sealed class ClientConnection
                 await Task.Yield();
             }
 
-            var partialBytes = buffer.Length;
+            var (takenBytes, partialBytes) = (read.Buffer.Length - buffer.Length, buffer.Length);
             input.AdvanceTo(buffer.Start, buffer.End);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;
             }
+
+            await Services.Throttle.WaitAsync(takenBytes);
         }
     }
 

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Sockets;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Broker.Watching;
 using ClusterLog.Protocol.Frames;
@@ -34,6 +35,9 @@ internal sealed class ClientServices
     public required PeerMesh Peers { get; init; }
 
     public required StorageSet Storage { get; init; }
+
+    /// <summary>Slows down the reading of connections that bring much.</summary>
+    public required ReadThrottle Throttle { get; init; }
 
     /// <summary>Where batches come in.</summary>
     public required PayloadMemory Payloads { get; init; }

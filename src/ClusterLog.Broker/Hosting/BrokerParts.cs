@@ -4,6 +4,7 @@ using ClusterLog.Broker.Clients;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Sockets;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Broker.Threads;
 using ClusterLog.Raft;
@@ -182,7 +183,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         RequireMetadata();
         var events = new PeerEvents();
         var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId);
-        Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads);
+        var throttle = new ReadThrottle(
+            () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
+        Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);
         Keys = NewKeyIndex(loggers);
         MessageIds = NewMessageIdArchive(logger);
         Shards = new ShardSet(Options.Shards, Options.Raft.TickInterval, NewShardServices(logger), Fail);
@@ -255,6 +258,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Watches = Watches,
             Peers = Mesh,
             Storage = Storage,
+            Throttle = new ReadThrottle(
+                () => WritePressure.SlowsClients(Storage), ReadThrottle.ClientPauseMax, () => Metrics.ReadPaused("client"), Time),
             Payloads = Payloads,
             Metrics = Metrics,
             BytesWaiting = new ByteBudget(Options.Limits.BytesWaitingMax),

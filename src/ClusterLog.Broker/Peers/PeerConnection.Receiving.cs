@@ -41,6 +41,7 @@ internal sealed partial class PeerConnection
                 await Task.Yield();
             }
 
+            var takenBytes = result.Buffer.Length - buffer.Length;
             input.AdvanceTo(buffer.Start, buffer.End);
             if (fault is not null)
             {
@@ -50,6 +51,11 @@ internal sealed partial class PeerConnection
             if (result.IsCompleted || result.IsCanceled)
             {
                 return "it closed the connection";
+            }
+
+            if (_mesh.Throttle is { } throttle)
+            {
+                await throttle.WaitAsync(takenBytes);
             }
         }
     }

@@ -31,17 +31,19 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
     /// <param name="random">Spreads the attempts to connect; used under a lock.</param>
     /// <param name="loggers">For this area's messages and the transport's.</param>
     /// <param name="payloads">Where appends come in; null where each gets an array of its own.</param>
+    /// <param name="throttle">Slows reading down; null for never.</param>
     public PeerMesh(
         PeerOptions options,
         IPeerEvents events,
         TimeProvider time,
         Random random,
         ILoggerFactory loggers,
-        PayloadMemory? payloads = null)
+        PayloadMemory? payloads = null,
+        ReadThrottle? throttle = null)
     {
         _options = options;
         _logger = loggers.CreateLogger<PeerMesh>();
-        _context = new PeerMeshContext(options, events, time, _logger, payloads);
+        _context = new PeerMeshContext(options, events, time, _logger, payloads, throttle);
         _random = random;
         Counters = new PeerCounters();
         _membership = PeerMembership.Of(

@@ -11,6 +11,15 @@ internal static class WritePressure
     /// <summary>What entries on their way to segments may take beyond the tail's budget, whatever that is.</summary>
     private const long BytesOnTheWay = 64L << 20;
 
+    /// <summary>So much may always wait for a disk: enough to keep it busy while a connection pauses.</summary>
+    private const long BacklogBytesMin = 24L << 20;
+
+    /// <summary>True when clients should be read more slowly.</summary>
+    public static bool SlowsClients(StorageSet storage) => AreAllBehind(storage, times: 1);
+
+    /// <summary>True when peers should be too. That is later: what a leader has accepted goes first.</summary>
+    public static bool SlowsPeers(StorageSet storage) => AreAllBehind(storage, times: 1.5);
+
     /// <summary>True when a leader should take nothing more in for now.</summary>
     public static bool IsTooHigh(StorageEngine storage) => BytesInMemory(storage) > BytesMax(storage);
 
@@ -41,4 +50,20 @@ internal static class WritePressure
         storage.Counters.TailBytes + storage.Counters.WalQueueBytes;
 
     public static long BytesMax(StorageEngine storage) => (2 * storage.Options.TailBytesMax) + BytesOnTheWay;
+
+    // All, since connections serve all directories: one slow disk must not keep the others idle.
+    private static bool AreAllBehind(StorageSet storage, double times)
+    {
+        for (var i = 0; i < storage.Engines.Count; i++)
+        {
+            var engine = storage.Engines[i];
+            var backlog = engine.Counters.WalQueueBytes + engine.Counters.SegmentWritingBytes;
+            if (backlog <= times * Math.Max(BacklogBytesMin, engine.Options.TailBytesMax / 4))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 }

@@ -29,6 +29,7 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly UpDownCounter<long> _connections;
     private readonly Counter<long> _connectionsAccepted;
     private readonly Counter<long> _connectionsClosed;
+    private readonly Counter<long> _readsPaused;
     private readonly Counter<long> _elections;
     private readonly Counter<long> _leaderChanges;
     private readonly Counter<long> _rebalances;
@@ -59,6 +60,8 @@ internal sealed partial class BrokerMetrics : IDisposable
             "connections.closed_by_broker",
             "{connection}",
             "Connections that the broker closed for a reason, by reason.");
+        _readsPaused = Counter(
+            "reads.paused", "{read}", "Times that a connection waited before it was read on, since the disks were behind, by listener.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
@@ -120,6 +123,9 @@ internal sealed partial class BrokerMetrics : IDisposable
     /// <param name="reason">One of a fixed list, such as "too_many", "idle", "frame_timeout", "malformed".</param>
     public void ConnectionClosedByBroker(string reason) =>
         _connectionsClosed.Add(1, new KeyValuePair<string, object?>("reason", reason));
+
+    /// <param name="listener">"client" or "peer".</param>
+    public void ReadPaused(string listener) => _readsPaused.Add(1, new KeyValuePair<string, object?>("listener", listener));
 
     /// <summary>A replica asks for votes, in one term after another.</summary>
     public void Campaigned() => _elections.Add(1);

@@ -66,6 +66,7 @@ internal sealed partial class SegmentWriter : IDisposable
     /// </summary>
     public void Enqueue(SegmentWrite write)
     {
+        _counters.AddSegmentWritingBytes(write.Bytes);
         lock (_gate)
         {
             _queue.AddLast(write);
@@ -131,6 +132,7 @@ internal sealed partial class SegmentWriter : IDisposable
         var write = done.Value;
         write.Held?.Dispose();
         _counters.AddSegmentQueueBytes(-write.Bytes);
+        _counters.AddSegmentWritingBytes(-write.Bytes);
         if (write.Entries is not null)
         {
             write.Progress.WriteQueued = false;

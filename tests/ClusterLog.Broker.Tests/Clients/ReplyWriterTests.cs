@@ -35,6 +35,7 @@ public sealed class ReplyWriterTests
                 Watches = null!,
                 Peers = null!,
                 Storage = null!,
+                Throttle = null!,
                 Payloads = null!,
                 Metrics = null!,
                 BytesWaiting = null!,

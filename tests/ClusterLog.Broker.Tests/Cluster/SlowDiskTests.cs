@@ -1,0 +1,72 @@
+using ClusterLog.Broker.Hosting;
+using ClusterLog.Client;
+using ClusterLog.Storage.Disk;
+
+namespace ClusterLog.Broker.Tests.Cluster;
+
+/// <summary>A broker whose disk stands still under load reads more slowly, and loses nothing by that.</summary>
+public sealed class SlowDiskTests
+{
+    private const int Partitions = 24;
+    private const int Records = 2 * Partitions;
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1, "client")]
+    [InlineData(3, "peer")]
+    public async Task Broker_WhoseDiskStandsStill_PausesThoseWhoBringMuch(int brokers, string listener)
+    {
+        using var moves = new ManualResetEventSlim(initialState: true);
+        await using var cluster = await TestCluster.StartAsync(brokers, Cancelled, diskLayer: disk => OfFirstBroker(disk, moves));
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("t", Partitions, brokers, cancellationToken: Cancelled);
+
+        // One connection may not have as much under way as makes a disk be behind.
+        await using var other = cluster.CreateClient();
+        await using var first = client.CreateProducer();
+        await using var second = other.CreateProducer();
+        Producer[] producers = [first, second];
+        await Task.WhenAll(producers.Select(static producer => ProduceAsync(producer, Partitions, bytes: 1)));
+
+        moves.Reset();
+        var producing = Task.WhenAll(producers.Select(static producer => ProduceAsync(producer, Records, bytes: 750_000)));
+        try
+        {
+            await WaitUntilPausedAsync(cluster[1], listener);
+        }
+        finally
+        {
+            moves.Set();
+        }
+
+        await producing;
+        Assert.All(producers, static producer => Assert.Equal(Partitions + Records, producer.GetStatistics().RecordsAcknowledged));
+    }
+
+    private static IStorageDisk OfFirstBroker(IStorageDisk disk, ManualResetEventSlim moves) =>
+        ((LinuxDisk)disk).Root.EndsWith("broker-1", StringComparison.Ordinal)
+            ? new BreakableDisk(disk, () => !moves.Wait(Timeout.Infinite, Cancelled))
+            : disk;
+
+    private static async Task ProduceAsync(Producer producer, int records, int bytes)
+    {
+        var value = new byte[bytes];
+        for (var i = 0; i < records; i++)
+        {
+            await producer.EnqueueAsync(new ProducerRecord("t", value) { Partition = i % Partitions }, null, Cancelled);
+        }
+
+        await producer.FlushAsync(Cancelled);
+    }
+
+    private static async Task WaitUntilPausedAsync(BrokerHost broker, string listener)
+    {
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{broker.HttpEndPoint}") };
+        var series = $"clusterlog_broker_reads_paused_total{{listener=\"{listener}\"}}";
+        while (!(await http.GetStringAsync("/metrics", Cancelled)).Contains(series, StringComparison.Ordinal))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancelled);
+        }
+    }
+}

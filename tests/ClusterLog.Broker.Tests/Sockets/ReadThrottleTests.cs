@@ -1,0 +1,44 @@
+using ClusterLog.Broker.Sockets;
+using ClusterLog.Testing;
+
+namespace ClusterLog.Broker.Tests.Sockets;
+
+public sealed class ReadThrottleTests
+{
+    private const int StepsMax = 5;
+
+    private readonly ManualTimeProvider _time = new();
+    private readonly ReadThrottle _throttle;
+    private volatile bool _isBehind = true;
+
+    public ReadThrottleTests() => _throttle = new ReadThrottle(() => _isBehind, StepsMax * ReadThrottle.Step, static () => { }, _time);
+
+    [Theory]
+    [InlineData(true, ReadThrottle.BytesMin - 1)]
+    [InlineData(false, 1 << 20)]
+    public void Wait_AfterASmallReadOrWithDisksThatKeepUp_IsOverAtOnce(bool isBehind, int bytes)
+    {
+        _isBehind = isBehind;
+        Assert.True(_throttle.WaitAsync(bytes).IsCompletedSuccessfully);
+    }
+
+    [Theory]
+    [InlineData(2, 2)]
+    [InlineData(int.MaxValue, StepsMax)]
+    public async Task Wait_WithDisksThatAreBehind_LastsUntilTheyAreNotOrItsLimit(int stepsBehind, int expected)
+    {
+        var (wait, steps) = (_throttle.WaitAsync(ReadThrottle.BytesMin), 0);
+        while (!wait.IsCompleted)
+        {
+            if (_time.TimerCount > 0)
+            {
+                _isBehind = ++steps < stepsBehind;
+                _time.Advance(ReadThrottle.Step);
+            }
+
+            await Task.Yield();
+        }
+
+        Assert.Equal(expected, steps);
+    }
+}
