@@ -97,10 +97,9 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <returns>How many of them were not done.</returns>
     public long TrimTo(long start)
     {
-        List<QueueRun> gone = [];
-        Runs.Peek(0, start, gone);
+        var outstanding = Runs.Records;
         Runs.Remove(0, start);
-        var trimmed = gone.Sum(run => run.Count) + Aside.CountIn(0, start) + Freed.CountKept(Next, start);
+        var trimmed = outstanding - Runs.Records + Aside.CountIn(0, start) + Freed.CountKept(Next, start);
         Aside.Remove(0, start);
         Next = Math.Max(Next, start);
         _counts += new QueueCounts(Trimmed: trimmed);
