@@ -19,17 +19,16 @@ public sealed class RunSetTests
     }
 
     [Fact]
-    public void Take_OfARange_CutsTheRunsAtItsEnds()
+    public void Remove_OfARange_CutsTheRunsAtItsEnds()
     {
         var (first, second) = (new QueueRun(0, 10, RunState.Leased) { Token = 1 }, new QueueRun(10, 20, RunState.Waiting) { At = 7 });
         _runs.Add(first);
         _runs.Add(second);
-        List<QueueRun> peeked = [], taken = [];
+        List<QueueRun> peeked = [];
         _runs.Peek(4, 12, peeked);
-        _runs.Peek(4, 12, taken);
+        Assert.Equal([first.Cut(4, 10), second.Cut(10, 12)], peeked);
+        Assert.Equal([first, second], _runs.InOrder);
         _runs.Remove(4, 12);
-        Assert.Equal([first.Cut(4, 10), second.Cut(10, 12)], taken);
-        Assert.Equal(taken, peeked);
         Assert.Equal([first.Cut(0, 4), second.Cut(12, 20)], _runs.InOrder);
         Assert.Equal((12, 4, 8, 0), (_runs.Records, _runs.Leased, _runs.Waiting, _runs.Dead));
     }
