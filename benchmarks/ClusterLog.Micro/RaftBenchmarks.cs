@@ -36,17 +36,26 @@ public class RaftBenchmarks
 
     private void Commit()
     {
-        var output = _core.TakeOutput();
+        var token = TakeOutput().Token;
         foreach (var follower in Voters.AsSpan(1))
         {
             _core.Step(new AppendResponse(
                 follower, Voters[0], _core.Term, _log.LastIndex, Rejected: false, LogIndex.Zero, Term.Zero));
         }
 
-        _core.Durable(output.Token!.Value);
-        if (_core.TakeOutput().Commit != _log.LastIndex)
+        _core.Durable(token!.Value);
+        if (TakeOutput().Commit != _log.LastIndex)
         {
             throw new InvalidOperationException($"Entry {_log.LastIndex} was not committed.");
         }
+    }
+
+    /// <summary>As a replica does, which gives each output back.</summary>
+    private (DurableToken? Token, LogIndex Commit) TakeOutput()
+    {
+        var output = _core.TakeOutput();
+        var told = (output.Token, output.Commit);
+        _core.Reuse(output);
+        return told;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Raft.Replication;
 
 namespace ClusterLog.Raft;
@@ -82,14 +83,14 @@ internal sealed partial class RaftCore
                 $"Entry {first.Index} of term {first.Term} starts at offset {first.BaseOffset}, not at {_log.NextOffset}");
         }
 
-        var fresh = new LogEntry[request.Entries.Count - held];
-        for (var i = 0; i < fresh.Length; i++)
+        var before = Output.Entries.Count;
+        for (var i = held; i < request.Entries.Count; i++)
         {
-            fresh[i] = request.Entries[held + i];
+            Output.Entries.Add(request.Entries[i]);
         }
 
+        var fresh = CollectionsMarshal.AsSpan(Output.Entries)[before..];
         _log.Append(fresh);
-        Output.Entries.AddRange(fresh);
         if (first.Index <= ConfigurationIndex || HoldsConfiguration(fresh))
         {
             RefreshConfiguration();

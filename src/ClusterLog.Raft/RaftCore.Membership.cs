@@ -73,7 +73,7 @@ internal sealed partial class RaftCore
         return true;
     }
 
-    private static bool HoldsConfiguration(LogEntry[] entries)
+    private static bool HoldsConfiguration(ReadOnlySpan<LogEntry> entries)
     {
         foreach (var entry in entries)
         {

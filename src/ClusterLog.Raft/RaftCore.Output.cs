@@ -4,7 +4,8 @@ namespace ClusterLog.Raft;
 
 internal sealed partial class RaftCore
 {
-    private RaftOutput _output = new();
+    // Null from when one is taken until it is given back, or the next is needed.
+    private RaftOutput? _output;
     private bool _flushDue;
     private bool _isCommitDue;
     private ulong _issuedSequence;
@@ -25,15 +26,12 @@ internal sealed partial class RaftCore
             || IsHardStateChanged
             || _toldState != (Role, Leader, Term)
             || !ReferenceEquals(_toldConfiguration, Configuration)
-            || _output.Entries.Count > 0
-            || _output.Messages.Count > 0
-            || _output.MessagesAfterDurable.Count > 0
-            || _output.HasRare;
+            || _output is { HasAny: true };
 
     /// <summary>True when the disk has confirmed nothing for an election timeout, though something waits for it.</summary>
     public bool IsStorageStalled => _ticksWithoutDurable >= _options.ElectionTicks;
 
-    private RaftOutput Output => _output;
+    private RaftOutput Output => _output ??= new RaftOutput();
 
     private bool IsHardStateChanged => Term != _writtenTerm || _vote != _writtenVote
         || ConfigurationIndex != _writtenConfigurationIndex;
@@ -60,8 +58,8 @@ internal sealed partial class RaftCore
         }
 
         (_flushDue, _isCommitDue) = (false, false);
-        var output = _output;
-        _output = new RaftOutput();
+        var output = Output;
+        _output = null;
         output.Commit = Commit;
         output.StateChanged = _toldState != (Role, Leader, Term);
         output.ConfigurationChanged = !ReferenceEquals(_toldConfiguration, Configuration);
@@ -86,6 +84,19 @@ internal sealed partial class RaftCore
         RememberWritten();
         return output;
     }
+
+    /// <summary>
+    /// Takes back the output that was taken last, to fill it again: the caller keeps neither it nor one of its lists. Who
+    /// does not give it back costs a new one.
+    /// </summary>
+    public void Reuse(RaftOutput output)
+    {
+        output.Clear();
+        _output ??= output;
+    }
+
+    /// <summary>Lets go of the room that busier turns have left.</summary>
+    public void TrimExcess() => _output = _output is { HasAny: true } ? _output : null;
 
     /// <summary>
     /// The hint that may stand beside entries or a snapshot: a write torn between the two must not leave a commit index
@@ -200,7 +211,8 @@ internal sealed partial class RaftCore
             return false;
         }
 
-        var entries = new List<LogEntry>();
+        // The messages keep it. Room for one: it is where entries come one by one that the rest would count.
+        var entries = new List<LogEntry>(1);
         if (_log.TryRead(member.Next, _log.LastIndex, _options.AppendBytesMax, entries))
         {
             shared = entries;

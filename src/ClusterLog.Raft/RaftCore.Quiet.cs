@@ -27,9 +27,7 @@ internal sealed partial class RaftCore
 
     private bool IsDiskIdle
         => _durableSequence == _issuedSequence
-            && _output.Entries.Count == 0
-            && _output.MessagesAfterDurable.Count == 0
-            && _output.Snapshot is null
+            && _output is null or { Entries.Count: 0, MessagesAfterDurable.Count: 0, Snapshot: null }
             && !IsHardStateChanged;
 
     private void Wake()

@@ -5,7 +5,8 @@ namespace ClusterLog.Raft;
 /// hands <see cref="HardState"/>, <see cref="Snapshot"/> and <see cref="Entries"/> to the disk, in that order (a crash
 /// between them may keep any prefix) and before anything of a later turn; sends <see cref="Messages"/> at once, beside
 /// the write; and when the write is durable gives <see cref="Token"/> back and sends
-/// <see cref="MessagesAfterDurable"/>.
+/// <see cref="MessagesAfterDurable"/>. A driver that has copied what it keeps may give the output back, by
+/// <see cref="RaftCore.Reuse"/>.
 /// </summary>
 internal sealed class RaftOutput
 {
@@ -67,9 +68,10 @@ internal sealed class RaftOutput
     /// <summary>True when the active configuration has changed in this turn, or when a core has just started.</summary>
     public bool ConfigurationChanged { get; set; }
 
-    /// <summary>True when there is anything that most turns do not bring.</summary>
-    internal bool HasRare
-        => Snapshot is not null || _loads is not null || _snapshotsWanted is not null
+    /// <summary>True when inputs have put anything here.</summary>
+    internal bool HasAny
+        => Entries.Count > 0 || Messages.Count > 0 || MessagesAfterDurable.Count > 0
+            || Snapshot is not null || _loads is not null || _snapshotsWanted is not null
             || _reads is not null || _failedReads is not null;
 
     internal void AddLoad(LoadRequest request) => (_loads ??= []).Add(request);
@@ -79,6 +81,17 @@ internal sealed class RaftOutput
     internal void AddRead(ReadAnswer answer) => (_reads ??= []).Add(answer);
 
     internal void AddFailedRead(ulong context) => (_failedReads ??= []).Add(context);
+
+    /// <summary>Makes it as a new one, but for the room in the lists that most turns need.</summary>
+    internal void Clear()
+    {
+        Entries.Clear();
+        Messages.Clear();
+        MessagesAfterDurable.Clear();
+        (HardState, Snapshot, Token) = (null, null, null);
+        (_loads, _snapshotsWanted, _reads, _failedReads) = (null, null, null, null);
+        (Commit, StateChanged, ConfigurationChanged) = (LogIndex.Zero, false, false);
+    }
 
     private static IReadOnlyList<T> NoneOf<T>() => [];
 }

@@ -7,10 +7,10 @@ namespace ClusterLog.Raft.Tests;
 public sealed class GarbageTests
 {
     /// <summary>
-    /// The entry; two outputs with their lists; to each follower an append with it and one that tells the commit; and the
-    /// two responses, which are the test's.
+    /// The entry; to each follower an append with it, in a list that they share, and one that tells the commit; and the
+    /// two responses and what the log allocates for a read, which are the test's.
     /// </summary>
-    private const int CommitBytesMax = 1_600;
+    private const int CommitBytesMax = 700;
 
     [Theory]
     [InlineData(100)]
@@ -29,12 +29,31 @@ public sealed class GarbageTests
         Assert.InRange(allocated, 1, CommitBytesMax);
     }
 
+    [Fact]
+    public void Reuse_AfterTheNextOutputHasBegun_LosesNothingAndRepeatsNothing()
+    {
+        var single = new SingleCore();
+        var taken = single.Lead();
+        single.Core.Propose(EntryKind.Data, 1, 0, new byte[1], out var entry);
+        single.Core.Reuse(taken);
+        single.Core.TrimExcess();
+        var next = single.Core.TakeOutput();
+        Assert.Same(entry, Assert.Single(next.Entries));
+
+        single.Core.Reuse(next);
+        Assert.False(single.Core.HasOutput);
+        Assert.Same(next, single.Core.TakeOutput());
+        Assert.True(next is { Token: null, HardState: null, Entries: [], Messages: [], MessagesAfterDurable: [] });
+    }
+
     private static void Commit(SingleCore single, RaftOutput output)
     {
         var (core, last) = (single.Core, single.Log.LastIndex);
+        var token = output.Token!.Value;
+        core.Reuse(output);
         core.Step(new AppendResponse(SingleCore.Id(2), SingleCore.Id(1), core.Term, last, false, LogIndex.Zero, Term.Zero));
         core.Step(new AppendResponse(SingleCore.Id(3), SingleCore.Id(1), core.Term, last, false, LogIndex.Zero, Term.Zero));
-        core.Durable(output.Token!.Value);
-        core.TakeOutput();
+        core.Durable(token);
+        core.Reuse(core.TakeOutput());
     }
 }
