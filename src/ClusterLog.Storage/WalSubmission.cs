@@ -7,26 +7,25 @@ namespace ClusterLog.Storage;
 /// What one shard hands to the WAL lane in one turn: the writes of all its active groups, in order. Filled by the
 /// shard, then owned by the lane until <see cref="IStorageCompletion"/> is told, then reusable by the shard.
 /// </summary>
-internal sealed class WalSubmission : IDisposable
+internal sealed class WalSubmission(IStorageCompletion completion) : IDisposable
 {
-    private readonly List<GroupWrite> _writes;
-    private PayloadHold _held = new();
+    private readonly List<GroupWrite> _writes = [];
+    private readonly PayloadHold _held = new();
 
-    /// <param name="completion">Told when it is on disk.</param>
-    /// <param name="writes">How many there is room for at first: one takes more memory than all else of a submission.</param>
-    public WalSubmission(IStorageCompletion completion, int writes = 0)
-    {
-        Completion = completion;
-        _writes = new List<GroupWrite>(writes);
-    }
+    // The entries of each write, at its position; those behind the last write are empty, and wait for the next use.
+    private readonly List<List<LogEntry>> _entries = [];
 
-    public IStorageCompletion Completion { get; }
+    /// <summary>Told when it is on disk.</summary>
+    public IStorageCompletion Completion => completion;
+
+    /// <summary>How many entries all writes were added with.</summary>
+    public int EntryCount { get; private set; }
 
     /// <summary>The writes, one per group and turn, in the order in which they must be found after a crash.</summary>
     /// <remarks>For reading only. A list, since the enumerator of an interface is an object, and large for these.</remarks>
     public List<GroupWrite> Writes => _writes;
 
-    /// <summary>Adds a write, and keeps the payloads of its entries until it is done.</summary>
+    /// <summary>Adds a write, and keeps the payloads of its entries until it is done. The list of entries is copied.</summary>
     public void Add(in GroupWrite write)
     {
         for (var i = 0; i < write.Entries.Count; i++)
@@ -34,7 +33,15 @@ internal sealed class WalSubmission : IDisposable
             _held.Add(write.Entries[i]);
         }
 
-        _writes.Add(write);
+        if (_entries.Count == _writes.Count)
+        {
+            _entries.Add([]);
+        }
+
+        var entries = _entries[_writes.Count];
+        entries.AddRange(write.Entries);
+        EntryCount += entries.Count;
+        _writes.Add(write with { Entries = entries });
     }
 
     /// <summary>Takes out what a write holds, of a group that was removed since; it is told as the others. By the lane.</summary>
@@ -44,11 +51,17 @@ internal sealed class WalSubmission : IDisposable
     /// <summary>All is written: nobody reads the entries' payloads here any more. By the lane.</summary>
     public void Dispose() => _held.Dispose();
 
+    /// <summary>Empties it for another turn, once it is durable: what was read of <see cref="Writes"/> is void.</summary>
     public void Clear()
     {
-        _held.Dispose();
-        _held = new PayloadHold();
+        _held.Clear();
+        for (var i = 0; i < _writes.Count; i++)
+        {
+            _entries[i].Clear();
+        }
+
         _writes.Clear();
+        EntryCount = 0;
     }
 }
 

@@ -10,10 +10,10 @@ namespace ClusterLog.Storage.Tests;
 public sealed class GarbageTests : IStorageCompletion
 {
     /// <summary>
-    /// The entry and its submission, as a shard makes them; what the lane and the segment writer keep of it until it is
+    /// The entry, and the list that the test hands it over in; what the lane and the segment writer keep of it until it is
     /// written; and a share of the files that are begun now and then.
     /// </summary>
-    private const int WriteBytesMax = 1_300;
+    private const int WriteBytesMax = 520;
 
     private int _durable;
 
@@ -39,7 +39,8 @@ public sealed class GarbageTests : IStorageCompletion
             NullLoggerFactory.Instance);
         var log = engine.OpenLog(new GroupId(1));
         var payload = new byte[bytes];
-        Assert.InRange(Garbage.BytesPerCall(() => Write(engine, log, payload), calls: 200), 1, WriteBytesMax);
+        using var submission = new WalSubmission(this);
+        Assert.InRange(Garbage.BytesPerCall(() => Write(engine, log, submission, payload), calls: 200), 1, WriteBytesMax);
         Assert.Equal(400, _durable);
         engine.Close();
     }
@@ -48,12 +49,14 @@ public sealed class GarbageTests : IStorageCompletion
 
     void IStorageCompletion.OnFailed(WalSubmission submission, Exception error) => Assert.Fail(error.Message);
 
-    private void Write(StorageEngine engine, PartitionLog log, byte[] payload)
+    private static void Write(StorageEngine engine, PartitionLog log, WalSubmission submission, byte[] payload)
     {
         var entry = new LogEntry(log.LastIndex.Next, new Term(1), EntryKind.Data, log.NextOffset, 1, 0, payload);
         log.Append([entry]);
-        engine.Submit(Submissions.Of(this, log.Group.Value, entry));
+        submission.Add(new GroupWrite(log.Group, null, [entry], default, null));
+        engine.Submit(submission);
         RunAll(engine);
+        submission.Clear();
         log.CommitTo(entry.Index);
         RunAll(engine);
         log.EvictOld();

@@ -10,6 +10,25 @@ internal static class PayloadEntries
         PayloadSlice.Of(entry.Payload) is null ? entry : entry with { Payload = entry.Payload.ToArray() };
 
     /// <summary>
+    /// For somebody who may take long: the entries, with memory of their own for those that lie where it is crowded, since a
+    /// few payloads that stay would keep whole blocks. Null where none does.
+    /// </summary>
+    public static LogEntry[]? CopyCrowded(this IReadOnlyList<LogEntry> entries)
+    {
+        LogEntry[]? copies = null;
+        for (var i = 0; i < entries.Count; i++)
+        {
+            if (PayloadSlice.Of(entries[i].Payload) is { IsCrowded: true })
+            {
+                copies ??= [.. entries];
+                copies[i] = entries[i].WithOwnPayload();
+            }
+        }
+
+        return copies;
+    }
+
+    /// <summary>
     /// Whoever had entries that came from outside has done with them: those that no log has taken are nobody's, and their
     /// memory may be used again.
     /// </summary>

@@ -3,7 +3,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Storage.Payloads;
 
 /// <summary>
-/// Keeps the payloads of entries that are taken off their shard, until whoever took them is done: a write, a message, a
+/// Keeps the payloads of entries that are taken off their shard, until whoever took them is done: a write, a
 /// reply. Filled on the shard's thread, while the log's tail still has the entries, or while they are new. Never to dispose
 /// of it costs only that their memory is not used again. One thread at a time; to dispose of it again does nothing.
 /// </summary>
@@ -38,29 +38,17 @@ internal sealed class PayloadHold : IDisposable
         }
     }
 
-    /// <summary>
-    /// Keeps the payloads of entries for somebody who may take long. Where memory is crowded they are copied instead: a few
-    /// payloads that stay would keep whole blocks.
-    /// </summary>
+    /// <summary>Keeps the payloads of entries for somebody who may take long; see <see cref="PayloadEntries.CopyCrowded"/>.</summary>
     /// <returns>The entries to use: those given, or copies of them.</returns>
     public IReadOnlyList<LogEntry> AddForLong(IReadOnlyList<LogEntry> entries)
     {
-        LogEntry[]? copies = null;
-        for (var i = 0; i < entries.Count; i++)
+        var kept = entries.CopyCrowded() ?? entries;
+        for (var i = 0; i < kept.Count; i++)
         {
-            var entry = entries[i];
-            if (PayloadSlice.Of(entry.Payload) is { IsCrowded: true })
-            {
-                copies ??= [.. entries];
-                copies[i] = entry.WithOwnPayload();
-            }
-            else
-            {
-                Add(entry);
-            }
+            Add(kept[i]);
         }
 
-        return copies ?? entries;
+        return kept;
     }
 
     /// <inheritdoc/>
@@ -73,6 +61,14 @@ internal sealed class PayloadHold : IDisposable
 
         _first?.GiveBack();
         _more?.ForEach(static slice => slice.GiveBack());
-        (_first, _last, _more) = (null, null, null);
+        _more?.Clear();
+        (_first, _last) = (null, null);
+    }
+
+    /// <summary>Gives back what it keeps, and takes others from now on. Only for one that nobody else can dispose of.</summary>
+    public void Clear()
+    {
+        Dispose();
+        Volatile.Write(ref _isDisposed, 0);
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests.Payloads;
 
@@ -216,6 +217,27 @@ public sealed class PayloadMemoryTests
         hold.Dispose();
         Assert.Equal(BlockBytes, _memory.FreeBytes);
         Assert.Throws<ObjectDisposedException>(() => hold.Add(entries[0]));
+    }
+
+    [Fact]
+    public void Submission_UsedAgain_HoldsItsOwnCopyOfTheNewWritesOnly()
+    {
+        var submission = new WalSubmission(new Completion());
+        for (var use = 0; use < 2; use++)
+        {
+            var entries = FillBlock();
+            PayloadSlice[] tail = [.. entries.Select(Share)];
+            List<LogEntry> given = [.. entries];
+            submission.Add(new GroupWrite(new GroupId(1), null, given, default, null));
+            given.Clear();
+            Array.ForEach(tail, static slice => slice.GiveBack());
+
+            Assert.Equal(entries, Assert.Single(submission.Writes).Entries);
+            Assert.DoesNotContain(tail, static slice => slice.IsGone);
+            submission.Dispose();
+            Assert.All(tail, static slice => Assert.True(slice.IsGone));
+            submission.Clear();
+        }
     }
 
     [Fact]
