@@ -95,7 +95,7 @@ internal sealed class TurnedPartition : IDisposable, IMeterFactory, IReplicaTran
         _shard.Inbox.Post(work);
         while (_shard.Inbox.TryTake(out var next))
         {
-            _shard.Run(next!);
+            _shard.Run(next);
             _shard.EndTurn();
             while (_storage.Files.RunOnce() | _storage.Lane.RunOnce())
             {

@@ -39,7 +39,7 @@ internal sealed class PeerEvents : IPeerEvents
 
     public void OnHello(PeerHello hello) => Greeted(hello);
 
-    public void OnMessage(GroupId group, RaftMessage message) => _shards.Post(group, new MessageWork(group, message));
+    public void OnMessage(GroupId group, RaftMessage message) => _shards.Deliver(group, message);
 
     public void OnPeerUp(ReplicaId peer)
     {

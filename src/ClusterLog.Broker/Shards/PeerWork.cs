@@ -6,9 +6,10 @@ namespace ClusterLog.Broker.Shards;
 
 /// <summary>
 /// A message from a peer's replica. Messages for groups that this broker does not hold
-/// (yet) are dropped, and so are entries for which there is no room: Raft repeats.
+/// (yet) are dropped, and so are entries for which there is no room: Raft repeats. A value, for there are several
+/// for each batch: see <see cref="PostedWork"/>.
 /// </summary>
-internal sealed class MessageWork(GroupId group, RaftMessage message) : IShardWork
+internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShardWork
 {
     public void Run(Shard shard)
     {

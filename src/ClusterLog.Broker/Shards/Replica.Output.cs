@@ -9,6 +9,9 @@ internal sealed partial class Replica
     /// <summary>Outputs whose token the disk has not confirmed, oldest first. Bounded by the core's byte windows.</summary>
     private readonly Queue<PendingWrite> _pendingWrites = new();
 
+    /// <summary>The messages that wait with them, in the same order. Invariant: as many as their counts add up to.</summary>
+    private readonly Queue<RaftMessage> _pendingMessages = new();
+
     /// <summary>Step 10: takes the core's outputs until it has none, adding what must be written to the turn's submission.</summary>
     public void EndTurn(WalSubmission submission)
     {
@@ -23,7 +26,7 @@ internal sealed partial class Replica
     }
 
     /// <summary>Step 11: one write is on disk; the core counts it and what waited for it leaves.</summary>
-    public void OnDurable(PendingWrite written)
+    public void OnDurable(DurableToken written)
     {
         if (IsStopped)
         {
@@ -34,7 +37,7 @@ internal sealed partial class Replica
         while (_pendingWrites.TryDequeue(out var pending))
         {
             Release(pending);
-            if (ReferenceEquals(pending, written))
+            if (pending.Token == written)
             {
                 break;
             }
@@ -55,7 +58,11 @@ internal sealed partial class Replica
             Install(snapshot);
         }
 
-        Send(output.Messages);
+        foreach (var message in output.Messages)
+        {
+            Send(message);
+        }
+
         AwaitDisk(output, submission);
         foreach (var load in output.Loads)
         {
@@ -80,13 +87,16 @@ internal sealed partial class Replica
         Log.CommitTo(output.Commit);
         _toApply = output.Commit;
         AnswerReads(output);
+        _core.Reuse(output);
         ApplyCommitted();
     }
 
     /// <summary>The group has fallen quiet: lets go of the room that its busier times have left.</summary>
     public void TrimExcess()
     {
+        _core.TrimExcess();
         _pendingWrites.TrimExcess();
+        _pendingMessages.TrimExcess();
         _proposals.TrimExcess();
     }
 
@@ -100,13 +110,18 @@ internal sealed partial class Replica
         // The first write of an identity that took over another's log says whose log it is from now on.
         var hardState = output.HardState ?? (_isIdentityUnwritten ? _core.PendingHardState : null);
         var writes = hardState is not null || output.Snapshot is not null || output.Entries.Count > 0;
-        var pending = new PendingWrite(this, output, token, writes);
+        var pending = new PendingWrite(token, output.MessagesAfterDurable.Count, writes);
+        foreach (var message in output.MessagesAfterDurable)
+        {
+            _pendingMessages.Enqueue(message);
+        }
+
         if (writes)
         {
             _isIdentityUnwritten = false;
             submission.Add(
                 new GroupWrite(
-                    Group, hardState, output.Entries, token, pending, output.Snapshot, Machine.MaySyncLater(output.Entries)));
+                    Group, hardState, output.Entries, token, this, output.Snapshot, Machine.MaySyncLater(output.Entries)));
             _pendingWrites.Enqueue(pending);
         }
         else if (_pendingWrites.Count > 0)
@@ -122,20 +137,18 @@ internal sealed partial class Replica
     private void Release(PendingWrite pending)
     {
         _core.Durable(pending.Token);
-        Send(pending.Output.MessagesAfterDurable);
+        for (var i = 0; i < pending.MessageCount; i++)
+        {
+            Send(_pendingMessages.Dequeue());
+        }
+
         if (Leads && pending.Token.Term == _core.Term)
         {
             _proposals.OnDurable(pending.Token.LastIndex);
         }
     }
 
-    private void Send(List<RaftMessage> messages)
-    {
-        foreach (var message in messages)
-        {
-            _shard.Services.Peers.Send(message.To, Group, message);
-        }
-    }
+    private void Send(RaftMessage message) => _shard.Services.Peers.Send(message.To, Group, message);
 
     /// <summary>Reads, off the shard, entries that have left memory, for a follower that is far behind.</summary>
     private void Load(LoadRequest request)

@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.Shards;
 /// groups that were active in it, and lets the peers' messages leave beside that write. No locks: everything that
 /// belongs to its groups is touched only here. Driven by <see cref="ShardLoop"/>, or by hand in a simulation.
 /// </summary>
-internal sealed partial class Shard : IStorageCompletion
+internal sealed partial class Shard
 {
     /// <summary>
     /// The most leaders of a shard that begin, in one tick, to hand over to the replica that is preferred. Each is an
@@ -111,7 +111,8 @@ internal sealed partial class Shard : IStorageCompletion
     }
 
     /// <summary>Steps 8 and 9 of the way of a produce: one piece of work.</summary>
-    public void Run(IShardWork work)
+    public void Run<TWork>(TWork work)
+        where TWork : IShardWork
     {
         _touched = null;
         try
@@ -209,7 +210,7 @@ internal sealed partial class Shard : IStorageCompletion
         Inbox.Close();
         while (Inbox.TryTake(out var work))
         {
-            work!.Abandon();
+            work.Abandon();
         }
 
         foreach (var replica in _replicas.Values)

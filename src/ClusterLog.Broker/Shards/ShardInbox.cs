@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.Shards;
 /// </summary>
 internal sealed class ShardInbox
 {
-    private readonly Channel<IShardWork> _works = Channel.CreateUnbounded<IShardWork>(
+    private readonly Channel<PostedWork> _works = Channel.CreateUnbounded<PostedWork>(
         new UnboundedChannelOptions { SingleReader = true });
 
     private volatile bool _isClosed;
@@ -28,26 +28,15 @@ internal sealed class ShardInbox
     public bool IsFinished => _isClosed && !HasWork;
 
     /// <summary>Posts work; false once the shard has stopped, when nobody will run it.</summary>
-    public bool Post(IShardWork work)
-    {
-        if (work.IsLong)
-        {
-            Interlocked.Increment(ref _longWorks);
-        }
+    public bool Post(IShardWork work) => Add(new PostedWork(work, default));
 
-        if (!_works.Writer.TryWrite(work))
-        {
-            return false;
-        }
+    /// <summary>The same for a peer's message.</summary>
+    public bool Post(MessageWork message) => Add(new PostedWork(null, message));
 
-        Changed();
-        return true;
-    }
-
-    public bool TryTake(out IShardWork? work)
+    public bool TryTake(out PostedWork work)
     {
         var isTaken = _works.Reader.TryRead(out work);
-        if (isTaken && work!.IsLong)
+        if (isTaken && work.IsLong)
         {
             Interlocked.Decrement(ref _longWorks);
         }
@@ -61,5 +50,21 @@ internal sealed class ShardInbox
         _works.Writer.TryComplete();
         _isClosed = true;
         Changed();
+    }
+
+    private bool Add(PostedWork work)
+    {
+        if (work.IsLong)
+        {
+            Interlocked.Increment(ref _longWorks);
+        }
+
+        if (!_works.Writer.TryWrite(work))
+        {
+            return false;
+        }
+
+        Changed();
+        return true;
     }
 }

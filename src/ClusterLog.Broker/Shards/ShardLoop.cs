@@ -92,7 +92,7 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
         var works = 0;
         while (works < WorksPerTurnMax && !(isBorrowed && _shard.Inbox.HasLongWork) && _shard.Inbox.TryTake(out var work))
         {
-            _shard.Run(work!);
+            _shard.Run(work);
             works++;
         }
 

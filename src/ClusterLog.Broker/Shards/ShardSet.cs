@@ -31,6 +31,9 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
     /// <inheritdoc/>
     public bool Post(GroupId group, IShardWork work) => InboxOf(group).Post(work);
 
+    /// <summary>Posts a peer's message to the shard of its group; dropped once the broker has stopped its shards.</summary>
+    public void Deliver(GroupId group, RaftMessage message) => InboxOf(group).Post(new MessageWork(group, message));
+
     public void PostToAll(IShardWork work)
     {
         foreach (var loop in _loops)

@@ -10,10 +10,10 @@ namespace ClusterLog.Broker.Tests.ByHand;
 public sealed class GarbageTests : IDisposable
 {
     /// <summary>
-    /// Of all three replicas: the work with its reply, the entry, the outputs of the cores, messages, submissions, and what
-    /// waits for them.
+    /// Of all three replicas: the work with its reply, the entry and its slice, the appends and their responses, and a share
+    /// of the writes to segments.
     /// </summary>
-    private const int ProduceBytesMax = 7_000;
+    private const int ProduceBytesMax = 2_400;
 
     /// <summary>The question and its answer, with the list of entries and what holds their memory.</summary>
     private const int FetchBytesMax = 500;

@@ -121,7 +121,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         any |= Archive.Answer();
         while (Shard.Inbox.TryTake(out var work))
         {
-            Shard.Run(work!);
+            Shard.Run(work);
             any = true;
         }
 

@@ -139,7 +139,7 @@ internal sealed class HandCluster : IDisposable
                 any = true;
                 if (IsConnected(frame.From, frame.To))
                 {
-                    _brokers[frame.To].Post(frame.Group, new MessageWork(frame.Group, frame.Message));
+                    _brokers[frame.To].Shard.Inbox.Post(new MessageWork(frame.Group, frame.Message));
                 }
             }
 

@@ -96,7 +96,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
         {
             while (Shard.Inbox.TryTake(out var work))
             {
-                Run(work!);
+                Run(work);
             }
 
             Run(new TickWork(maintains: ++_ticks % 10 == 0));

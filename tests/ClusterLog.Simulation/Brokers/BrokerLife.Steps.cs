@@ -54,13 +54,13 @@ internal sealed partial class BrokerLife
         {
             while (life.Shard.Inbox.TryTake(out var work))
             {
-                if (work is Shard.DurableWork durable)
+                if (work.Work is ShardWrites.DurableWork durable)
                 {
                     life._world.OnDurable(life._broker, durable.Submission, life._isWalSynced);
                 }
 
                 var replicas = life.Shard.Replicas.Count;
-                life.Shard.Run(work!);
+                life.Shard.Run(work);
                 if (life.Shard.Replicas.Count != replicas)
                 {
                     life._world.OnReplicasChanged(life._broker);

@@ -30,7 +30,7 @@ internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
         foreach (var write in submission.Writes)
         {
             // A replica that has stopped, or made way for another of its group, no longer counts on its writes.
-            var writer = ((PendingWrite)write.Context!).Replica;
+            var writer = (Replica)write.Context!;
             foreach (var probe in _probes[broker.Id])
             {
                 if (ReferenceEquals(probe.Replica, writer))
