@@ -26,7 +26,7 @@ internal sealed partial class PeerConnection
     private async Task ProcessSendingAsync()
     {
         var output = _context.Transport.Output;
-        var frames = new List<OutboundFrame>();
+        var frames = new OutboundFrames();
         using var writer = new PeerFrameWriter(_hasChecksums);
         try
         {
@@ -54,13 +54,13 @@ internal sealed partial class PeerConnection
         finally
         {
             // What was taken and will not be written any more.
-            frames.ForEach(static frame => frame.Held?.Dispose());
+            frames.Clear();
         }
     }
 
     /// <summary>Encodes frames into the output's memory, from where on nobody needs their payloads.</summary>
     private (int Messages, long Bytes) Write(
-        PeerFrameWriter writer, List<OutboundFrame> frames, ref int next, ref long room)
+        PeerFrameWriter writer, OutboundFrames frames, ref int next, ref long room)
     {
         var messages = 0;
         long written = 0;
@@ -68,7 +68,7 @@ internal sealed partial class PeerConnection
         {
             var frame = frames[next++];
             written += writer.Write(_context.Transport.Output, frame.Group, frame.Content);
-            frame.Held?.Dispose();
+            frames.LetGoBefore(next);
             room += frame.SizeBytes;
             messages += frame.Content is RaftMessage ? 1 : 0;
         }

@@ -135,14 +135,9 @@ internal sealed partial class PeerConnection : IDisposable
             _counters.CountDroppedOutboundFull();
             PeerLog.FrameTooLarge(_logger, message.GetType().Name, group, Peer, size, _mesh.Options.PeerFrameBytesMax);
         }
-        else
+        else if (!_outbound.TryAdd(OutboundFrame.Of(group, message, size), isControl: false))
         {
-            var frame = OutboundFrame.Of(group, message, size);
-            if (!_outbound.TryAdd(frame, isControl: false))
-            {
-                frame.Held?.Dispose();
-                _counters.CountDroppedOutboundFull();
-            }
+            _counters.CountDroppedOutboundFull();
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class PeerOutbound
     private readonly long _bytesMax;
     private readonly long _controlBytesMax;
     private readonly LoopSignal _news = new();
-    private List<OutboundFrame> _waiting = [];
+    private OutboundFrames _waiting = new();
     private long _bytes;
     private bool _hasUnflushed;
     private bool _isClosed;
@@ -44,8 +44,8 @@ internal sealed class PeerOutbound
                 return false;
             }
 
-            _bytes += frame.SizeBytes;
             _waiting.Add(frame);
+            _bytes += frame.SizeBytes;
             Volatile.Write(ref _hasUnflushed, true);
             return true;
         }
@@ -64,7 +64,7 @@ internal sealed class PeerOutbound
     public ValueTask WaitAsync() => _news.WaitAsync();
 
     /// <summary>Takes all frames that wait, and leaves the list given in their place.</summary>
-    public List<OutboundFrame> Take(List<OutboundFrame> empty)
+    public OutboundFrames Take(OutboundFrames empty)
     {
         lock (_lock)
         {
@@ -90,7 +90,6 @@ internal sealed class PeerOutbound
         lock (_lock)
         {
             _isClosed = true;
-            _waiting.ForEach(static frame => frame.Held?.Dispose());
             _waiting.Clear();
         }
 

@@ -16,6 +16,9 @@ internal static class RaftMessageReader
     private const int EntryFieldCount = 7;
     private const int ConfigurationFieldCount = 2;
 
+    // The header of its array, and a byte for each field.
+    private const int EntryBytesMin = 1 + EntryFieldCount;
+
     /// <summary>The fields of a message of this type, the type itself counted; 0 for no Raft message.</summary>
     public static int FieldCount(PeerFrameType type) => HeaderFieldCount + type switch
     {
@@ -79,7 +82,12 @@ internal static class RaftMessageReader
         var previousTerm = ReadTerm(ref reader);
         var commit = ReadIndex(ref reader);
         var count = reader.ReadArrayHeader();
-        var entries = new List<LogEntry>(Math.Min(count, 1024));
+        if (count > reader.Remaining / EntryBytesMin)
+        {
+            reader.Fail($"the bytes of {count} entries", $"{reader.Remaining}");
+        }
+
+        var entries = reader.Ok && count > 0 ? new LogEntry[count] : [];
         var (index, offset) = (previous.Value, -1L);
         for (var i = 0; i < count && reader.Ok; i++)
         {
@@ -94,7 +102,7 @@ internal static class RaftMessageReader
             }
 
             offset = entry.NextOffset;
-            entries.Add(entry);
+            entries[i] = entry;
         }
 
         return new AppendRequest(from, to, term, previous, previousTerm, commit, entries);
