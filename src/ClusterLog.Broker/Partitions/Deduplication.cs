@@ -10,7 +10,8 @@ namespace ClusterLog.Broker.Partitions;
 /// </summary>
 internal sealed class Deduplication
 {
-    private readonly Dictionary<long, List<ProduceWork>> _pending = [];
+    // For each producer the ends of a chain through ProduceWork.NextOfProducer.
+    private readonly Dictionary<long, (ProduceWork Oldest, ProduceWork Newest)> _pending = [];
     private readonly ProducerTable _committed;
 
     public Deduplication(ProducerTable committed)
@@ -26,8 +27,7 @@ internal sealed class Deduplication
         }
 
         var known = _committed.Find(batch.ProducerId);
-        var pending = _pending.GetValueOrDefault(batch.ProducerId);
-        var last = pending is { Count: > 0 } ? pending[^1] : null;
+        var (oldest, last) = _pending.GetValueOrDefault(batch.ProducerId);
         if (last is null && known is null)
         {
             return batch.BaseSequence == 0
@@ -43,7 +43,7 @@ internal sealed class Deduplication
             return CheckNewEpoch(batch, epoch);
         }
 
-        if (FindPending(pending, batch) is { } first)
+        if (FindPending(oldest, batch) is { } first)
         {
             return SequenceCheck.Duplicate(first.BaseOffset, first);
         }
@@ -65,24 +65,22 @@ internal sealed class Deduplication
             return;
         }
 
-        if (!_pending.TryGetValue(work.Header.ProducerId, out var pending))
+        if (_pending.TryGetValue(work.Header.ProducerId, out var pending))
         {
-            _pending.Add(work.Header.ProducerId, pending = []);
+            pending.Newest.NextOfProducer = work;
         }
 
-        pending.Add(work);
+        _pending[work.Header.ProducerId] = (pending.Oldest ?? work, work);
     }
 
     /// <summary>A batch is committed, and so known to the <see cref="ProducerTable"/>.</summary>
     public void OnCommitted(long producerId)
     {
-        if (_pending.TryGetValue(producerId, out var pending))
+        if (_pending.Remove(producerId, out var pending) && pending.Oldest.NextOfProducer is { } next)
         {
-            pending.RemoveAt(0);
-            if (pending.Count == 0)
-            {
-                _pending.Remove(producerId);
-            }
+            // Else one that has outlived a collection would keep all that come after it.
+            pending.Oldest.NextOfProducer = null;
+            _pending.Add(producerId, (next, pending.Newest));
         }
     }
 
@@ -121,14 +119,9 @@ internal sealed class Deduplication
             $"Producer {batch.ProducerId} epoch {batch.ProducerEpoch}: expected sequence {next}, found {batch.BaseSequence}.");
     }
 
-    private static ProduceWork? FindPending(List<ProduceWork>? pending, in RecordBatchHeader batch)
+    private static ProduceWork? FindPending(ProduceWork? oldest, in RecordBatchHeader batch)
     {
-        if (pending is null)
-        {
-            return null;
-        }
-
-        foreach (var work in pending)
+        for (var work = oldest; work is not null; work = work.NextOfProducer)
         {
             // A producer that has gone on to a new epoch counts from 0 again: the same sequence is another batch then.
             if (work.Header.ProducerEpoch == batch.ProducerEpoch

@@ -94,6 +94,9 @@ internal sealed class ProduceWork : Proposal, IShardWork
     /// <summary>Set where the batch is a retry of one that stands in the log already.</summary>
     public bool IsDuplicate { get; set; }
 
+    /// <summary>For <see cref="Deduplication"/>: the batch that its producer has appended next, while neither is committed.</summary>
+    public ProduceWork? NextOfProducer { get; set; }
+
     public override bool CompletesWhenDurableHere => Acks == Acks.Leader;
 
     /// <summary>An idempotent producer asks again without harm, so it is told to; another must not be led to believe so.</summary>
