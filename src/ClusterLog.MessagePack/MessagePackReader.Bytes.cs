@@ -30,6 +30,21 @@ internal ref partial struct MessagePackReader
         return text;
     }
 
+    /// <summary>As <see cref="ReadString"/>, for text that comes often: it is taken from <see cref="Names"/> where it can be.</summary>
+    public string ReadName()
+    {
+        if (Names is not null
+            && TryPeekPayload(MessagePackType.String, out var header)
+            && header.ValueSize <= _reader.UnreadSpan.Length
+            && Names.Find(_reader.UnreadSpan.Slice(header.Size, (int)header.Length)) is { } name)
+        {
+            _reader.Advance(header.ValueSize);
+            return name;
+        }
+
+        return ReadString();
+    }
+
     /// <summary>Reads text, or null where nil stands. Null in a failed reader.</summary>
     public string? ReadStringOrNil()
     {

@@ -37,6 +37,9 @@ internal ref partial struct MessagePackReader
     /// <summary>How the reads so far went.</summary>
     public MessagePackStatus Status { get; private set; }
 
+    /// <summary>Where <see cref="ReadName"/> finds strings that were made before; null where each is made anew.</summary>
+    public NameCache? Names { get; init; }
+
     /// <summary>Whether every read so far has succeeded.</summary>
     public readonly bool Ok => Status == MessagePackStatus.Ok;
 

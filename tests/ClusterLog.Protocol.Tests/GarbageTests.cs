@@ -13,13 +13,11 @@ namespace ClusterLog.Protocol.Tests;
 /// </summary>
 public sealed class GarbageTests : IDisposable
 {
-    /// <summary>The request itself, and its topic's name.</summary>
-    private const int ProduceRequestBytesMax = 150;
-
     /// <summary>The response, its partition with the topic's name, and the lists that hold both.</summary>
     private const int FetchResponseBytesMax = 450;
 
     private readonly FrameBuffer _scratch = new();
+    private readonly NameCache _names = new();
     private readonly ArrayBufferWriter<byte> _output = new(1 << 20);
 
     public void Dispose() => _scratch.Dispose();
@@ -38,12 +36,12 @@ public sealed class GarbageTests : IDisposable
     [Theory]
     [InlineData(100)]
     [InlineData(64 << 10)]
-    public void WriteAndReadAProduceRequest_OfAnySize_AllocatesTheRequestOnly(int bytes)
+    public void WriteAndReadAProduceRequest_OfAnySize_AllocatesNothing(int bytes)
     {
         var request = new ProduceRequest("topic", 0, Acks.All, 0, new ReadOnlySequence<byte>(Batch(bytes)));
         Assert.Equal(0, Garbage.BytesPerCall(() => Write(request)));
         var frame = Cut(_output.WrittenMemory);
-        Assert.InRange(Garbage.BytesPerCall(() => ReadRequest(frame)), 1, ProduceRequestBytesMax);
+        Assert.Equal(0, Garbage.BytesPerCall(() => ReadRequest(frame)));
     }
 
     [Theory]
@@ -65,9 +63,9 @@ public sealed class GarbageTests : IDisposable
         return builder.Build().ToArray();
     }
 
-    private static void ReadRequest(in ReadOnlySequence<byte> frame)
+    private void ReadRequest(in ReadOnlySequence<byte> frame)
     {
-        var reader = new MessagePackReader(frame);
+        var reader = new MessagePackReader(frame) { Names = _names };
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         Assert.True(RequestFrame.TryReadBody<ProduceRequest>(ref reader, header, out _));
     }

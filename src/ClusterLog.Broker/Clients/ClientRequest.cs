@@ -140,10 +140,13 @@ internal sealed class ClientRequest
     }
 
     public void Succeed<TResponse>(TResponse response)
-        where TResponse : IWireFields<TResponse>
+        where TResponse : IWireFields<TResponse> => SucceedWith(new SuccessReply<TResponse>(this, response));
+
+    /// <summary>The same with a reply to this request that is there already.</summary>
+    public void SucceedWith(Reply reply)
     {
         End(ErrorCode.None, string.Empty);
-        Connection.Replies.Add(new SuccessReply<TResponse>(this, response));
+        Connection.Replies.Add(reply);
     }
 
     /// <param name="leader">Who takes such requests, where another broker does and it is known.</param>

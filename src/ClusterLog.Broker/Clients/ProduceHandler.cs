@@ -41,7 +41,7 @@ internal sealed class ProduceHandler(ClientServices services)
         }
 
         request.Weigh(length);
-        var reply = new ProduceReply(services, request, length) { Traffic = services.Traffic.Of(partition.Topic) };
+        var reply = new ProduceReply(request, length) { Traffic = services.Traffic.Of(partition.Topic) };
         var batch = Copy(body);
         if (Check(partition, batch, out var header) is { IsValid: false } refused)
         {

@@ -1,13 +1,18 @@
+using System.Buffers;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Clients;
 
-/// <summary>Step 13: the waiting produce request is answered, and its bytes wait no more.</summary>
-internal sealed class ProduceReply(ClientServices services, ClientRequest request, int bytes) : IProduceReply
+/// <summary>
+/// Step 13: the waiting produce request is answered, and its bytes wait no more. Where it succeeds, this is also what waits to
+/// be written.
+/// </summary>
+internal sealed class ProduceReply(ClientRequest request, int bytes) : Reply(request), IProduceReply
 {
     private const int LeaderRetryMs = 20;
     private const int BusyRetryMs = 50;
@@ -15,48 +20,53 @@ internal sealed class ProduceReply(ClientServices services, ClientRequest reques
     /// <summary>Workers do something in that time; more would leave them without work when a short queue is full.</summary>
     private const int FullRetryMs = 100;
 
-    private ReportedBacklog? _backlog;
-    private IReadOnlyList<long> _offsets = [];
+    private ProduceResponse _response = new(BaseOffset: -1, Duplicate: false);
 
     public int RecordCount { get; set; }
 
     /// <summary>Where what was acknowledged is counted.</summary>
     public required TopicTraffic Traffic { get; init; }
 
+    private ClientServices Services => Request.Connection.Services;
+
     public void Succeed(long baseOffset, bool isDuplicate)
     {
-        services.BytesWaiting.Give(bytes);
-        services.Metrics.Produced(RecordCount, bytes);
+        Services.BytesWaiting.Give(bytes);
+        Services.Metrics.Produced(RecordCount, bytes);
         Traffic.Produced(RecordCount, bytes);
         if (isDuplicate)
         {
-            services.Metrics.ProduceDuplicate();
+            Services.Metrics.ProduceDuplicate();
         }
 
-        request.Succeed(new ProduceResponse(baseOffset, isDuplicate) { Backlog = _backlog, Offsets = _offsets });
+        _response = _response with { BaseOffset = baseOffset, Duplicate = isDuplicate };
+        Request.SucceedWith(this);
     }
 
-    public void Hold() => request.Shelve();
+    public void Hold() => Request.Shelve();
 
-    public void Tell(ReportedBacklog backlog) => _backlog = backlog;
+    public void Tell(ReportedBacklog backlog) => _response = _response with { Backlog = backlog };
 
     public void Tell(IReadOnlyList<long> offsets)
     {
-        _offsets = offsets;
-        services.Metrics.DuplicateRecords(offsets.Count(static offset => offset < 0));
+        _response = _response with { Offsets = offsets };
+        Services.Metrics.DuplicateRecords(offsets.Count(static offset => offset < 0));
     }
 
     public void Fail(ErrorCode code, string message)
     {
-        services.BytesWaiting.Give(bytes);
-        request.Fail(code, message, RetryAfterMs(code));
+        Services.BytesWaiting.Give(bytes);
+        Request.Fail(code, message, RetryAfterMs(code));
     }
 
     public void Redirect(string message, ReplicaId leader, Term term)
     {
-        services.BytesWaiting.Give(bytes);
-        request.Fail(ErrorCode.NotLeader, message, leader: services.HintOf(leader, term));
+        Services.BytesWaiting.Give(bytes);
+        Request.Fail(ErrorCode.NotLeader, message, leader: Services.HintOf(leader, term));
     }
+
+    public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
+        ResponseFrame.Write(output, scratch, Request.CorrelationId, _response);
 
     private static int RetryAfterMs(ErrorCode code) => code switch
     {

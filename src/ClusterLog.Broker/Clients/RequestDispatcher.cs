@@ -21,6 +21,7 @@ internal sealed partial class RequestDispatcher
 
     private readonly ClientServices _services;
     private readonly MessagePackLimits _limits;
+    private readonly NameCache _names = new();
     private readonly HandshakeHandler _handshake;
     private readonly MetadataHandler _metadata;
     private readonly TopicHandler _topics;
@@ -72,7 +73,7 @@ internal sealed partial class RequestDispatcher
     /// <summary>Starts a request. False when the connection must end: what came is no request, or may not come here.</summary>
     public bool Dispatch(ClientConnection connection, in ReadOnlySequence<byte> frame)
     {
-        var reader = new MessagePackReader(frame, _limits);
+        var reader = new MessagePackReader(frame, _limits) { Names = _names };
         connection.Window.Enter();
         var isRequest = RequestFrame.TryReadHeader(ref reader, out var header);
         var request = new ClientRequest(connection, header, _services.Time.GetTimestamp());

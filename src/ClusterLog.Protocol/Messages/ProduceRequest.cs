@@ -17,7 +17,7 @@ namespace ClusterLog.Protocol.Messages;
 /// backlog    bool appended; whether the response is to tell what waits in the partition
 /// </code>
 /// </remarks>
-internal sealed record ProduceRequest(
+internal readonly record struct ProduceRequest(
     string Topic, int Partition, Acks Acks, int TimeoutMs, ReadOnlySequence<byte> Batch)
     : IRequest<ProduceRequest, ProduceResponse>
 {
@@ -38,7 +38,7 @@ internal sealed record ProduceRequest(
 
     /// <inheritdoc/>
     public static ProduceRequest Read(ref MessagePackReader reader) => new(
-        reader.ReadString(),
+        reader.ReadName(),
         reader.ReadInt32(),
         WireEnum.ReadAcks(ref reader),
         reader.ReadInt32(),

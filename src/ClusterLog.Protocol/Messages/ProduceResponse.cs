@@ -13,7 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 ///                   -1 - offset, is that of the record which had the same message id before: this one was not stored
 /// </code>
 /// </remarks>
-internal sealed record ProduceResponse(long BaseOffset, bool Duplicate) : IWireFields<ProduceResponse>
+internal readonly record struct ProduceResponse(long BaseOffset, bool Duplicate) : IWireFields<ProduceResponse>
 {
     /// <inheritdoc/>
     public static int FieldCount => 2;
