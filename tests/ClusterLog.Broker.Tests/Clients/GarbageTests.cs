@@ -17,8 +17,11 @@ public sealed class GarbageTests
     private const int RoundsMax = 100;
     private const int RequestsPerRound = 30;
 
-    /// <summary>The request, its topic's name, the work and the entry, the turn's outputs and submission, the reply.</summary>
-    private const int ProduceBytesMax = 3_000;
+    /// <summary>The request, the work and the reply; the entry with its slice, which the log keeps; a share of segment writes.</summary>
+    private const int ProduceBytesMax = 900;
+
+    /// <summary>The same, and for each follower its entry and slice, and an append and a response at both ends.</summary>
+    private const int ReplicatedProduceBytesMax = 1_550;
 
     /// <summary>The request with its partition, the tasks that wait for the shard, what it answers with, and the response.</summary>
     private const int FetchBytesMax = 3_000;
@@ -39,13 +42,30 @@ public sealed class GarbageTests
         using var socket = Connect(cluster[1].ClientEndPoint);
         Ask(socket, RawFrames.Of(1, RawFrames.Handshake));
 
-        var batch = RawFrames.Batch(new string('v', bytes));
-        var (spent, produced) = Measure(socket, RawFrames.Of(1, RawFrames.Produce("t", 0, batch)), ProduceBytesMax);
+        var produce = RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(new string('v', bytes))));
+        var (spent, produced) = Measure(socket, _ => produce, ProduceBytesMax);
         Assert.InRange(spent, 1, ProduceBytesMax);
-        var last = produced - 1;
-        (spent, _) = Measure(socket, RawFrames.Of(1, RawFrames.Fetch("t", 0, last)), FetchBytesMax);
+        var fetch = RawFrames.Of(1, RawFrames.Fetch("t", 0, produced - 1));
+        (spent, _) = Measure(socket, _ => fetch, FetchBytesMax);
         Assert.InRange(spent, 1, FetchBytesMax);
-        Assert.True(Ask(socket, RawFrames.Of(1, RawFrames.Fetch("t", 0, last))) > bytes);
+        Assert.True(Ask(socket, fetch) > bytes);
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Produce_OfAnIdempotentProducerToThreeReplicas_AllocatesLittleMoreThanItsMessages()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, payloadBlockBytes: 1 << 20);
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 3, Cancelled);
+        var leader = await cluster.LeaderOfAsync("t", 0, Cancelled);
+        using var socket = Connect(leader.ClientEndPoint);
+        Ask(socket, RawFrames.Of(1, RawFrames.Handshake));
+
+        var value = new string('v', 100);
+        var requests = Enumerable.Range(0, RoundsMax * RequestsPerRound)
+            .Select(sequence => RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(7, 0, sequence, value))))
+            .ToArray();
+        var (spent, _) = Measure(socket, sequence => requests[sequence], ReplicatedProduceBytesMax);
+        Assert.InRange(spent, 1, ReplicatedProduceBytesMax);
     }
 
     /// <summary>A socket that was never used asynchronously: only then do its calls allocate nothing.</summary>
@@ -60,7 +80,7 @@ public sealed class GarbageTests
     /// What a request allocates in the cheapest round, up to one that is cheap enough, and how many requests that took: in the others a
     /// pool has grown, as it does while the disk is slow, or the broker has done something else meanwhile.
     /// </summary>
-    private (long BytesPerRequest, int Requests) Measure(Socket socket, byte[] request, long bytesMax)
+    private (long BytesPerRequest, int Requests) Measure(Socket socket, Func<int, byte[]> requestAt, long bytesMax)
     {
         var (least, requests) = (long.MaxValue, 0);
         for (var round = 0; round < RoundsMax && least > bytesMax; round++)
@@ -68,7 +88,7 @@ public sealed class GarbageTests
             var before = GC.GetTotalAllocatedBytes(precise: true);
             for (var i = 0; i < RequestsPerRound; i++)
             {
-                Ask(socket, request);
+                Ask(socket, requestAt(requests + i));
             }
 
             least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / RequestsPerRound);
