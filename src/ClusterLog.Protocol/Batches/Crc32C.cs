@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 // Storage does not refer to the protocol, and compiles this file as its own.
 #if STORAGE
@@ -13,8 +14,10 @@ namespace ClusterLog.Protocol.Batches;
 /// <summary>
 /// CRC32C (Castagnoli, reflected 0x82F63B78), as in RFC 3720: starts at all ones and is inverted at the end.
 /// </summary>
-internal static class Crc32C
+internal static partial class Crc32C
 {
+    private const uint Polynomial = 0x82F63B78;
+
     // One CRC instruction waits three cycles for the one before it, and a new one can start in each: three runs of
     // bytes at once keep the unit busy. Runs of a page make the cost of joining them vanish, and the processor fetches each ahead.
     private const int LaneBytes = 4096;
@@ -30,6 +33,13 @@ internal static class Crc32C
     /// </summary>
     public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
     {
+        var folded = Pclmulqdq.V512.IsSupported && bytes.Length >= 2 * StrideBytes ? bytes.Length & -StrideBytes : 0;
+        return AppendWithoutFolding(folded == 0 ? checksum : ~UpdateByFolding(~checksum, bytes[..folded]), bytes[folded..]);
+    }
+
+    /// <summary>The same as <see cref="Append"/>, in the way of processors that cannot fold.</summary>
+    internal static uint AppendWithoutFolding(uint checksum, ReadOnlySpan<byte> bytes)
+    {
         var crc = ~checksum;
         while (BitConverter.IsLittleEndian && bytes.Length >= 3 * LaneBytes)
         {
@@ -37,6 +47,11 @@ internal static class Crc32C
             bytes = bytes[(3 * LaneBytes)..];
         }
 
+        return ~UpdateByWords(crc, bytes);
+    }
+
+    private static uint UpdateByWords(uint crc, ReadOnlySpan<byte> bytes)
+    {
         while (bytes.Length >= sizeof(ulong))
         {
             crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
@@ -48,7 +63,7 @@ internal static class Crc32C
             crc = BitOperations.Crc32C(crc, value);
         }
 
-        return ~crc;
+        return crc;
     }
 
     // Every byte that is stored comes here several times, from a process's first moment on.

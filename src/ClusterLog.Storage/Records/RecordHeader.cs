@@ -69,10 +69,9 @@ internal readonly record struct RecordHeader(
         BinaryPrimitives.WriteUInt64LittleEndian(target[48..], Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(target[56..], BaseOffset);
         BinaryPrimitives.WriteInt64LittleEndian(target[64..], MaxTimestamp);
-        payload.CopyTo(target[SizeBytes..]);
-        var end = SizeBytes + payload.Length;
-        target[end..size].Clear();
-        BinaryPrimitives.WriteUInt32LittleEndian(target, Crc32C.Compute(target[CrcBytes..end]));
+        var checksum = Crc32C.AppendAndCopy(Crc32C.Compute(target[CrcBytes..SizeBytes]), payload, target[SizeBytes..]);
+        target[(SizeBytes + payload.Length)..size].Clear();
+        BinaryPrimitives.WriteUInt32LittleEndian(target, checksum);
         return size;
     }
 

@@ -21,10 +21,12 @@ public class Crc32CTests
     {
         var bytes = new byte[40_000];
         new Random(5).NextBytes(bytes);
-        int[] lengths = [.. Enumerable.Range(0, 70), 4095, 4096, 12_287, 12_288, 12_289, 12_295, 24_576, 24_583, 36_864, 40_000];
+        int[] lengths = [.. Enumerable.Range(0, 70), .. Enumerable.Range(505, 530), 4095, 4096, 12_287, 12_288, 12_289, 12_295, 24_576, 24_583, 36_864, 40_000];
         foreach (var length in lengths)
         {
-            Assert.Equal(BitByBit(bytes.AsSpan(0, length)), Crc32C.Compute(bytes.AsSpan(0, length)));
+            var part = bytes.AsSpan(bytes.Length - length);
+            Assert.Equal(BitByBit(part), Crc32C.Compute(part));
+            Assert.Equal(BitByBit(part), Crc32C.AppendWithoutFolding(0, part));
         }
     }
 
