@@ -13,10 +13,11 @@ internal sealed class PayloadBlock
     // Slices that have not ended, and one more while slices are still cut from it.
     private int _uses;
 
-    public PayloadBlock(PayloadMemory memory)
+    public unsafe PayloadBlock(PayloadMemory memory)
     {
         Memory = memory;
         Bytes = GC.AllocateUninitializedArray<byte>(memory.BlockBytes, pinned: true);
+        PageAdvice.UseHuge(AddressOf(0), Bytes.Length);
     }
 
     ~PayloadBlock()
