@@ -40,7 +40,7 @@ internal sealed partial class PartitionLog
         _waitingBytes += committed;
         _engine.Counters.AddSegmentQueueBytes(committed);
         _commit = LogIndex.Max(_commit, limit);
-        if (_waitingBytes >= _engine.Options.SegmentFlushBytes)
+        if (IsFlushDue)
         {
             HandOver();
         }
@@ -75,6 +75,10 @@ internal sealed partial class PartitionLog
 
         QueueCheckpoint();
     }
+
+    private bool IsFlushDue => _waitingBytes >= _engine.Options.SegmentFlushBytes
+        && (_waitingBytes >= (long)_engine.Options.RunsFlushFactor * _engine.Options.SegmentFlushBytes
+            || !_progress.Runs.Has(_handedOver.Next));
 
     private void HandOver()
     {

@@ -55,6 +55,9 @@ internal sealed class StorageOptions
     /// </summary>
     public int SegmentFlushBytes { get; set; } = 1 << 20;
 
+    /// <summary>How many times as many wait where they stay in the WAL: the segment then gets little but a sync.</summary>
+    public int RunsFlushFactor { get; set; } = 8;
+
     /// <summary>The longest that committed entries wait for a segment write. Default 5 s, from 0 to 1 hour.</summary>
     public TimeSpan SegmentFlushInterval { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -115,6 +118,7 @@ internal sealed class StorageOptions
             SegmentBytesMax is >= 4096 and <= 1 << 30, nameof(SegmentBytesMax), SegmentBytesMax, "4096 to 1073741824");
         Check(
             SegmentFilesOpenMax is >= 0 and <= 100_000, nameof(SegmentFilesOpenMax), SegmentFilesOpenMax, "0 to 100000");
+        Check(RunsFlushFactor is >= 1 and <= 64, nameof(RunsFlushFactor), RunsFlushFactor, "1 to 64");
         Check(SegmentFlushBytes is >= 1 and <= 64 << 20, nameof(SegmentFlushBytes), SegmentFlushBytes, "1 to 67108864");
         Check(
             SegmentFlushInterval >= TimeSpan.Zero && SegmentFlushInterval <= TimeSpan.FromHours(1),

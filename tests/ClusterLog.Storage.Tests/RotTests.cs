@@ -22,6 +22,7 @@ public sealed class RotTests
         SegmentFlushBytes = 4 << 10,
         MinFreeBytes = 0,
         RunBytesMin = 1 << 10,
+        RunsFlushFactor = 1,
         RunPercentMin = 0,
     };
 

@@ -47,6 +47,20 @@ public sealed class WalStoresTests
     }
 
     [Fact]
+    public void Commit_OfLongRuns_WaitsForMoreThanOfEntriesThatAreCopied()
+    {
+        (_machine.Engine.Options.SegmentFlushBytes, _machine.Engine.Options.RunsFlushFactor) = (4 << 10, 4);
+        Write(Other, 2);
+        Write(Group, 3);
+        Assert.Equal((2UL, 0UL), (InSegments(Other), InSegments(Group)));
+
+        Write(Group, 3);
+        Assert.Equal(6UL, InSegments(Group));
+
+        ulong InSegments(GroupId group) => _machine.Engine.FindLog(group)!.ColdView().LastIndex.Value;
+    }
+
+    [Fact]
     public void Trim_OfABusyLog_KeepsItsFilesForReuse_UntilItHasRested()
     {
         var last = Enumerable.Range(0, 30).Select(_ => Write(Group, 4)).ToList()[^1][^1];

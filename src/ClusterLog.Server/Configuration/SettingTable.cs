@@ -152,7 +152,7 @@ internal static partial class SettingTable
             o => o.Storage.SegmentBytesMax, (o, v) => o.Storage.SegmentBytesMax = v),
         Setting.Number("Storage.SegmentFilesOpenMax", null, "Segments kept open that nobody reads at the moment.",
             o => o.Storage.SegmentFilesOpenMax, (o, v) => o.Storage.SegmentFilesOpenMax = v),
-        Setting.SmallBytes("Storage.SegmentFlushBytes", "Committed bytes of a group that start a segment write.",
+        Setting.SmallBytes("Storage.SegmentFlushBytes", "Committed bytes of a group that start a segment write; 8 times as many if they stay in the WAL.",
             o => o.Storage.SegmentFlushBytes, (o, v) => o.Storage.SegmentFlushBytes = v),
         Setting.Time("Storage.SegmentFlushInterval", null, "Longest wait of committed entries for a segment write.",
             o => o.Storage.SegmentFlushInterval, (o, v) => o.Storage.SegmentFlushInterval = v),

@@ -43,6 +43,23 @@ internal sealed class WalRuns
         }
     }
 
+    /// <summary>Whether an entry of this index is in a run.</summary>
+    public bool Has(LogIndex index)
+    {
+        lock (_gate)
+        {
+            foreach (var run in _runs)
+            {
+                if (run.First <= index && run.Last >= index)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>The run that has an entry, whose file is kept for segments from now on; null where none has.</summary>
     public WalRun? Take(LogIndex index, Term term)
     {

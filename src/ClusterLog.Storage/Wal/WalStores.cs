@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
@@ -121,16 +123,24 @@ internal sealed class WalStores
         }
 
         var isRoomWanted = IsRoomWanted;
-        var wanted = files.ToDictionary(static file => file.Epoch, static _ => new List<(long Position, long Bytes)>());
-        foreach (var (epoch, position, bytes) in groups.Where(static group => !group.FolderDeleted)
-            .SelectMany(static group => group.Segments.Items).SelectMany(static segment => segment.InWal()))
-        {
-            wanted.GetValueOrDefault(epoch)?.Add((position, bytes));
-        }
-
+        var segments = groups.Where(static group => !group.FolderDeleted).SelectMany(static group => group.Segments.Items).ToList();
+        var wantedBytes = WantedBytesOf(segments);
+        var thinned = new Dictionary<ulong, WalFile>();
         foreach (var file in files)
         {
-            Tidy(file, wanted[file.Epoch], isRoomWanted);
+            if (!wantedBytes.TryGetValue(file.Epoch, out var bytes))
+            {
+                Free(file);
+            }
+            else if (IsToBeThinned(file, bytes, isRoomWanted))
+            {
+                thinned.Add(file.Epoch, file);
+            }
+        }
+
+        if (thinned.Count > 0)
+        {
+            Thin(thinned, segments);
         }
 
         var ended = _time.GetTimestamp();
@@ -138,23 +148,36 @@ internal sealed class WalStores
         return true;
     }
 
-    private void Tidy(WalFile file, List<(long Position, long Bytes)> wanted, bool isRoomWanted)
+    // By the epochs of their files.
+    private static Dictionary<ulong, long> WantedBytesOf(List<SegmentSnapshot> segments)
     {
-        if (wanted.Count == 0)
+        var wanted = new Dictionary<ulong, long>();
+        foreach (var segment in segments)
         {
-            lock (_gate)
+            foreach (var (epoch, _, bytes) in segment.InWal())
             {
-                _files.Remove(file);
+                CollectionsMarshal.GetValueRefOrAddDefault(wanted, epoch, out _) += bytes;
             }
-
-            Release(file);
-            return;
         }
 
-        var bytes = wanted.Sum(static part => part.Bytes);
+        return wanted;
+    }
+
+    private void Free(WalFile file)
+    {
+        lock (_gate)
+        {
+            _files.Remove(file);
+        }
+
+        Release(file);
+    }
+
+    private bool IsToBeThinned(WalFile file, long bytes, bool isRoomWanted)
+    {
         if (bytes >= file.BytesKept || _cannotGiveBack)
         {
-            return;
+            return false;
         }
 
         if (bytes < file.FileBytes / WantedShareMin)
@@ -164,12 +187,26 @@ internal sealed class WalStores
 
         if (IsOld(file.HardlyWantedSince) || (isRoomWanted && bytes < file.FileBytes / 8 * 7))
         {
-            GiveBackAllBut(file, wanted);
-            (file.BytesKept, file.HardlyWantedSince) = (bytes, null);
+            return true;
         }
-        else if (file.HardlyWantedSince is { } since)
+
+        if (file.HardlyWantedSince is { } since)
         {
             _hardlyWantedSince = Math.Min(since, _hardlyWantedSince ?? since);
+        }
+
+        return false;
+    }
+
+    private void Thin(Dictionary<ulong, WalFile> files, List<SegmentSnapshot> segments)
+    {
+        var byFile = segments.SelectMany(static segment => segment.InWal()).Where(part => files.ContainsKey(part.Epoch))
+            .GroupBy(static part => part.Epoch, static part => (part.Position, part.Bytes));
+        foreach (var wanted in byFile.TakeWhile(_ => !_cannotGiveBack))
+        {
+            var file = files[wanted.Key];
+            GiveBackAllBut(file, [.. wanted]);
+            (file.BytesKept, file.HardlyWantedSince) = (wanted.Sum(static part => part.Bytes), null);
         }
     }
 

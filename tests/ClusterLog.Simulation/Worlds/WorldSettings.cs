@@ -173,6 +173,7 @@ internal sealed class WorldSettings
         SegmentFlushInterval = TimeSpan.FromSeconds(5),
         TailBytesMax = TailBytesMax,
         RunBytesMin = RunBytesMin,
+        RunsFlushFactor = SegmentFlushBytes > 1 << 10 ? 1 : 4,
         RunPercentMin = RunPercentMin,
         MinFreeBytes = 0,
         ScrubBytesPerSecond = ScrubBytesPerSecond,

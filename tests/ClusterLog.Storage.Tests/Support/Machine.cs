@@ -19,6 +19,7 @@ internal sealed class Machine
             TailBytesMax = 32 << 10,
             MinFreeBytes = 0,
             RunBytesMin = 1 << 10,
+            RunsFlushFactor = 1,
             RunPercentMin = 0,
         };
         configure?.Invoke(Options);
