@@ -25,6 +25,9 @@ internal sealed class BatchAccumulator
     private readonly int _reserveBytes;
     private readonly long _lingerTicks;
     private ProducerBatch? _open;
+
+    // The next is likely to be as long, and then is not copied as it grows.
+    private int _lastBatchBytes;
     private bool _hasLingered;
     private bool _ended;
 
@@ -223,7 +226,8 @@ internal sealed class BatchAccumulator
             mustWake = _open is null;
             if (_open is null)
             {
-                _open = new ProducerBatch((int)Math.Min(_batchBytesMax, Math.Max(needed, _reserveBytes)), _time, now);
+                var expectedBytes = Math.Max(needed, Math.Max(_reserveBytes, _lastBatchBytes));
+                _open = new ProducerBatch((int)Math.Min(_batchBytesMax, expectedBytes), _time, now);
                 _unsettled.Add(_open);
             }
 
@@ -248,7 +252,8 @@ internal sealed class BatchAccumulator
 
     private void CloseLocked()
     {
-        _ready.Enqueue(_open!);
+        _lastBatchBytes = _open!.SizeBytes;
+        _ready.Enqueue(_open);
         _open = null;
     }
 }
