@@ -8,6 +8,7 @@ using ClusterLog.Broker.Watching;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -34,7 +35,12 @@ internal sealed class ClientConnection
         Window = new RequestWindow(
             limits.RequestsInFlightPerConnectionMax,
             Math.Min(limits.ConnectionBytesInFlightMax, limits.ReplyBytesBufferedMax));
-        Replies = new ReplyWriter(transport.Transport.Output, Window, services.Time);
+
+        // Past Kestrel's pipe, which would copy each batch.
+        var output = transport.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
+            ? new SocketWriter(socket)
+            : transport.Transport.Output;
+        Replies = new ReplyWriter(output, Window, services.Time);
         _connectedAt = services.Time.GetTimestamp();
         _lastFrameAt = _connectedAt;
     }

@@ -12,7 +12,6 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<ClientConnection, bool> _connections = new();
-    private readonly ConcurrentDictionary<ClientConnection, long> _leaving = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClientServices _services;
     private readonly RequestDispatcher _dispatcher;
@@ -26,11 +25,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _checking = Task.Run(CheckDeadlinesAsync);
     }
 
-    /// <summary>The connections that are served, and those that were and whose last bytes are still on their way.</summary>
-    public int Count => _connections.Count + _leaving.Count;
-
     /// <summary>The connections that are served: each may have requests in flight.</summary>
-    public int Serving => _connections.Count;
+    public int Count => _connections.Count;
 
     /// <summary>Requests of all connections that are not answered, those among them that wait for news.</summary>
     public int RequestsInFlight => _connections.Keys.Sum(static connection => connection.Window.Requests);
@@ -50,8 +46,6 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         }
         finally
         {
-            // The transport still has to send what it holds, and a client that does not read could hold it for ever.
-            _leaving.TryAdd(client, _services.Time.GetTimestamp());
             _connections.TryRemove(client, out _);
             Interlocked.Decrement(ref _count);
             _services.Metrics.ConnectionClosed("client");
@@ -76,7 +70,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     /// <summary>Closes every connection.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var connection in _connections.Keys.Concat(_leaving.Keys.Where(left => !left.Closed.IsCancellationRequested)))
+        foreach (var connection in _connections.Keys)
         {
             connection.Abort("stopping", "The broker is stopping.");
         }
@@ -99,29 +93,11 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
                 {
                     connection.CheckDeadlines(now);
                 }
-
-                CheckLeaving(now);
             }
         }
         catch (OperationCanceledException)
         {
             // The broker stops.
-        }
-    }
-
-    private void CheckLeaving(long now)
-    {
-        foreach (var (connection, since) in _leaving)
-        {
-            if (connection.Closed.IsCancellationRequested)
-            {
-                _leaving.TryRemove(connection, out _);
-            }
-            else if (_services.Time.GetElapsedTime(since, now) > _services.Options.Limits.WriteTimeout)
-            {
-                connection.Abort("write_timeout", "The client has not read the last of its replies.");
-                _leaving.TryRemove(connection, out _);
-            }
         }
     }
 }

@@ -97,24 +97,15 @@ internal sealed class ClientRequest
         }
     }
 
-    /// <summary>Keeps the memory that the reply is made of until that is encoded. Once.</summary>
+    /// <summary>Keeps the memory that the reply is made of until that is sent. Once.</summary>
     public void Hold(IDisposable memory) => _held = memory;
-
-    /// <summary>
-    /// The reply lies encoded in the connection's own memory, however long the client takes: what it was made of is not
-    /// needed any more.
-    /// </summary>
-    public void ReleaseMemory()
-    {
-        _held?.Dispose();
-        _held = null;
-    }
 
     /// <summary>The reply is written, or never will be: gives back what it held. Once.</summary>
     public void Release()
     {
         Connection.Services.BytesBuffered.Give(_heldBytes);
-        ReleaseMemory();
+        _held?.Dispose();
+        _held = null;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Net.Sockets;
 using ClusterLog.Broker.Sockets;
 using ClusterLog.Broker.Threads;
@@ -12,13 +13,16 @@ namespace ClusterLog.Broker.Peers;
 /// <content>The loop that receives. A frame that cannot be read ends the connection, in words.</content>
 internal sealed partial class PeerConnection
 {
+    // So much of a frame is worth a call to the socket of its own, which saves its copy.
+    private const int DirectBytesMin = 16 << 10;
+
     private readonly PeerFrameAssembler _assembler;
 
     private async Task RunReceivingAsync()
     {
         try
         {
-            Abort(await ProcessReceivingAsync());
+            await ProcessReceivingAsync();
         }
         catch (Exception e) when (e is ConnectionResetException or ConnectionAbortedException or IOException
             or SocketException or OperationCanceledException)
@@ -27,41 +31,60 @@ internal sealed partial class PeerConnection
         }
     }
 
-    private async Task<string> ProcessReceivingAsync()
+    private async Task ProcessReceivingAsync()
     {
-        var input = _context.Transport.Input;
-        for (var reads = 1; ; reads++)
+        var (input, socket) = (_context.Transport.Input, _context as PeerSocket);
+        long unthrottledBytes = 0;
+        for (var reads = 1; EndReason is null; reads++)
         {
-            var result = await input.ReadAsync();
-            var buffer = result.Buffer;
-            Volatile.Write(ref _lastReceived, _mesh.Time.GetTimestamp());
-            var fault = Take(ref buffer);
+            var takenBytes = socket is not null && _assembler.Missing.Length >= DirectBytesMin
+                ? TakeRest(await socket.ReadAsync(_assembler.Missing))
+                : TakeRead(await input.ReadAsync());
             if (reads % SocketFairness.ReadsMax == 0)
             {
                 await Task.Yield();
             }
 
-            var takenBytes = result.Buffer.Length - buffer.Length;
-            input.AdvanceTo(buffer.Start, buffer.End);
-            if (fault is not null)
+            unthrottledBytes += takenBytes;
+            if (unthrottledBytes >= ReadThrottle.PeerBytesPerPause && _mesh.Throttle is { } throttle)
             {
-                return fault;
-            }
-
-            if (result.IsCompleted || result.IsCanceled)
-            {
-                return "it closed the connection";
-            }
-
-            if (_mesh.Throttle is { } throttle)
-            {
+                unthrottledBytes = 0;
                 await throttle.WaitAsync(takenBytes);
             }
         }
     }
 
+    /// <summary>Handles what the input has; returns how many bytes of it.</summary>
+    private long TakeRead(in ReadResult read)
+    {
+        var buffer = read.Buffer;
+        Take(ref buffer, isLast: read.IsCompleted || read.IsCanceled);
+        var takenBytes = read.Buffer.Length - buffer.Length;
+        _context.Transport.Input.AdvanceTo(buffer.Start, buffer.End);
+        return takenBytes;
+    }
+
+    /// <summary>Handles bytes that were read straight into their frame.</summary>
+    private long TakeRest(int bytes)
+    {
+        _assembler.Advance(bytes);
+        _counters.CountReceived(0, bytes);
+        var nothingElse = ReadOnlySequence<byte>.Empty;
+        Take(ref nothingElse, isLast: bytes == 0);
+        return bytes;
+    }
+
+    private void Take(ref ReadOnlySequence<byte> buffer, bool isLast)
+    {
+        Volatile.Write(ref _lastReceived, _mesh.Time.GetTimestamp());
+        if ((TakeFrames(ref buffer) ?? (isLast ? "it closed the connection" : null)) is { } reason)
+        {
+            Abort(reason);
+        }
+    }
+
     /// <summary>Handles every whole frame; returns why the connection must end, or null.</summary>
-    private string? Take(ref ReadOnlySequence<byte> buffer)
+    private string? TakeFrames(ref ReadOnlySequence<byte> buffer)
     {
         using var work = FollowUps.Begin();
         var before = buffer.Length;

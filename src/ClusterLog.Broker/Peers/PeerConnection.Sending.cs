@@ -7,7 +7,7 @@ internal sealed partial class PeerConnection
 {
     // What is encoded before the socket gets it: large enough that heartbeats of many groups leave in one write, small
     // enough that the first bytes are on their way while the next are encoded.
-    private const long FlushBytes = 256 * 1024;
+    private const long FlushBytes = 1 << 20;
 
     private async Task RunSendingAsync()
     {
@@ -39,6 +39,7 @@ internal sealed partial class PeerConnection
                     var (first, room) = (next, 0L);
                     var (messages, written) = Write(writer, frames, ref next, ref room);
                     var result = await output.FlushAsync();
+                    frames.LetGoBefore(next);
                     Volatile.Write(ref _lastSent, _mesh.Time.GetTimestamp());
                     _outbound.Release(room);
                     _counters.CountSent(next - first, messages, written);
@@ -58,7 +59,7 @@ internal sealed partial class PeerConnection
         }
     }
 
-    /// <summary>Encodes frames into the output's memory, from where on nobody needs their payloads.</summary>
+    /// <summary>Encodes frames; the output borrows their payloads until it is flushed.</summary>
     private (int Messages, long Bytes) Write(
         PeerFrameWriter writer, OutboundFrames frames, ref int next, ref long room)
     {
@@ -68,7 +69,6 @@ internal sealed partial class PeerConnection
         {
             var frame = frames[next++];
             written += writer.Write(_context.Transport.Output, frame.Group, frame.Content);
-            frames.LetGoBefore(next);
             room += frame.SizeBytes;
             messages += frame.Content is RaftMessage ? 1 : 0;
         }

@@ -37,6 +37,12 @@ internal sealed class PeerFrameAssembler
         _prefixBytes = hasChecksums ? PeerFrameChecksum.PrefixBytes : FrameReader.PrefixBytes;
     }
 
+    /// <summary>Where the rest of a frame belongs that has begun to come; empty between frames.</summary>
+    public Memory<byte> Missing => _isFilling ? _partial[_filled..] : default;
+
+    /// <summary>So many bytes were read straight to the start of <see cref="Missing"/>.</summary>
+    public void Advance(int bytes) => _filled += bytes;
+
     /// <summary>
     /// Takes the next frame, or as much of it as there is, off the buffer. A frame that is a slice of the buffer is gone
     /// when the input advances; the others live as long as somebody refers to them.

@@ -8,8 +8,8 @@ using ClusterLog.Raft.Membership;
 namespace ClusterLog.Broker.Peers;
 
 /// <summary>
-/// Encodes frames, one at a time, into a reused buffer and from there to the output; payloads are copied once, from the
-/// entry to the output. Layouts: <see cref="PeerFrameType"/>. Not thread safe.
+/// Encodes frames, one at a time, into a reused buffer and from there to the output; payloads go straight from the
+/// entry to the output, and stay as they are until that is flushed. Layouts: <see cref="PeerFrameType"/>. Not thread safe.
 /// </summary>
 internal sealed class PeerFrameWriter : IDisposable
 {

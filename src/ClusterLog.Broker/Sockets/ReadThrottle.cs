@@ -13,6 +13,9 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     /// <summary>A read of less never waits: it has heartbeats, answers or single records, and there was no more.</summary>
     public const int BytesMin = 16 << 10;
 
+    /// <summary>A peer is read so far from one wait to the next: its heartbeats are behind all that its socket holds.</summary>
+    public const int PeerBytesPerPause = 256 << 10;
+
     /// <summary>How often a connection that waits looks again.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(2);
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
@@ -13,9 +12,6 @@ internal sealed partial class BrokerConnection
 
     // One write to the socket takes about this much: enough that system calls do not count, and bounded memory.
     private const int WriteBytesMax = 1024 * 1024;
-
-    // What a rare large write needed must not stay with the connection for ever.
-    private const int RetainedBytesMax = 4 * 1024 * 1024;
 
     private readonly Queue<PendingRequest> _waiting = [];
     private readonly AsyncSignal _canWrite = new();
@@ -97,30 +93,25 @@ internal sealed partial class BrokerConnection
     private async Task ProcessWritesAsync(CancellationToken cancellationToken)
     {
         using var scratch = new FrameBuffer();
-        var output = new ArrayBufferWriter<byte>(4096);
+        var output = new SocketWriter(_stream.Socket);
         while (true)
         {
             while (TryTakeWaiting(out var request, out var correlationId))
             {
                 request.WriteTo(output, scratch, correlationId);
-                if (output.WrittenCount >= WriteBytesMax)
+                if (output.UnflushedBytes >= WriteBytesMax)
                 {
                     break;
                 }
             }
 
-            if (output.WrittenCount == 0)
+            if (output.UnflushedBytes == 0)
             {
                 await _canWrite.WaitAsync(cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
-            await _stream.WriteAsync(output.WrittenMemory, cancellationToken).ConfigureAwait(false);
-            output.ResetWrittenCount();
-            if (output.Capacity > RetainedBytesMax)
-            {
-                output = new ArrayBufferWriter<byte>(4096);
-            }
+            await output.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Frames;
 
 /// <summary>
 /// Holds one frame while it is written, since its length stands before it. Small fields are collected here; record
-/// batches are only noted with their place and go from where they lie to the output, so each is copied once.
+/// batches are only noted with their place and go from where they lie to the output, so each is copied once at most.
 /// Reused from frame to frame by one owner at a time; not thread safe.
 /// </summary>
 internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
@@ -38,7 +38,7 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     }
 
     /// <summary>
-    /// Notes bytes that follow what was written so far. They must stay as they are until the frame is copied out.
+    /// Notes bytes that follow what was written so far. They must stay as they are until the output is flushed.
     /// </summary>
     public void AppendBulk(in ReadOnlySequence<byte> bytes)
     {
@@ -71,7 +71,7 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         return _fields.AsSpan(_written);
     }
 
-    /// <summary>Writes the frame's bytes, without a prefix.</summary>
+    /// <summary>Writes the frame's bytes, without a prefix. A <see cref="SocketWriter"/> borrows its batches.</summary>
     public void CopyTo(IBufferWriter<byte> output)
     {
         var copied = 0;
@@ -81,7 +81,14 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
             copied = position;
             foreach (var segment in bytes)
             {
-                output.Write(segment.Span);
+                if (output is SocketWriter socket)
+                {
+                    socket.Borrow(segment);
+                }
+                else
+                {
+                    output.Write(segment.Span);
+                }
             }
         }
 

@@ -14,7 +14,7 @@ namespace ClusterLog.Protocol.Frames;
 internal static class ResponseFrame
 {
     /// <summary>Writes the response of a request that succeeded, with its length before it.</summary>
-    /// <param name="output">Where to; the bytes of record batches are copied here and nowhere else.</param>
+    /// <param name="output">Where to; the bytes of record batches stay as they are until it is flushed.</param>
     /// <param name="scratch">A buffer that the caller keeps for the next time.</param>
     /// <param name="correlationId">That of the request.</param>
     /// <param name="response">The body.</param>

@@ -112,6 +112,14 @@ internal sealed class PayloadSlice : MemoryManager<byte>
         // Blocks never move; that the memory stays is for the share of whoever pins it.
     }
 
+    /// <summary>For a socket, which takes several pieces at once only as parts of arrays. Good for as long as the caller's share.</summary>
+    protected override bool TryGetArray(out ArraySegment<byte> segment)
+    {
+        ThrowIfGone();
+        segment = new(_block.Bytes, _start, _length);
+        return true;
+    }
+
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)
     {

@@ -28,7 +28,7 @@ public sealed class StopTests
         await client.SendAsync(2, RawFrames.Produce("t", 0, RawFrames.Batch(7, 0, 0, "waits")));
         await client.SendAsync(3, RawFrames.Fetch("t", 0, 0, minBytes: 1 << 20, waitMs: 30_000));
         await cluster.StopBrokerAsync(leader.Options.BrokerId, abruptly);
-        while (leader.ClientConnections.Serving > 0)
+        while (leader.ClientConnections.Count > 0)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, Cancelled);
         }
