@@ -32,7 +32,6 @@ internal static class RotSettings
             TailBytesMax = 0,
             RecordsInWalFrom = 1,
             RunBytesMin = 1 << 10,
-            RunsFlushFactor = 1,
             RunPercentMin = 0,
             Checkpoints = new CheckpointOptions { BytesMax = 4 << 10, EntriesMax = 12 },
             QuietGroups = true,
