@@ -59,7 +59,7 @@ internal sealed class TurnedPartition : IDisposable, IMeterFactory, IReplicaTran
     /// <summary>What the shard has from an offset on. Its payloads are held until the answer's hold is disposed of.</summary>
     public PartitionRead Fetch(long offset)
     {
-        var work = new FetchWork(_info, offset, bytesMax: 1 << 20, minBytes: 1, waiter: null);
+        var work = new FetchWork(_info, offset, bytesMax: 1 << 20);
         Run(work);
         return work.Read.Result;
     }

@@ -126,9 +126,12 @@ internal sealed class ClientRequest
         }
         finally
         {
-            _waited += Connection.Services.Time.GetElapsedTime(since);
+            HasWaited(since);
         }
     }
+
+    /// <summary>It has waited for news from a time stamp until now: that is no part of the time that it takes.</summary>
+    public void HasWaited(long since) => _waited += Connection.Services.Time.GetElapsedTime(since);
 
     public void Succeed<TResponse>(TResponse response)
         where TResponse : IWireFields<TResponse> => SucceedWith(new SuccessReply<TResponse>(this, response));

@@ -99,7 +99,7 @@ internal sealed class GetHandler(ClientServices services)
     /// <summary>The batch that holds the record, compacted to it; null when the record is not there any more.</summary>
     private async Task<(byte[]? Batch, bool IsTrimmed)> ReadAsync(PartitionInfo partition, byte[] key, long offset)
     {
-        var work = new FetchWork(partition, offset, bytesMax: 1, minBytes: 0, waiter: null);
+        var work = new FetchWork(partition, offset, bytesMax: 1);
         if (!services.Shards.Post(partition.Group, work))
         {
             work.Abandon();

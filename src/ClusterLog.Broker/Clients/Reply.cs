@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.Clients;
 /// <summary>An answer on its way out of a connection; encoded only when its turn to be written has come.</summary>
 internal abstract class Reply(ClientRequest request)
 {
-    public ClientRequest Request { get; } = request;
+    public ClientRequest Request { get; protected set; } = request;
 
     public abstract void Write(IBufferWriter<byte> output, FrameBuffer scratch);
 }

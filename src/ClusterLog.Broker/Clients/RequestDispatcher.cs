@@ -131,8 +131,8 @@ internal sealed partial class RequestDispatcher
             case ApiKey.Produce when Read<ProduceRequest>(ref reader, request, out var body):
                 _produce.Handle(request, body);
                 break;
-            case ApiKey.Fetch when Read<FetchRequest>(ref reader, request, out var body):
-                Run(request, body, _fetch.HandleAsync);
+            case ApiKey.Fetch:
+                _fetch.Handle(ref reader, request);
                 break;
             case ApiKey.ListOffsets when Read<ListOffsetsRequest>(ref reader, request, out var body):
                 Run(request, body, _offsets.HandleAsync);
@@ -228,7 +228,7 @@ internal sealed partial class RequestDispatcher
             return true;
         }
 
-        request.Fail(ErrorCode.MalformedRequest, $"{TRequest.Api} request: {reader.Error ?? "it ends too early"}");
+        request.FailMalformed(reader.Error);
         return false;
     }
 
@@ -236,21 +236,21 @@ internal sealed partial class RequestDispatcher
     /// Runs a handler that waits. The request's place in its connection's window stands for the task. Body and handler come
     /// apart: what a lambda captured above would be allocated for every request, those that do not wait too.
     /// </summary>
-    private void Run<TRequest>(ClientRequest request, TRequest body, Func<ClientRequest, TRequest, Task> handler) =>
+    private static void Run<TRequest>(ClientRequest request, TRequest body, Func<ClientRequest, TRequest, Task> handler) =>
         _ = RunAsync(request, body, handler);
 
     /// <summary>
     /// Runs a handler that does not wait, but takes its time, on the pool: the connection's thread may be that of many sockets. The body
     /// must hold nothing of the frame, which is gone by then.
     /// </summary>
-    private void RunLong<TRequest>(ClientRequest request, TRequest body, Action<ClientRequest, TRequest> handler) =>
+    private static void RunLong<TRequest>(ClientRequest request, TRequest body, Action<ClientRequest, TRequest> handler) =>
         Run(request, (body, handler), static async (asked, work) =>
         {
             await Task.Yield();
             work.handler(asked, work.body);
         });
 
-    private async Task RunAsync<TRequest>(ClientRequest request, TRequest body, Func<ClientRequest, TRequest, Task> handler)
+    private static async Task RunAsync<TRequest>(ClientRequest request, TRequest body, Func<ClientRequest, TRequest, Task> handler)
     {
         if (request.Span is { } span)
         {
@@ -262,23 +262,9 @@ internal sealed partial class RequestDispatcher
         {
             await handler(request, body);
         }
-        catch (BrokerException exception)
-        {
-            request.Fail(
-                exception.Code,
-                exception.Message,
-                exception.RetryAfterMs,
-                _services.HintOf(exception.Leader.Replica, exception.Leader.Term));
-        }
-        catch (OperationCanceledException)
-        {
-            request.Fail(ErrorCode.ShuttingDown, "The broker or the connection is closing.");
-        }
         catch (Exception exception)
         {
-            // A fault of ours: the client hears that there was one, the log says which.
-            _services.Logger.RequestFaulted(request.ApiName, request.CorrelationId, request.Connection.Name, exception);
-            request.Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {request.ApiName}.");
+            request.FailWith(exception);
         }
     }
 }

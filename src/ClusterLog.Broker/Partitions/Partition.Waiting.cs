@@ -3,32 +3,35 @@ namespace ClusterLog.Broker.Partitions;
 /// <content>Consumers that wait for more.</content>
 internal sealed partial class Partition
 {
-    private const int WaitersBeforePruningMin = 16;
+    private const int WaitsBeforePruningMin = 16;
 
-    private readonly List<FetchWaiter> _waiters = [];
-    private int _waitersBeforePruning = WaitersBeforePruningMin;
+    private readonly List<FetchWait> _waits = [];
+    private int _waitsBeforePruning = WaitsBeforePruningMin;
+
+    /// <summary>How many waits it lists, those among them that are over and not dropped yet.</summary>
+    public int WaitCount => _waits.Count;
 
     /// <summary>Adds someone to be woken once there is more to read, or leadership moves.</summary>
-    public void AddWaiter(FetchWaiter waiter)
+    public void AddWait(FetchWait wait)
     {
-        if (_waiters.Count >= _waitersBeforePruning)
+        if (_waits.Count >= _waitsBeforePruning)
         {
             // Only when the list has doubled: with thousands that wait, looking at all for each would cost their square.
-            _waiters.RemoveAll(static gone => gone.IsDone);
-            _waitersBeforePruning = Math.Max(WaitersBeforePruningMin, 2 * _waiters.Count);
+            _waits.RemoveAll(static gone => gone.IsOver);
+            _waitsBeforePruning = Math.Max(WaitsBeforePruningMin, 2 * _waits.Count);
         }
 
-        _waiters.Add(waiter);
+        _waits.Add(wait);
     }
 
     private void WakeWaiters()
     {
-        foreach (var waiter in _waiters)
+        foreach (var wait in _waits)
         {
-            waiter.Wake();
+            wait.Wake();
         }
 
-        _waiters.Clear();
-        _waitersBeforePruning = WaitersBeforePruningMin;
+        _waits.Clear();
+        _waitsBeforePruning = WaitsBeforePruningMin;
     }
 }

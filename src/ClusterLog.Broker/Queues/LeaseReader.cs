@@ -64,7 +64,7 @@ internal sealed class LeaseReader(
     public async Task<(long Start, IReadOnlyList<LogEntry> Entries)> ReadFromAsync(
         PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory)
     {
-        var work = new FetchWork(partition, offset, bytesMax, minBytes: 0, waiter: null);
+        var work = new FetchWork(partition, offset, bytesMax);
         if (!shards.Post(partition.Group, work))
         {
             work.Abandon();

@@ -27,7 +27,7 @@ internal sealed class QueueWaiters(GroupId group)
     {
         if (_waiting.Count >= _countBeforePruning)
         {
-            // Only when the list has doubled, as in Partition.AddWaiter.
+            // Only when the list has doubled, as in Partition.AddWait.
             _waiting.RemoveAll(static gone => gone.Waiter.IsDone);
             _countBeforePruning = Math.Max(CountBeforePruningMin, 2 * _waiting.Count);
         }

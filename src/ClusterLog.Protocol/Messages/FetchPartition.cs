@@ -12,16 +12,19 @@ namespace ClusterLog.Protocol.Messages;
 /// maxBytes   int  of batches; the first batch is returned whole even if it is longer
 /// </code>
 /// </remarks>
-internal sealed record FetchPartition(
+internal readonly record struct FetchPartition(
     string Topic, int Partition, long Offset, int MaxBytes)
     : IWireFields<FetchPartition>
 {
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
+    public int AppendedFieldCount => 0;
+
     /// <inheritdoc/>
     public static FetchPartition Read(ref MessagePackReader reader) =>
-        new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt32());
+        new(reader.ReadName(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt32());
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)

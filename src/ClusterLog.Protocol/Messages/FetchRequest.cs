@@ -15,7 +15,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partitions  array of FetchPartition
 /// </code>
 /// </remarks>
-internal sealed record FetchRequest(
+internal readonly record struct FetchRequest(
     int MaxWaitMs, int MinBytes, int MaxBytes, IReadOnlyList<FetchPartition> Partitions)
     : IRequest<FetchRequest, FetchResponse>
 {
@@ -28,9 +28,19 @@ internal sealed record FetchRequest(
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
+    public int AppendedFieldCount => 0;
+
     /// <inheritdoc/>
-    public static FetchRequest Read(ref MessagePackReader reader) =>
-        new(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), WireList.Read<FetchPartition>(ref reader));
+    public static FetchRequest Read(ref MessagePackReader reader) => Read(ref reader, []);
+
+    /// <summary>As <see cref="RequestFrame.TryReadBody"/>, with an empty list of the caller's for the partitions.</summary>
+    public static bool TryReadBody(
+        ref MessagePackReader reader, in RequestHeader header, List<FetchPartition> partitions, out FetchRequest body)
+    {
+        body = WireArray.HasBody(ref reader, header.BodyFields, FieldCount) ? Read(ref reader, partitions) : default;
+        return WireArray.TryEndBody(ref reader, header.BodyFields - FieldCount);
+    }
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -40,4 +50,7 @@ internal sealed record FetchRequest(
         writer.Write(MaxBytes);
         WireList.Write(ref writer, frame, Partitions);
     }
+
+    private static FetchRequest Read(ref MessagePackReader reader, List<FetchPartition> partitions) =>
+        new(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), WireList.ReadInto(ref reader, partitions));
 }

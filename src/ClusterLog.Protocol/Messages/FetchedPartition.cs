@@ -18,7 +18,7 @@ namespace ClusterLog.Protocol.Messages;
 /// batches        array of bin  record batches as they were stored, ordered by offset
 /// </code>
 /// </remarks>
-internal sealed record FetchedPartition(
+internal readonly record struct FetchedPartition(
     string Topic,
     int Partition,
     ErrorCode Error,
@@ -29,6 +29,9 @@ internal sealed record FetchedPartition(
 {
     /// <inheritdoc/>
     public static int FieldCount => 6;
+
+    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
+    public int AppendedFieldCount => 0;
 
     /// <inheritdoc/>
     public static FetchedPartition Read(ref MessagePackReader reader) => new(

@@ -44,14 +44,30 @@ internal static class WireArray
         where T : IWireFields<T>
     {
         body = default!;
-        if (bodyFields < T.FieldCount)
+        if (!HasBody(ref reader, bodyFields, T.FieldCount))
         {
-            reader.Fail($"a body of at least {T.FieldCount} fields", $"one of {bodyFields}");
             return false;
         }
 
         var extra = bodyFields - T.FieldCount;
         body = T.ReadAppended(T.Read(ref reader), ref reader, ref extra);
+        return TryEndBody(ref reader, extra);
+    }
+
+    /// <summary>Whether a body has at least so many fields; one with fewer is malformed.</summary>
+    public static bool HasBody(ref MessagePackReader reader, int bodyFields, int fieldCount)
+    {
+        if (bodyFields < fieldCount)
+        {
+            reader.Fail($"a body of at least {fieldCount} fields", $"one of {bodyFields}");
+        }
+
+        return bodyFields >= fieldCount;
+    }
+
+    /// <summary>Passes over the last fields of a body, with which its frame must end. False if anything was malformed.</summary>
+    public static bool TryEndBody(ref MessagePackReader reader, int extra)
+    {
         SkipFields(ref reader, extra);
         if (reader.Ok && !reader.End)
         {

@@ -17,6 +17,19 @@ internal static class WireList
     public static IReadOnlyList<T> Read<T>(ref MessagePackReader reader)
         where T : IWireFields<T> => Read(ref reader, WireArray.Read<T>);
 
+    /// <summary>The same into a list of the caller's, which it returns.</summary>
+    public static List<T> ReadInto<T>(ref MessagePackReader reader, List<T> entries)
+        where T : IWireFields<T>
+    {
+        var count = reader.ReadArrayHeader();
+        for (var i = 0; i < count && reader.Ok; i++)
+        {
+            entries.Add(WireArray.Read<T>(ref reader));
+        }
+
+        return entries;
+    }
+
     /// <summary>Reads a list; it ends at the first entry that fails.</summary>
     public static IReadOnlyList<T> Read<T>(ref MessagePackReader reader, ReadEntry<T> read)
     {

@@ -67,7 +67,7 @@ public sealed class GarbageTests : IDisposable
 
     private void Fetch(long offset)
     {
-        var work = new FetchWork(_info, offset, 1 << 20, 0, waiter: null);
+        var work = new FetchWork(_info, offset, 1 << 20);
         _cluster[_leader].Post(_info.Group, work);
         _cluster.Settle();
         work.Read.Result.Held!.Dispose();

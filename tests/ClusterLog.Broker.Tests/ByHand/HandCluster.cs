@@ -229,7 +229,7 @@ internal sealed class HandCluster : IDisposable
         var values = new List<string>();
         while (true)
         {
-            var work = new FetchWork(info, offset, 1 << 20, 0, waiter: null);
+            var work = new FetchWork(info, offset, 1 << 20);
             _brokers[broker].Post(info.Group, work);
             Settle();
             Assert.True(work.Read.IsCompletedSuccessfully, $"{work.Read.Exception}");

@@ -194,14 +194,12 @@ public sealed class QueueTests : IDisposable
     public void Consumers_AtTheEnd_SleepThroughWork()
     {
         _cluster.Produce(1, _info, 7, 0, "a");
-        var consumer = new FetchWaiter();
-        var fetch = new FetchWork(_info, 1, 1 << 20, 1, consumer);
-        _cluster[1].Post(_info.Group, fetch);
+        var consumer = new FetchWaiter(TimeProvider.System).Begin();
+        new PartitionQuestion(_info, 1, 1 << 20, 1, consumer).ReadOn(_cluster[1].Shard, [], new());
         _queue.Settle(1, HandQueue.Ack(_queue.Receive(1).Leases[0]));
-        Assert.True(fetch.Read.IsCompleted);
-        Assert.False(consumer.IsDone);
+        Assert.False(consumer.IsOver);
         _cluster.Produce(1, _info, 7, 1, "b");
-        Assert.True(consumer.IsDone);
+        Assert.True(consumer.IsOver);
     }
 
     [Fact]

@@ -82,11 +82,11 @@ public sealed class SnapshotTests : IDisposable
         Assert.True(log.FirstOffset > 0 && log.FirstOffset <= 25, $"the log begins at {log.FirstOffset}");
 
         _cluster.Heal(behind);
-        var waiter = new FetchWaiter();
-        _cluster[behind].Partition(_info).AddWaiter(waiter);
+        var wait = new FetchWaiter(TimeProvider.System).Begin();
+        _cluster[behind].Partition(_info).AddWait(wait);
         var (ahead, caughtUp) = (_cluster[leader].Partition(_info), _cluster[behind].Partition(_info));
         _cluster.TickUntil(() => caughtUp.HighWatermark == ahead.HighWatermark && caughtUp.StartOffset == ahead.StartOffset);
-        Assert.True(waiter.IsDone);
+        Assert.True(wait.IsOver);
         Assert.Equal((ahead.Checksum, ahead.SizeBytes), (caughtUp.Checksum, caughtUp.SizeBytes));
         Assert.True(ahead.Capture().Span.SequenceEqual(caughtUp.Capture().Span));
         Assert.Equal(25, caughtUp.FirstOffset);

@@ -102,7 +102,7 @@ public sealed class TailTests
 
     private static PartitionRead Read(HandCluster cluster, PartitionInfo partition, long offset)
     {
-        var work = new FetchWork(partition, offset, 1, 0, waiter: null);
+        var work = new FetchWork(partition, offset, 1);
         cluster[1].Post(partition.Group, work);
         cluster.Settle();
         Assert.True(work.Read.IsCompletedSuccessfully);

@@ -164,7 +164,7 @@ internal sealed partial class RotCluster
             return null;
         }
 
-        var work = new FetchWork(info, offset, bytesMax: 4 << 10, minBytes: 1, waiter: null);
+        var work = new FetchWork(info, offset, bytesMax: 4 << 10);
         life.Post(info.Group, work);
         await AnswerAsync(broker, () => work.Read.IsCompleted);
         if (!work.Read.IsCompleted)

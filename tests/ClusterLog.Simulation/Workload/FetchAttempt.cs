@@ -39,7 +39,7 @@ internal sealed class FetchAttempt(ConsumerClient consumer, InvariantChecker che
         }
 
         LeaderHint = life.Leaders.LeaderOf(partition.Group).Leader.Value;
-        var work = new FetchWork(partition, offset, bytesMax, minBytes: 1, waiter: null);
+        var work = new FetchWork(partition, offset, bytesMax);
         if (life.Post(partition.Group, work))
         {
             ServeAsync(life, call, partition.Group, work);

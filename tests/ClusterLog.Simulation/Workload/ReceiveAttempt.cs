@@ -102,7 +102,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
         }
     }
 
-    private static async Task<GroupId?> WaitAsync(BrokerLife life, FetchWaiter waiter, long dueAt)
+    private static async Task<GroupId?> WaitAsync(BrokerLife life, ReceiveWaiter waiter, long dueAt)
     {
         var left = Math.Max(0, dueAt - life.Time.GetUtcNow().ToUnixTimeMilliseconds());
         var due = dueAt == long.MaxValue ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(left);
