@@ -1,0 +1,115 @@
+using System.Buffers.Binary;
+using System.Net.Sockets;
+using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Tests.Clients;
+
+/// <summary>What consumers that follow the end of their partitions cost the collector in a whole broker, from socket to socket.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class FetchGarbageTests : IDisposable
+{
+    private const int HangsAfterMs = 60_000;
+    private const int RoundsMax = 100;
+    private const int BatchesPerRound = 5;
+
+    /// <summary>So many fetches wait for each batch that what it costs to produce it hardly counts.</summary>
+    private const int Consumers = 50;
+
+    /// <summary>The request, and a share of the batch: the same for any number of partitions.</summary>
+    private const int ShortBytesMax = 135;
+
+    /// <summary>The same, and a share of the sends that borrow a long batch.</summary>
+    private const int LongBytesMax = 250;
+
+    private readonly byte[] _response = new byte[1 << 20];
+
+    // Never used asynchronously: only then do its calls allocate nothing.
+    private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = HangsAfterMs };
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _socket.Dispose();
+
+    [Theory(Timeout = HangsAfterMs)]
+    [InlineData(1, 100, ShortBytesMax)]
+    [InlineData(8, 100, ShortBytesMax)]
+    [InlineData(8, 64 << 10, LongBytesMax)]
+    public async Task Fetch_ThatIsWokenByACommit_AllocatesNothingOfItsOwn(int partitions, int bytes, int garbageMax)
+    {
+        await using var cluster = await TestCluster.StartAsync(
+            1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
+        await cluster.CreateTopicAsync("t", partitions, replicas: 1, Cancelled);
+        for (var partition = 0; partition < partitions; partition++)
+        {
+            await cluster.LeaderOfAsync("t", partition, Cancelled);
+        }
+
+        _socket.Connect(cluster[1].ClientEndPoint);
+        _socket.Send(RawFrames.Of(1, RawFrames.Handshake));
+        ReceiveResponse();
+
+        // The cheapest round counts: in the others a pool has grown, or the broker has done something else meanwhile.
+        var produce = RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(new string('v', bytes))));
+        var least = long.MaxValue;
+        for (var round = 0; round < RoundsMax && least > garbageMax; round++)
+        {
+            var fetches = Enumerable.Range(round * BatchesPerRound, BatchesPerRound).Select(end => FetchAt(end, partitions)).ToArray();
+            var before = GC.GetTotalAllocatedBytes(precise: true);
+            var received = 0L;
+            foreach (var fetch in fetches)
+            {
+                received += Follow(fetch, produce);
+            }
+
+            least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / (BatchesPerRound * Consumers));
+            Assert.True(received > (long)BatchesPerRound * Consumers * bytes);
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"{least} bytes for each fetch of {partitions} partitions");
+        Assert.InRange(least, 0, garbageMax);
+    }
+
+    /// <summary>A fetch at the end of all partitions, of which only the first gets records.</summary>
+    private static byte[] FetchAt(long end, int partitions) => RawFrames.Of(2, new FetchRequest(
+        HangsAfterMs,
+        MinBytes: 1,
+        MaxBytes: 1 << 10,
+        [.. Enumerable.Range(0, partitions).Select(partition => new FetchPartition("t", partition, partition == 0 ? end : 0, 1 << 10))]));
+
+    /// <summary>On one connection the fetches reach the shard before the batch does, so each waits. Gives the bytes of all answers.</summary>
+    private long Follow(byte[] fetch, byte[] produce)
+    {
+        for (var i = 0; i < Consumers; i++)
+        {
+            _socket.Send(fetch);
+        }
+
+        _socket.Send(produce);
+        var received = 0L;
+        for (var i = 0; i < Consumers + 1; i++)
+        {
+            received += ReceiveResponse();
+        }
+
+        return received;
+    }
+
+    private int ReceiveResponse()
+    {
+        Receive(FrameReader.PrefixBytes);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(_response);
+        Receive(length);
+        return length;
+    }
+
+    private void Receive(int bytes)
+    {
+        for (var received = 0; received < bytes;)
+        {
+            var more = _socket.Receive(_response, received, bytes - received, SocketFlags.None);
+            received += more > 0 ? more : throw new EndOfStreamException("The broker has closed the connection.");
+        }
+    }
+}
