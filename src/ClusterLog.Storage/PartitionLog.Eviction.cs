@@ -40,6 +40,15 @@ internal sealed partial class PartitionLog
         }
     }
 
+    /// <summary>The log is removed: the memory of its payloads may be used again, without waiting for a full collection.</summary>
+    internal void EvictAll()
+    {
+        while (_tail.Count > 0)
+        {
+            CountGone(_tail.RemoveFirst(Leaving));
+        }
+    }
+
     // Whoever drives the logs evicts the oldest of all once they have taken in what has come (EvictOld). This one holds the
     // line where one append brings much at a time, or where nobody does.
     private void EvictWhileFarOver() => Evict(_engine.Options.TailBytesMax + (_engine.Options.TailBytesMax / 8), ageMin: 0);

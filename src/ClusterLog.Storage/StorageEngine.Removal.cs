@@ -29,6 +29,7 @@ internal sealed partial class StorageEngine
         progress.Removed = true;
         if (_logs.TryRemove(group, out var log))
         {
+            log.EvictAll();
             log.Drop();
         }
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;
@@ -72,6 +73,21 @@ public sealed class TailTests
         var rest = new List<LogEntry>();
         Assert.True(log.TryRead(new LogIndex(6), log.LastIndex, int.MaxValue, rest));
         Assert.Equal(20, rest.Count);
+    }
+
+    [Fact]
+    public void Remove_OfALog_GivesItsPayloadsBack()
+    {
+        var machine = new Machine(4);
+        var log = machine.Engine.OpenLog(new GroupId(1));
+        var payload = new PayloadMemory(bytesMax: 1 << 20, freeBytesMax: 0, blockBytes: 64 << 10).Rent(PayloadBytes);
+        var slice = PayloadSlice.Of(payload)!;
+        log.Append([Make(log, 1, 1)[0] with { Payload = payload }]);
+
+        machine.Engine.Remove(log.Group);
+
+        Assert.True(slice.IsGone);
+        Assert.Equal(0, machine.Engine.Counters.TailBytes);
     }
 
     // Appended, written, committed, and in segments.
