@@ -10,6 +10,9 @@ internal sealed class Pacer
     private static readonly TimeSpan WaitMin = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan SleepMax = TimeSpan.FromMilliseconds(50);
 
+    // To wake for each of very many records would take a tenth of a core from what is measured.
+    private static readonly TimeSpan DenseSleep = TimeSpan.FromMicroseconds(250);
+
     private readonly TimeProvider _time;
     private readonly double _ticksPerRecord;
     private readonly long _started;
@@ -50,6 +53,7 @@ internal sealed class Pacer
 
     /// <summary>
     /// Blocks the thread until the record's intended start, and hardly longer: for measurements, on a thread of their own.
+    /// Records that follow each other within a quarter of a millisecond start together, and the wait counts as their latency.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token fired, at most 50 ms ago.</exception>
     public void SleepUntil(long record, CancellationToken cancellationToken)
@@ -57,7 +61,7 @@ internal sealed class Pacer
         for (var early = -Lateness(record); early > TimeSpan.Zero; early = -Lateness(record))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            ShortSleep.For(early < SleepMax ? early : SleepMax);
+            ShortSleep.For(_ticksPerRecord < DenseSleep.Ticks ? DenseSleep : early < SleepMax ? early : SleepMax);
         }
     }
 }
