@@ -20,6 +20,9 @@ REPLICAS = 3
 SECONDS = 2
 FORKED = multiprocessing.get_context("fork")
 
+# Ways to write, both past the page cache.
+SYNCED, UNSYNCED = os.O_DIRECT | os.O_DSYNC, os.O_DIRECT
+
 
 def memory(size):
     """In a huge page, as the blocks of a broker's write-ahead log are."""
@@ -31,11 +34,11 @@ def memory(size):
 
 
 class Log:
-    """A file that was written before, and is written round and round: past the page cache, each write synced."""
+    """A file that was written before, and is written round and round."""
 
-    def __init__(self, size=FILE_BYTES):
+    def __init__(self, size=FILE_BYTES, way=SYNCED):
         with tempfile.NamedTemporaryFile() as named:
-            self.file = os.open(named.name, os.O_WRONLY | os.O_DIRECT | os.O_DSYNC)
+            self.file = os.open(named.name, os.O_WRONLY | way)
             self.readable = os.open(named.name, os.O_RDONLY)
         self.size, self.position = size, 0
         piece = memory(PIECE_BYTES)
@@ -66,16 +69,16 @@ def pieces(connection, size):
         yield piece
 
 
-def follow(leader, size):
-    log = Log()
+def follow(leader, size, way):
+    log = Log(way=way)
     for piece in pieces(leader, size):
         log.write(piece)
         leader.sendall(b".")
 
 
-def lead(client, size):
+def lead(client, size, way=SYNCED):
     """Answers once it has a piece on disk, and one of its followers has."""
-    log, held = Log(), {connect(follow, size): 0 for _ in range(REPLICAS - 1)}
+    log, held = Log(way=way), {connect(follow, size, way): 0 for _ in range(REPLICAS - 1)}
     for count, piece in enumerate(pieces(client, size), 1):
         for follower in held:
             follower.sendall(piece)
@@ -135,10 +138,10 @@ def disk():
     return side_by_side(write)[0]
 
 
-def produce():
+def produce(way):
     """MB/s that are replicated."""
     def send(start):
-        leader, piece = connect(lead, PIECE_BYTES), memory(PIECE_BYTES)
+        leader, piece = connect(lead, PIECE_BYTES, way), memory(PIECE_BYTES)
         start()
         found = speed(lambda: (leader.sendall(piece), leader.recv(1)))
         hang_up(leader)
@@ -160,14 +163,13 @@ def consume():
 
 
 def latency(rate=1000, count=4000):
-    """Milliseconds until a page is replicated, by percentile; from when it is sent, so that one stall counts once."""
+    """Milliseconds until a page is replicated, by percentile; from when it was due, as the load generators count."""
     leader, piece, taken = connect(lead, PAGE_BYTES), memory(PAGE_BYTES), []
-    for _ in range(count):
-        sent = time.monotonic()
+    for due in itertools.islice(itertools.count(time.monotonic(), 1 / rate), count):
+        time.sleep(max(0, due - time.monotonic()))
         leader.sendall(piece)
         leader.recv(1)
-        taken.append(time.monotonic() - sent)
-        time.sleep(max(0, 1 / rate - taken[-1]))
+        taken.append(time.monotonic() - due)
     hang_up(leader)
     taken.sort()
     return {name: 1000 * taken[int(count * share)] for name, share in (("p50", 0.5), ("p99", 0.99), ("p99.9", 0.999))}
@@ -178,7 +180,8 @@ def measure():
     cold, warm = consume()
     return {
         "bare: synced writes, MB/s": disk(),
-        "bare: produce, MB/s": produce(),
+        "bare: produce, MB/s": produce(SYNCED),
+        "bare: produce without syncs, MB/s": produce(UNSYNCED),
         "bare: consume, cold, MB/s": cold,
         "bare: consume, warm, MB/s": warm,
         **{f"bare: acknowledged, 1,000/s, {name}, ms": value for name, value in latency().items()},

@@ -2,9 +2,10 @@
 """The figures of docs/performance.md: three broker processes and a client on this machine, 3 replicas, acks=all, fsync on. Each round
 also measures what the machine can do at most (bare.py). Unless a row says otherwise, records have 1,024 B and go to 12 partitions.
 
-Usage: figures.py [ROUNDS]   (default 5, of two minutes and 6 to 12 GB of disk each)
+Usage: figures.py [ROUNDS]   (default 5, of three minutes each, with 6 GB of disk)
 """
 import collections
+import contextlib
 import pathlib
 import statistics
 import sys
@@ -13,24 +14,21 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import bare  # noqa: E402
 import cluster as harness  # noqa: E402
-from cluster import Cluster, arguments, say  # noqa: E402
+from cluster import Cluster, arguments, say, wait_for  # noqa: E402
 from cold_consume import forget_cached  # noqa: E402
 from process import cpu_seconds, resident_mib  # noqa: E402
 
 RECORD_BYTES = 1024
-RETAINED_BYTES = 1536 << 20
 PERCENTILES = {"p50": "p50", "p99": "p99", "p99.9": "p999"}
 IDLE_SECONDS = 15
+IDLE_FILES_MAX = 8
+
+# A virtual disk may be fast only for as much as its host caches: no more than some seconds of a load are kept at a time.
+RETENTION = "retention.time=1s"
 
 
 def create(cluster, topic, partitions=12, *settings):
     cluster.cli("topic", "create", topic, "--partitions", str(partitions), "--replicas", "3", *(f"--config={one}" for one in settings))
-
-
-def create_full(cluster, topic, partitions, *settings):
-    """A topic that holds as much as its retention allows."""
-    create(cluster, topic, partitions, f"retention.bytes={RETAINED_BYTES // partitions}", *settings)
-    cluster.cli("bench", "produce", "--topic", topic, f"--record-size={RECORD_BYTES}", f"--count={RETAINED_BYTES // RECORD_BYTES}")
 
 
 def bench(cluster, topic, *options, workload="produce", size=RECORD_BYTES, seconds=4, warm_up=2):
@@ -55,32 +53,45 @@ def used_files(cluster):
     """Retention frees as much as comes: the steady state."""
     full = bench(cluster, "twelve", "--batch-bytes=128KiB")
     yield {"produce, batches of 128 KiB, MB/s": full["mbPerSecond"]}
+    yield {"produce, durability=memory, MB/s": bench(cluster, "memory", "--batch-bytes=128KiB")["mbPerSecond"]}
     yield {"produce, batches of 1 MiB, MB/s": bench(cluster, "twelve", "--batch-bytes=1MiB")["mbPerSecond"]}
+    yield {"resident, largest broker, MiB": largest_mib(cluster)}
     yield {"produce, 1 partition, MB/s": bench(cluster, "one")["mbPerSecond"]}
     yield {"produce, 100 B, k/s": bench(cluster, "twelve", size=100)["recordsPerSecond"] / 1000}
-    yield {"produce, durability=memory, MB/s": bench(cluster, "memory", "--batch-bytes=128KiB")["mbPerSecond"]}
-    yield latencies("acknowledged, half the full rate", bench(cluster, "twelve", f"--rate={full['recordsPerSecond'] / 2:.0f}")["latencyMs"])
-    yield {"resident, largest broker, MiB": largest_mib(cluster)}
+    half = bench(cluster, "twelve", f"--rate={full['recordsPerSecond'] / 2:.0f}", warm_up=4)
+    yield latencies("acknowledged, half the full rate", half["latencyMs"])
     yield bare.measure()
 
 
 def new_space(cluster):
-    yield {"produce, new space, MB/s": bench(cluster, "kept")["mbPerSecond"]}
-    yield {"produce, new space, 1,000 partitions, MB/s": bench(cluster, "thousand")["mbPerSecond"]}
-    yield {"resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)}
+    with new_topic(cluster, "kept", 12):
+        yield {"produce, new space, MB/s": bench(cluster, "kept", seconds=2, warm_up=1)["mbPerSecond"]}
+        forget_cached(cluster.folder)
+        for state, *options in (("cold",), ("warm", "--warm-up=4s")):
+            yield {f"consume, {state}, MB/s": cluster.cli("bench", "consume", "--topic", "kept", *options)["mbPerSecond"]}
+    with new_topic(cluster, "thousand", 1000):
+        yield {"produce, new space, 1,000 partitions, MB/s": bench(cluster, "thousand", seconds=2, warm_up=2)["mbPerSecond"]}
+        yield {"resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)}
 
 
-def reading(cluster):
-    forget_cached(cluster.folder)
-    for state, *options in (("cold",), ("warm", "--warm-up=4s")):
-        yield {f"consume, {state}, MB/s": cluster.cli("bench", "consume", "--topic", "kept", *options)["mbPerSecond"]}
+@contextlib.contextmanager
+def new_topic(cluster, topic, partitions):
+    """A topic that keeps everything until it is deleted, on brokers that have no used files left for it."""
+    create(cluster, topic, partitions)
+    wait_for("the brokers giving their files back", lambda: len(list(cluster.folder.glob("*/wal/*"))) <= 3 * IDLE_FILES_MAX, 120, every=1)
+    yield
+    cluster.cli("topic", "delete", topic, "--yes")
+
+
+def idle(cluster):
+    """Seconds of processor time that all brokers take meanwhile."""
+    before = sum(map(cpu_seconds, cluster.processes.values()))
+    time.sleep(IDLE_SECONDS)
+    return sum(map(cpu_seconds, cluster.processes.values())) - before
 
 
 def idling(cluster):
-    before = sum(map(cpu_seconds, cluster.processes.values()))
-    time.sleep(IDLE_SECONDS)
-    used = sum(map(cpu_seconds, cluster.processes.values())) - before
-    yield {"idle, 1,000 partitions, % of a core for each broker": 100 * used / cluster.size / IDLE_SECONDS}
+    yield {"idle, 1,000 partitions, % of a core for each broker": 100 * idle(cluster) / cluster.size / IDLE_SECONDS}
 
 
 def main():
@@ -99,14 +110,18 @@ def main():
         create(cluster, "paced")
         bench(cluster, "paced", "--rate=1000", workload="latency", seconds=10)  # uncounted: the brokers compile their code
         repeat(single_records)
-        create_full(cluster, "twelve", 12)
-        create_full(cluster, "memory", 12, "durability=memory")
-        create_full(cluster, "one", 1)
+        cluster.cli("topic", "delete", "paced", "--yes")
+        create(cluster, "twelve", 12, RETENTION)
+        create(cluster, "memory", 12, RETENTION, "durability=memory")
+        create(cluster, "one", 1, RETENTION)
+        bench(cluster, "twelve", seconds=10)  # uncounted: they make their files
         repeat(used_files)
-        create(cluster, "kept")
-        create(cluster, "thousand", 1000)
+        for topic in ("twelve", "memory", "one"):
+            cluster.cli("topic", "delete", topic, "--yes")
         repeat(new_space)
-        repeat(reading)
+        create(cluster, "idle", 1000)
+        bench(cluster, "idle", seconds=1)
+        idle(cluster)  # uncounted: what was produced goes to segments
         repeat(idling)
     print("\n| | median | least to most |\n|---|---|---|")
     for what, figures in found.items():

@@ -231,12 +231,17 @@ class ClusterLog(Cluster):
     """The same for our own brokers, by the CLI's load generator."""
 
     kinds = {"clusterlog": "majority, synced"}
+    last_topic = None
 
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
         wanted = [f"--{name.replace('_', '-')}={value}{'s' if name in ('duration', 'warm_up') else ''}" for name, value in options.items()]
         if workload in ("consume", "work"):
             return self.cli("bench", workload, "--topic", topic, *wanted)
+        # As with the others, a load that writes begins by deleting what the last one has left.
+        if self.last_topic:
+            self.cli("topic", "delete", self.last_topic, "--yes")
+        self.last_topic = topic
         return self.cli("bench", workload, "--topic", topic, "--partitions", str(partitions), "--replicas", "3",
                         "--record-size", str(record_size), *wanted)
 

@@ -9,14 +9,14 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness  # noqa: E402
 from cluster import Cluster, arguments  # noqa: E402
-from figures import bench, create_full, largest_mib  # noqa: E402
+from figures import bench, create, largest_mib  # noqa: E402
 
 
 def main():
     minutes = arguments(__doc__, ("minutes", 10)).minutes
     harness.build()
     with Cluster() as cluster:
-        create_full(cluster, "steady", 12)
+        create(cluster, "steady", 12, "retention.bytes=100MiB")
         print("| minute | MB/s | resident, largest broker, MiB | paused by the collector so far, broker 1, s |\n|---|---|---|---|")
         for minute in range(1, minutes + 1):
             speed = bench(cluster, "steady", seconds=58)["mbPerSecond"]
