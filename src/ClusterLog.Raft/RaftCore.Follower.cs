@@ -154,8 +154,8 @@ internal sealed partial class RaftCore
 
     private void Accept(ReplicaId leader, LogIndex verified)
     {
-        var response = new AppendResponse(
-            _self, leader, Term, verified, Rejected: false, LogIndex.Zero, Term.Zero);
+        var response = AppendResponse.Of(
+            Spares, _self, leader, Term, verified, rejected: false, LogIndex.Zero, Term.Zero);
 
         // Appends of one turn become durable together, so the last acceptance speaks for those before it.
         var waiting = Output.MessagesAfterDurable;
@@ -164,6 +164,7 @@ internal sealed partial class RaftCore
             && earlier.Term == Term && earlier.To == leader && earlier.Index <= verified)
         {
             waiting[^1] = response;
+            earlier.GiveBack();
             return;
         }
 

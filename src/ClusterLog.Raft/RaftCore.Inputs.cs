@@ -24,7 +24,7 @@ internal sealed partial class RaftCore
 
     /// <summary>
     /// Takes a message in. Lost, late, repeated and reordered messages do no harm; what cannot be right is counted in
-    /// <see cref="RefusedMessages"/> and dropped.
+    /// <see cref="RefusedMessages"/> and dropped. Neither the message nor its list of entries is kept.
     /// </summary>
     /// <exception cref="RaftInvariantException">The message proves that the group is broken.</exception>
     public void Step(RaftMessage message)

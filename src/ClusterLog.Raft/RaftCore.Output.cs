@@ -145,7 +145,7 @@ internal sealed partial class RaftCore
 
     private void FlushAppends()
     {
-        List<LogEntry>? shared = null;
+        var shared = Output.Read;
         var committed = ConfigurationIndex > Commit ? CommittedConfiguration : null;
         foreach (var member in _tracker.Members)
         {
@@ -155,12 +155,14 @@ internal sealed partial class RaftCore
             }
             else if (member.Id != _self && member.Loading is null)
             {
-                Flush(member, ref shared);
+                Flush(member, shared);
             }
         }
+
+        shared.Clear();
     }
 
-    private void Flush(Progress member, ref List<LogEntry>? shared)
+    private void Flush(Progress member, List<LogEntry> shared)
     {
         while (!member.IsPaused)
         {
@@ -174,12 +176,12 @@ internal sealed partial class RaftCore
 
             if (member.Next <= _log.LastIndex && !member.Inflights.IsFull)
             {
-                if (!TryReadFor(member, ref shared))
+                if (!TryReadFor(member, shared))
                 {
                     return;
                 }
 
-                SendAppend(member, previousTerm, shared!);
+                SendAppend(member, previousTerm, shared);
                 continue;
             }
 
@@ -198,10 +200,10 @@ internal sealed partial class RaftCore
         }
     }
 
-    private bool TryReadFor(Progress member, ref List<LogEntry>? shared)
+    private bool TryReadFor(Progress member, List<LogEntry> shared)
     {
         // Followers in step get the same entries: read them once.
-        if (shared is not null && shared[0].Index == member.Next)
+        if (shared.Count > 0 && shared[0].Index == member.Next)
         {
             return true;
         }
@@ -211,11 +213,9 @@ internal sealed partial class RaftCore
             return false;
         }
 
-        // The messages keep it. Room for one: it is where entries come one by one that the rest would count.
-        var entries = new List<LogEntry>(1);
-        if (_log.TryRead(member.Next, _log.LastIndex, _options.AppendBytesMax, entries))
+        shared.Clear();
+        if (_log.TryRead(member.Next, _log.LastIndex, _options.AppendBytesMax, shared))
         {
-            shared = entries;
             return true;
         }
 
@@ -227,13 +227,15 @@ internal sealed partial class RaftCore
     private void SendAppend(Progress member, Term previousTerm, IReadOnlyList<LogEntry> entries)
     {
         var previous = member.Next.Previous;
+        var request = AppendRequest.Of(Spares, _self, member.Id, Term, previous, previousTerm, Commit, out var carried);
+        carried.AddRange(entries);
         long bytes = 0;
         for (var i = 0; i < entries.Count; i++)
         {
             bytes += entries[i].SizeBytes;
         }
 
-        Output.Messages.Add(new AppendRequest(_self, member.Id, Term, previous, previousTerm, Commit, entries));
+        Output.Messages.Add(request);
         var last = entries.Count == 0 ? previous : entries[^1].Index;
         member.Sent(last, bytes, Commit);
     }

@@ -135,6 +135,9 @@ internal sealed partial class RaftCore
     /// </summary>
     public bool TellsCommitAtOnce { get; set; } = true;
 
+    /// <summary>What appends and their responses are made of; null where each is a new one.</summary>
+    public SpareMessages? Spares { get; set; }
+
     /// <summary>Bytes proposed in this leader's term that are not yet committed.</summary>
     public long UncommittedBytes => _uncommitted.Total;
 

@@ -3,8 +3,31 @@ namespace ClusterLog.Raft;
 /// <summary>
 /// A message between two replicas of one group. The driver adds the group when it sends, and looks it up when it
 /// receives. <see cref="Term"/> is the sender's term (in a pre-vote request: the term that it would campaign at).
+/// <para>
+/// A message has one receiver, and one owner at a time: to pass it on is to give it away. It does not change until its last
+/// owner gives it back.
+/// </para>
 /// </summary>
-internal abstract record RaftMessage(ReplicaId From, ReplicaId To, Term Term);
+internal abstract record RaftMessage(ReplicaId From, ReplicaId To, Term Term)
+{
+    private (ReplicaId From, ReplicaId To, Term Term) _address = (From, To, Term);
+
+    public ReplicaId From { get => _address.From; init => _address.From = value; }
+
+    public ReplicaId To { get => _address.To; init => _address.To = value; }
+
+    public Term Term { get => _address.Term; init => _address.Term = value; }
+
+    /// <summary>
+    /// Its owner has done with it, and passes it to nobody: one that is of <see cref="SpareMessages"/> may become another
+    /// message. Any other, and any copy, stays as it is.
+    /// </summary>
+    public virtual void GiveBack()
+    {
+    }
+
+    private protected void Address(ReplicaId from, ReplicaId to, Term term) => _address = (from, to, term);
+}
 
 /// <summary>Asks whether a vote would be granted (thesis 9.6).</summary>
 internal sealed record PreVoteRequest(
@@ -23,24 +46,6 @@ internal sealed record VoteRequest(
 /// <summary>Answers <see cref="VoteRequest"/>.</summary>
 internal sealed record VoteResponse(
     ReplicaId From, ReplicaId To, Term Term, bool Granted) : RaftMessage(From, To, Term);
-
-/// <summary>Replicates entries that follow (<paramref name="PreviousIndex"/>, <paramref name="PreviousTerm"/>).</summary>
-internal sealed record AppendRequest(
-    ReplicaId From,
-    ReplicaId To,
-    Term Term,
-    LogIndex PreviousIndex,
-    Term PreviousTerm,
-    LogIndex Commit,
-    IReadOnlyList<LogEntry> Entries) : RaftMessage(From, To, Term);
-
-/// <summary>Answers <see cref="AppendRequest"/>.</summary>
-/// <param name="Index">Accepted: the last index verified and durable. Rejected: the request's previous index.</param>
-/// <param name="HintIndex">Rejected: the last index at which the follower's log may agree with the leader's.</param>
-/// <param name="HintTerm">Rejected: the follower's term at the hint.</param>
-internal sealed record AppendResponse(
-    ReplicaId From, ReplicaId To, Term Term, LogIndex Index, bool Rejected, LogIndex HintIndex, Term HintTerm)
-    : RaftMessage(From, To, Term);
 
 /// <summary>The leader's sign of life; its commit is clamped to what the follower is known to match.</summary>
 /// <param name="Round">

@@ -68,6 +68,9 @@ internal sealed class RaftOutput
     /// <summary>True when the active configuration has changed in this turn, or when a core has just started.</summary>
     public bool ConfigurationChanged { get; set; }
 
+    /// <summary>The core's own: room for the entries that it has read for its appends.</summary>
+    internal List<LogEntry> Read { get; } = [];
+
     /// <summary>True when inputs have put anything here.</summary>
     internal bool HasAny
         => Entries.Count > 0 || Messages.Count > 0 || MessagesAfterDurable.Count > 0

@@ -9,7 +9,9 @@ namespace ClusterLog.Broker.Peers;
 /// </summary>
 internal interface IPeerEvents
 {
-    /// <summary>A Raft message came; the transport has filled in From (the peer) and To (this broker).</summary>
+    /// <summary>
+    /// A Raft message came, and is the callee's from now on; the transport has filled in From (the peer) and To (this broker).
+    /// </summary>
     void OnMessage(GroupId group, RaftMessage message);
 
     /// <summary>A peer of this cluster has said who it is; it may be refused all the same.</summary>

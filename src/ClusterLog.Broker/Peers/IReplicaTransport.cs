@@ -9,8 +9,8 @@ namespace ClusterLog.Broker.Peers;
 internal interface IReplicaTransport
 {
     /// <summary>
-    /// Adds a message to what the next <see cref="Flush"/> sends. It is kept by reference: neither the message nor its
-    /// list of entries may change afterwards. What finds no connection or no room is dropped.
+    /// Adds a message to what the next <see cref="Flush"/> sends. It is the transport's from now on, which may give it back
+    /// once it has left. What finds no connection or no room is dropped.
     /// </summary>
     void Send(ReplicaId to, GroupId group, RaftMessage message);
 

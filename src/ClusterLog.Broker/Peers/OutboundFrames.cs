@@ -1,10 +1,11 @@
+using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Peers;
 
 /// <summary>
 /// Frames in the order in which they leave, and a share of the payload of each of their entries, from when a frame is added
-/// until it is let go of. One thread at a time.
+/// until it is let go of. Then its message is given back too. One thread at a time.
 /// </summary>
 internal sealed class OutboundFrames
 {
@@ -30,16 +31,19 @@ internal sealed class OutboundFrames
         _frames.Add(frame);
     }
 
-    /// <summary>Nobody needs the payloads of the frames before a position any more. To repeat it does nothing.</summary>
+    /// <summary>Nobody needs the frames before a position any more. To repeat it does nothing.</summary>
     public void LetGoBefore(int position)
     {
         while (_firstHeld < position)
         {
-            var entries = _frames[_firstHeld++].Entries;
+            var frame = _frames[_firstHeld++];
+            var entries = frame.Entries;
             for (var i = 0; i < entries.Count; i++)
             {
                 PayloadSlice.Of(entries[i].Payload)?.GiveBack();
             }
+
+            (frame.Content as RaftMessage)?.GiveBack();
         }
     }
 

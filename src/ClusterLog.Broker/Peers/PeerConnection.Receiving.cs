@@ -17,6 +17,7 @@ internal sealed partial class PeerConnection
     private const int DirectBytesMin = 16 << 10;
 
     private readonly PeerFrameAssembler _assembler;
+    private readonly SpareMessages _spares = new();
 
     private async Task RunReceivingAsync()
     {
@@ -122,7 +123,7 @@ internal sealed partial class PeerConnection
             return "what it sent was damaged on the way: a frame does not fit its checksum";
         }
 
-        var content = PeerFrameReader.Read(frame, Peer, _self, out var group, out var error);
+        var content = PeerFrameReader.Read(frame, Peer, _self, out var group, out var error, _spares);
         if (content is not AppendRequest append || !HoldsData(append))
         {
             // Nothing refers to it any more.

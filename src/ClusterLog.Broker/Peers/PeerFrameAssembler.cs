@@ -18,9 +18,6 @@ internal sealed class PeerFrameAssembler
     // Frames up to this length wait in the input until they are whole.
     private const int InPlaceBytesMax = 4096;
 
-    // Shorter appends carry no batch: most only tell how far the leader has committed.
-    private const int PooledBytesMin = 128;
-
     private readonly int _frameBytesMax;
     private readonly PayloadMemory? _payloads;
     private readonly bool _hasChecksums;
@@ -73,8 +70,10 @@ internal sealed class PeerFrameAssembler
             return FrameStatus.TooLarge;
         }
 
-        var inPlace = type is not (PeerFrameType.AppendRequest or PeerFrameType.InstallSnapshot
-            or PeerFrameType.Request or PeerFrameType.Response);
+        // Short appends carry no batch: most only tell how far the leader has committed.
+        var inPlace = type == PeerFrameType.AppendRequest
+            ? length < RaftMessageReader.SlicedBytesMin
+            : type is not (PeerFrameType.InstallSnapshot or PeerFrameType.Request or PeerFrameType.Response);
         if (inPlace && buffer.Length - _prefixBytes >= length)
         {
             frame = buffer.Slice(_prefixBytes, length);
@@ -87,7 +86,7 @@ internal sealed class PeerFrameAssembler
             return FrameStatus.NeedMoreData;
         }
 
-        _partial = type == PeerFrameType.AppendRequest && length >= PooledBytesMin && _payloads is not null
+        _partial = type == PeerFrameType.AppendRequest && _payloads is not null
             ? _payloads.Rent((int)length)
             : GC.AllocateUninitializedArray<byte>((int)length);
         (_isFilling, _filled) = (true, 0);

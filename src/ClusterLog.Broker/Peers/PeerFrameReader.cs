@@ -17,8 +17,14 @@ internal static class PeerFrameReader
     /// <param name="from">The sender of a Raft message.</param>
     /// <param name="to">The receiver of a Raft message.</param>
     /// <param name="group">The group of a Raft message.</param>
+    /// <param name="spares">What a Raft message is made of; null for a new one.</param>
     public static object? Read(
-        in ReadOnlySequence<byte> frame, ReplicaId from, ReplicaId to, out GroupId group, out string? error)
+        in ReadOnlySequence<byte> frame,
+        ReplicaId from,
+        ReplicaId to,
+        out GroupId group,
+        out string? error,
+        SpareMessages? spares = null)
     {
         group = default;
         var reader = new MessagePackReader(frame);
@@ -40,7 +46,7 @@ internal static class PeerFrameReader
         if (reader.Ok)
         {
             content = raftFields > 0
-                ? RaftMessageReader.Read(ref reader, type, from, to, out group)
+                ? RaftMessageReader.Read(ref reader, type, from, to, spares, out group)
                 : ReadBody(ref reader, type);
             content = ReadAppended(ref reader, content, count, ref known);
         }

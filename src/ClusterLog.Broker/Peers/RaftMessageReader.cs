@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 
@@ -11,6 +12,9 @@ namespace ClusterLog.Broker.Peers;
 /// </summary>
 internal static class RaftMessageReader
 {
+    /// <summary>Shorter payloads are copied, so nothing refers to an append that is shorter. No batch is.</summary>
+    public const int SlicedBytesMin = RecordBatchHeader.Size;
+
     // Type, group, the two incarnations, term.
     private const int HeaderFieldCount = 5;
     private const int EntryFieldCount = 7;
@@ -37,11 +41,17 @@ internal static class RaftMessageReader
         _ => -HeaderFieldCount,
     };
 
-    /// <summary>Reads what follows the type. The payloads of data are slices of the input.</summary>
+    /// <summary>Reads what follows the type. Batches are slices of the input.</summary>
     /// <param name="sender">The broker at the other end; the message says which of its replicas it is from.</param>
     /// <param name="receiver">This broker; the message says which of its replicas it is for.</param>
+    /// <param name="spares">What appends and their responses are made of; null for new ones.</param>
     public static RaftMessage Read(
-        ref MessagePackReader reader, PeerFrameType type, ReplicaId sender, ReplicaId receiver, out GroupId group)
+        ref MessagePackReader reader,
+        PeerFrameType type,
+        ReplicaId sender,
+        ReplicaId receiver,
+        SpareMessages? spares,
+        out GroupId group)
     {
         group = new GroupId(reader.ReadUInt64());
         var from = sender with { Incarnation = reader.ReadUInt32() };
@@ -49,9 +59,9 @@ internal static class RaftMessageReader
         var term = new Term(reader.ReadUInt64());
         return type switch
         {
-            PeerFrameType.AppendRequest => ReadAppend(ref reader, from, to, term),
-            PeerFrameType.AppendResponse => new AppendResponse(
-                from, to, term, ReadIndex(ref reader), reader.ReadBoolean(), ReadIndex(ref reader), ReadTerm(ref reader)),
+            PeerFrameType.AppendRequest => ReadAppend(ref reader, spares, from, to, term),
+            PeerFrameType.AppendResponse => AppendResponse.Of(
+                spares, from, to, term, ReadIndex(ref reader), reader.ReadBoolean(), ReadIndex(ref reader), ReadTerm(ref reader)),
             PeerFrameType.HeartbeatRequest => new HeartbeatRequest(
                 from, to, term, ReadIndex(ref reader), reader.ReadUInt64(), reader.ReadBoolean()),
             PeerFrameType.HeartbeatResponse => new HeartbeatResponse(
@@ -76,7 +86,8 @@ internal static class RaftMessageReader
             _ => new TimeoutNowRequest(from, to, term),
         };
 
-    private static AppendRequest ReadAppend(ref MessagePackReader reader, ReplicaId from, ReplicaId to, Term term)
+    private static AppendRequest ReadAppend(
+        ref MessagePackReader reader, SpareMessages? spares, ReplicaId from, ReplicaId to, Term term)
     {
         var previous = ReadIndex(ref reader);
         var previousTerm = ReadTerm(ref reader);
@@ -87,7 +98,7 @@ internal static class RaftMessageReader
             reader.Fail($"the bytes of {count} entries", $"{reader.Remaining}");
         }
 
-        var entries = reader.Ok && count > 0 ? new LogEntry[count] : [];
+        var request = AppendRequest.Of(spares, from, to, term, previous, previousTerm, commit, out var entries);
         var (index, offset) = (previous.Value, -1L);
         for (var i = 0; i < count && reader.Ok; i++)
         {
@@ -102,10 +113,10 @@ internal static class RaftMessageReader
             }
 
             offset = entry.NextOffset;
-            entries[i] = entry;
+            entries.Add(entry);
         }
 
-        return new AppendRequest(from, to, term, previous, previousTerm, commit, entries);
+        return request;
     }
 
     private static InstallSnapshotRequest ReadInstallSnapshot(
@@ -185,9 +196,9 @@ internal static class RaftMessageReader
                 $"kind {(byte)kind} with {offsetCount} offsets from {baseOffset}");
         }
 
-        // Frames with entries are one piece (PeerFrameAssembler), so this is a slice. What is not data is small, and whoever
+        // Frames with batches are one piece (PeerFrameAssembler), so this is a slice. What is not data is small, and whoever
         // applies it may keep parts of it: it gets memory of its own.
-        var bytes = kind == EntryKind.Data ? payload.First : payload.ToArray();
+        var bytes = kind == EntryKind.Data && payload.Length >= SlicedBytesMin ? payload.First : payload.ToArray();
         return new LogEntry(index, term, kind, baseOffset, offsetCount, maxTimestamp, bytes);
     }
 

@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Shards;
 /// <summary>
 /// A message from a peer's replica. Messages for groups that this broker does not hold
 /// (yet) are dropped, and so are entries for which there is no room: Raft repeats. A value, for there are several
-/// for each batch: see <see cref="PostedWork"/>.
+/// for each batch: see <see cref="PostedWork"/>. Runs once, as the message's last owner.
 /// </summary>
 internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShardWork
 {
@@ -18,6 +18,8 @@ internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShar
         {
             append.Entries.DiscardUnused();
         }
+
+        message.GiveBack();
     }
 
     private void Deliver(Shard shard)

@@ -60,6 +60,7 @@ internal sealed partial class Replica
         {
             // Of records only the leader is asked; of the metadata every broker.
             TellsCommitAtOnce = group == GroupId.Metadata,
+            Spares = shard.Messages,
         };
         _core.SetPriority(_firstChoice, PreferredPriority);
         _knownSince = NowMilliseconds;

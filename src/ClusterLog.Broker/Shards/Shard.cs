@@ -54,6 +54,9 @@ internal sealed partial class Shard
     /// <summary>Room for the entries that a replica is about to apply; one replica's for the length of a call.</summary>
     public List<LogEntry> Applying { get; } = [];
 
+    /// <summary>What the appends of its replicas and their responses are made of.</summary>
+    public SpareMessages Messages { get; } = new();
+
     /// <summary>Whether the broker stops, and so gives leadership away and takes over none.</summary>
     public bool IsHandingOver { get; set; }
 

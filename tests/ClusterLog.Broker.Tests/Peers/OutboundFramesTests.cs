@@ -39,6 +39,20 @@ public sealed class OutboundFramesTests
         }
     }
 
+    [Fact]
+    public void LetGoBefore_AMessageThatIsAnothersByThen_DoesNotGiveItBackAgain()
+    {
+        var spares = new SpareMessages();
+        var append = AppendRequest.Of(spares, new(1), new(2), new(1), default, default, default, out _);
+        _frames.Add(OutboundFrame.Of(new GroupId(1), append, PeerFrameWriter.SizeBound(append)));
+        Assert.Null(spares.Requests.Take());
+        _frames.LetGoBefore(1);
+
+        Assert.Same(append, AppendRequest.Of(spares, new(1), new(3), new(1), default, default, default, out _));
+        _frames.Clear();
+        Assert.Null(spares.Requests.Take());
+    }
+
     /// <summary>Adds an append of one entry; gives the share that its log would have.</summary>
     private PayloadSlice Add()
     {

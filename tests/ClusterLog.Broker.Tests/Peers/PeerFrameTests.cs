@@ -121,6 +121,20 @@ public sealed class PeerFrameTests
         Assert.Equal(new GroupId(1), group);
     }
 
+    [Fact]
+    public void TryTake_AnAppendOfAnyLength_LeavesNoPayloadInTheInput()
+    {
+        for (var length = 1; length < 2 * RaftMessageReader.SlicedBytesMin; length++)
+        {
+            var entry = new LogEntry(new(1), new(1), EntryKind.Data, 0, 1, 0, new byte[length]);
+            var input = Write(new AppendRequest(PeerSamples.From, PeerSamples.To, new(1), default, default, default, [entry]));
+            var buffer = new ReadOnlySequence<byte>(input);
+            Assert.Equal(FrameStatus.Complete, new PeerFrameAssembler(FrameBytesMax).TryTake(ref buffer, out var frame));
+            var read = Assert.IsType<AppendRequest>(PeerFrameReader.Read(frame, default, default, out _, out _));
+            Assert.False(read.Entries[0].Payload.Span.Overlaps(input));
+        }
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -15,15 +15,32 @@ internal sealed class RaftFrame(World world, int from, int to, GroupId group, Ra
         MessageDigest.Of(message) ^ (group.Value << 40);
 
     public override void Deliver(BrokerLife receiver) =>
-        receiver.Post(group, new MessageWork(group, TakeIn(receiver.Payloads)));
+        receiver.Post(group, new MessageWork(group, TakeIn(receiver.Mesh.Spares, receiver.Payloads)));
 
     public override string ToString() =>
         $"group {group}: {message.From} to {message.To}, {MessageText.Of(message)}";
 
-    /// <summary>Each time that it arrives, batches get memory of the receiver's, as a connection of the product gives it them.</summary>
-    private RaftMessage TakeIn(PayloadMemory payloads) => message is AppendRequest { Entries.Count: > 0 } append
-        ? append with { Entries = [.. append.Entries.Select(entry => TakeIn(payloads, entry))] }
-        : message;
+    /// <summary>
+    /// Each time that it arrives, it is made of the receiver's spares, and batches get its memory, as a connection of the product
+    /// has it.
+    /// </summary>
+    private RaftMessage TakeIn(SpareMessages spares, PayloadMemory payloads)
+    {
+        var (sender, receiver, term) = message;
+        switch (message)
+        {
+            case AppendRequest append:
+                var request = AppendRequest.Of(
+                    spares, sender, receiver, term, append.PreviousIndex, append.PreviousTerm, append.Commit, out var entries);
+                entries.AddRange(append.Entries.Select(entry => TakeIn(payloads, entry)));
+                return request;
+            case AppendResponse response:
+                return AppendResponse.Of(
+                    spares, sender, receiver, term, response.Index, response.Rejected, response.HintIndex, response.HintTerm);
+            default:
+                return message;
+        }
+    }
 
     private static LogEntry TakeIn(PayloadMemory payloads, LogEntry entry)
     {

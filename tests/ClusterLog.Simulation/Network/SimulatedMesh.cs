@@ -32,6 +32,9 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         _beats = [.. Enumerable.Range(0, count + 1).Select(peer => new BeatFrame(_world, broker.Id, peer))];
     }
 
+    /// <summary>What the messages that arrive are made of.</summary>
+    public SpareMessages Spares { get; } = new();
+
     public void Start() => _world.After(_random.Between(0, _world.Settings.BeatInterval), this);
 
     /// <summary>Sends a beat to everyone, and looks who has been silent too long.</summary>
@@ -76,6 +79,8 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
             var carried = _world.Network.Wire?.Carry(group, message) ?? WithOwnPayloads(message);
             _world.Network.Send(new RaftFrame(_world, _broker.Id, to.Value, group, carried));
         }
+
+        message.GiveBack();
     }
 
     public void Flush()
@@ -184,10 +189,10 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         }
     }
 
-    /// <summary>What is under way does not change when the sender's memory is used again.</summary>
+    /// <summary>What is under way does not change when the sender's message and memory are used again.</summary>
     private static RaftMessage WithOwnPayloads(RaftMessage message) => message is AppendRequest { Entries.Count: > 0 } append
         ? append with { Entries = [.. append.Entries.Select(static entry => entry.WithOwnPayload())] }
-        : message;
+        : message with { };
 
     private void FailRequest(long id, string why)
     {
