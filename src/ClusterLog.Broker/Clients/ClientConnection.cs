@@ -7,6 +7,7 @@ using ClusterLog.Broker.Threads;
 using ClusterLog.Broker.Watching;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Raft;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -41,6 +42,7 @@ internal sealed class ClientConnection
             ? new SocketWriter(socket)
             : transport.Transport.Output;
         Replies = new ReplyWriter(output, Window, services.Time);
+        SpareRequests = new(limits.RequestsInFlightPerConnectionMax);
         _connectedAt = services.Time.GetTimestamp();
         _lastFrameAt = _connectedAt;
     }
@@ -50,6 +52,9 @@ internal sealed class ClientConnection
     public RequestWindow Window { get; }
 
     public ReplyWriter Replies { get; }
+
+    /// <summary>Requests of this connection whose replies have been written.</summary>
+    public Spares<ClientRequest> SpareRequests { get; }
 
     /// <summary>Cancelled when the client is gone: nobody waits for an answer any more.</summary>
     public CancellationToken Closed => _transport.ConnectionClosed;

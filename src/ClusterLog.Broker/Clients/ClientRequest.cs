@@ -9,33 +9,37 @@ namespace ClusterLog.Broker.Clients;
 
 /// <summary>
 /// One request from its frame to its reply. Holds its place in the connection's window until the reply is written.
-/// Answered exactly once, by any thread.
+/// Answered exactly once, by any thread. A produce or a fetch is not touched after that, but by the writer of its reply:
+/// the object is used again, for a later request of the same connection.
 /// </summary>
 internal sealed class ClientRequest
 {
     /// <summary>What a client is told to wait when replies hold as many bytes as they may.</summary>
     private const int BusyRetryMs = 50;
 
-    private readonly Activity? _span;
+    private Activity? _span;
     private TimeSpan _waited;
     private long _windowBytes;
     private long _heldBytes;
     private IDisposable? _held;
+    private bool _isToBeReused;
 
     public ClientRequest(ClientConnection connection, in RequestHeader header, long startedAt)
     {
         Connection = connection;
-        Header = header;
-        StartedAt = startedAt;
-        _span = RequestTracing.Start(header, connection.Services.Options.BrokerId);
+        Begin(header, startedAt);
     }
 
+    /// <summary>The same for all requests that this object is used for.</summary>
     public ClientConnection Connection { get; }
 
-    public RequestHeader Header { get; }
+    public RequestHeader Header { get; private set; }
 
     /// <summary>The time stamp at which its frame was complete.</summary>
-    public long StartedAt { get; }
+    public long StartedAt { get; private set; }
+
+    /// <summary>What answers it, where it is a produce request.</summary>
+    public ProduceReply ProduceReply => field ??= new ProduceReply(this);
 
     public uint CorrelationId => Header.CorrelationId;
 
@@ -46,6 +50,14 @@ internal sealed class ClientRequest
 
     /// <summary>What the request holds of its connection's window, in bytes.</summary>
     public long WindowBytes => _windowBytes;
+
+    /// <summary>A spare one of the connection's, or else a new one.</summary>
+    public static ClientRequest Of(ClientConnection connection, in RequestHeader header, long startedAt)
+    {
+        var spare = connection.SpareRequests.Take();
+        spare?.Begin(header, startedAt);
+        return spare ?? new ClientRequest(connection, header, startedAt);
+    }
 
     /// <summary>Makes the request weigh in its connection's window until its reply is written.</summary>
     public void Weigh(long bytes)
@@ -108,6 +120,15 @@ internal sealed class ClientRequest
         _held = null;
     }
 
+    /// <summary>It has been released and has left the window: the caller is the last who had it.</summary>
+    public void GiveBack()
+    {
+        if (Interlocked.Exchange(ref _isToBeReused, false))
+        {
+            Connection.SpareRequests.Add(this);
+        }
+    }
+
     /// <summary>
     /// Waits until there is something to answer with, or the time is up: then what is there is the answer. That is no part of the
     /// time that the request takes.
@@ -154,6 +175,14 @@ internal sealed class ClientRequest
 
         End(code, message);
         Connection.Replies.Add(new ErrorReply(this, code, message, retryAfterMs, leader));
+    }
+
+    private void Begin(in RequestHeader header, long startedAt)
+    {
+        (Header, StartedAt, IsShelved) = (header, startedAt, false);
+        (_waited, _windowBytes, _heldBytes) = (TimeSpan.Zero, 0, 0);
+        _isToBeReused = header.Api is ApiKey.Produce or ApiKey.Fetch;
+        _span = RequestTracing.Start(header, Connection.Services.Options.BrokerId);
     }
 
     private void End(ErrorCode code, string message)

@@ -6,6 +6,7 @@ using ClusterLog.Broker.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Clients;
@@ -18,6 +19,11 @@ internal sealed class ProduceHandler(ClientServices services)
 {
     /// <summary>What a client is told to wait when the broker holds as many bytes as it may.</summary>
     private const int BusyRetryMs = 50;
+
+    /// <summary>So many batches may be under way at once, of all connections, before one costs a new work: about 1 MiB.</summary>
+    private const int SpareWorksMax = 4096;
+
+    private readonly Spares<ProduceWork> _works = new(SpareWorksMax);
 
     public void Handle(ClientRequest request, ProduceRequest body)
     {
@@ -41,7 +47,8 @@ internal sealed class ProduceHandler(ClientServices services)
         }
 
         request.Weigh(length);
-        var reply = new ProduceReply(request, length) { Traffic = services.Traffic.Of(partition.Topic) };
+        var reply = request.ProduceReply;
+        reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(body);
         if (Check(partition, batch, out var header) is { IsValid: false } refused)
         {
@@ -51,13 +58,11 @@ internal sealed class ProduceHandler(ClientServices services)
         }
 
         reply.RecordCount = header.RecordCount;
-        var work = new ProduceWork(partition, batch, header, body.Acks, reply)
-        {
-            DeadlineMilliseconds = Deadline(body),
-            TooLarge = RecordSizeCheck.Check(partition, batch),
-            MessageIds = BatchMessageIds.TryRead(batch.Span, header),
-            TellsBacklog = body.Backlog,
-        };
+        var work = ProduceWork.Of(_works, partition, batch, header, body.Acks, reply);
+        work.DeadlineMilliseconds = Deadline(body);
+        work.TooLarge = RecordSizeCheck.Check(partition, batch);
+        work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
+        work.TellsBacklog = body.Backlog;
         if (!services.Shards.Post(partition.Group, work))
         {
             reply.Fail(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");

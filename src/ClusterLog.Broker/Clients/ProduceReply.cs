@@ -10,9 +10,9 @@ namespace ClusterLog.Broker.Clients;
 
 /// <summary>
 /// Step 13: the waiting produce request is answered, and its bytes wait no more. Where it succeeds, this is also what waits to
-/// be written.
+/// be written. It stays with its request when that is used again.
 /// </summary>
-internal sealed class ProduceReply(ClientRequest request, int bytes) : Reply(request), IProduceReply
+internal sealed class ProduceReply(ClientRequest request) : Reply(request), IProduceReply
 {
     private const int LeaderRetryMs = 20;
     private const int BusyRetryMs = 50;
@@ -20,20 +20,25 @@ internal sealed class ProduceReply(ClientRequest request, int bytes) : Reply(req
     /// <summary>Workers do something in that time; more would leave them without work when a short queue is full.</summary>
     private const int FullRetryMs = 100;
 
-    private ProduceResponse _response = new(BaseOffset: -1, Duplicate: false);
+    private ProduceResponse _response;
+    private int _bytes;
+    private TopicTraffic? _traffic;
 
     public int RecordCount { get; set; }
 
-    /// <summary>Where what was acknowledged is counted.</summary>
-    public required TopicTraffic Traffic { get; init; }
-
     private ClientServices Services => Request.Connection.Services;
+
+    /// <summary>Forgets what it has answered before.</summary>
+    /// <param name="bytes">Of the batch that waits from now on.</param>
+    /// <param name="traffic">Where what was acknowledged is counted.</param>
+    public void Begin(int bytes, TopicTraffic traffic) =>
+        (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false));
 
     public void Succeed(long baseOffset, bool isDuplicate)
     {
-        Services.BytesWaiting.Give(bytes);
-        Services.Metrics.Produced(RecordCount, bytes);
-        Traffic.Produced(RecordCount, bytes);
+        Services.BytesWaiting.Give(_bytes);
+        Services.Metrics.Produced(RecordCount, _bytes);
+        _traffic!.Produced(RecordCount, _bytes);
         if (isDuplicate)
         {
             Services.Metrics.ProduceDuplicate();
@@ -55,13 +60,13 @@ internal sealed class ProduceReply(ClientRequest request, int bytes) : Reply(req
 
     public void Fail(ErrorCode code, string message)
     {
-        Services.BytesWaiting.Give(bytes);
+        Services.BytesWaiting.Give(_bytes);
         Request.Fail(code, message, RetryAfterMs(code));
     }
 
     public void Redirect(string message, ReplicaId leader, Term term)
     {
-        Services.BytesWaiting.Give(bytes);
+        Services.BytesWaiting.Give(_bytes);
         Request.Fail(ErrorCode.NotLeader, message, leader: Services.HintOf(leader, term));
     }
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using ClusterLog.Broker.Threads;
 using ClusterLog.Protocol.Frames;
@@ -98,6 +99,7 @@ internal sealed class ReplyWriter
     }
 
     /// <summary>False when the client is gone.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<bool> FlushAsync()
     {
         Interlocked.Exchange(ref _flushingSince, _time.GetTimestamp());
@@ -111,6 +113,7 @@ internal sealed class ReplyWriter
     {
         request.Release();
         _window.Leave(request.WindowBytes, request.IsShelved);
+        request.GiveBack();
     }
 
     private void LeaveWritten()

@@ -76,7 +76,7 @@ internal sealed partial class RequestDispatcher
         var reader = new MessagePackReader(frame, _limits) { Names = _names };
         connection.Window.Enter();
         var isRequest = RequestFrame.TryReadHeader(ref reader, out var header);
-        var request = new ClientRequest(connection, header, _services.Time.GetTimestamp());
+        var request = ClientRequest.Of(connection, header, _services.Time.GetTimestamp());
         if (!isRequest)
         {
             request.Fail(ErrorCode.MalformedRequest, $"A request is an array of api, version and correlation id: {reader.Error}");

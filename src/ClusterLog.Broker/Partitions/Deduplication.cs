@@ -65,6 +65,7 @@ internal sealed class Deduplication
             return;
         }
 
+        work.Keep();
         if (_pending.TryGetValue(work.Header.ProducerId, out var pending))
         {
             pending.Newest.NextOfProducer = work;
@@ -76,12 +77,19 @@ internal sealed class Deduplication
     /// <summary>A batch is committed, and so known to the <see cref="ProducerTable"/>.</summary>
     public void OnCommitted(long producerId)
     {
-        if (_pending.Remove(producerId, out var pending) && pending.Oldest.NextOfProducer is { } next)
+        if (!_pending.Remove(producerId, out var pending))
+        {
+            return;
+        }
+
+        if (pending.Oldest.NextOfProducer is { } next)
         {
             // Else one that has outlived a collection would keep all that come after it.
             pending.Oldest.NextOfProducer = null;
             _pending.Add(producerId, (next, pending.Newest));
         }
+
+        pending.Oldest.LetGo();
     }
 
     public void Clear() => _pending.Clear();

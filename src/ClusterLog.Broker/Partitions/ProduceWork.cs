@@ -4,80 +4,47 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Partitions;
 
-/// <summary>How a produce request is answered. Called once, on the shard's thread; must not block.</summary>
-internal interface IProduceReply
-{
-    void Succeed(long baseOffset, bool isDuplicate);
-
-    void Fail(ErrorCode code, string message);
-
-    /// <summary>The batch waits for room in the partition, until its deadline at most. The answer follows.</summary>
-    void Hold()
-    {
-    }
-
-    /// <summary>What waits in the partition, where that was asked for. <see cref="Succeed"/> follows.</summary>
-    void Tell(ReportedBacklog backlog)
-    {
-    }
-
-    /// <summary>
-    /// Where each record is, as in <see cref="ProduceResponse.Offsets"/>, of a batch of which some were there before. <see cref="Succeed"/>
-    /// follows.
-    /// </summary>
-    void Tell(IReadOnlyList<long> offsets)
-    {
-    }
-
-    /// <summary>Nothing was appended: another replica leads the partition in a term.</summary>
-    void Redirect(string message, ReplicaId leader, Term term) => Fail(ErrorCode.NotLeader, message);
-}
-
 /// <summary>
 /// One batch on its way through its partition's shard (steps 8 to 13): the work that proposes it, and the proposal that
-/// waits for its commit.
+/// waits for its commit. Whoever has posted it does not touch it again: it may be used for another batch.
 /// </summary>
 internal sealed class ProduceWork : Proposal, IShardWork
 {
-    private readonly IProduceReply _reply;
+    // Null once it is answered: the reply may be another request's from then on.
+    private IProduceReply? _reply;
+    private Spares<ProduceWork>? _home;
     private List<ProduceWork>? _retries;
     private (ReplicaId Replica, Term Term) _leader;
     private Partition? _partition;
 
     /// <param name="batch">The batch's bytes, owned by this work from now on; its CRC and counts have been checked.</param>
-    public ProduceWork(PartitionInfo address, Memory<byte> batch, in RecordBatchHeader header, Acks acks, IProduceReply reply)
-    {
-        Address = address;
-        Batch = batch;
-        Header = header;
-        Acks = acks;
-        _reply = reply;
-    }
+    public ProduceWork(PartitionInfo address, Memory<byte> batch, in RecordBatchHeader header, Acks acks, IProduceReply reply) =>
+        (Address, Batch, Header, Acks, _reply) = (address, batch, header, acks, reply);
 
-    public PartitionInfo Address { get; }
+    public PartitionInfo Address { get; private set; }
 
-    public Memory<byte> Batch { get; }
+    public Memory<byte> Batch { get; private set; }
 
-    public RecordBatchHeader Header { get; }
+    public RecordBatchHeader Header { get; private set; }
 
-    public Acks Acks { get; }
+    public Acks Acks { get; private set; }
 
     /// <summary>
     /// Why the batch is not to be stored, in words; null where it is. A retry of one that is stored already is told so first:
     /// the topic's limit may have come down in between.
     /// </summary>
-    public string? TooLarge { get; init; }
+    public string? TooLarge { get; set; }
 
     /// <summary>Whether the answer is to tell what waits in the partition.</summary>
-    public bool TellsBacklog { get; init; }
+    public bool TellsBacklog { get; set; }
+
     /// <summary>The message ids, one for each record and the default for those without; null where the batch has none.</summary>
-    public KeyDigest[]? MessageIds { get; init; }
+    public KeyDigest[]? MessageIds { get; set; }
 
     /// <summary>What is known of the ids that memory does not have; empty where that has all.</summary>
     public MessageIdPlace?[] Archived { get; set; } = [];
@@ -103,6 +70,23 @@ internal sealed class ProduceWork : Proposal, IShardWork
     public override ErrorCode CodeWhenOutcomeUnknown =>
         Header.ProducerId >= 0 ? ErrorCode.NotLeader : ErrorCode.RequestTimedOut;
 
+    /// <summary>
+    /// A spare one, or else a new one. It goes back when it has been proposed and answered, and all that kept it have let go; on
+    /// any other way it is left to the collector.
+    /// </summary>
+    public static ProduceWork Of(
+        Spares<ProduceWork> spares, PartitionInfo address, Memory<byte> batch, in RecordBatchHeader header, Acks acks, IProduceReply reply)
+    {
+        if (spares.Take() is not { } work)
+        {
+            return new ProduceWork(address, batch, header, acks, reply) { _home = spares };
+        }
+
+        (work.Address, work.Batch, work.Header, work.Acks, work._reply, work._home) = (address, batch, header, acks, reply, spares);
+        work.Reopen();
+        return work;
+    }
+
     public void Run(Shard shard)
     {
         if (shard.Find(Address.Group) is not { } replica)
@@ -118,7 +102,7 @@ internal sealed class ProduceWork : Proposal, IShardWork
     }
 
     /// <summary>The partition has no room for the batch, and tells whoever waits that it will take a while.</summary>
-    public void OnHeld() => _reply.Hold();
+    public void OnHeld() => _reply?.Hold();
 
     /// <inheritdoc/>
     public void Abandon() =>
@@ -138,19 +122,21 @@ internal sealed class ProduceWork : Proposal, IShardWork
 
     protected override void OnCompleted()
     {
+        var reply = TakeReply();
+
         // Of a retry; the log has a share of any other.
         PayloadSlice.Discard(Batch);
         if (TellsBacklog && _partition?.Queues.ReadBacklog() is { } backlog)
         {
-            _reply.Tell(backlog);
+            reply.Tell(backlog);
         }
 
         if (Offsets.Length > 0 && Acks != Acks.None)
         {
-            _reply.Tell(Offsets);
+            reply.Tell(Offsets);
         }
 
-        _reply.Succeed(Acks == Acks.None ? -1 : FirstOffset, IsDuplicate);
+        reply.Succeed(Acks == Acks.None ? -1 : FirstOffset, IsDuplicate);
         foreach (var retry in TakeRetries())
         {
             (retry.BaseOffset, retry.Offsets) = (BaseOffset, Offsets);
@@ -165,17 +151,34 @@ internal sealed class ProduceWork : Proposal, IShardWork
         PayloadSlice.Discard(Batch);
         if (_leader.Replica.IsNone)
         {
-            _reply.Fail(code, message);
+            TakeReply().Fail(code, message);
         }
         else
         {
-            _reply.Redirect(message, _leader.Replica, _leader.Term);
+            TakeReply().Redirect(message, _leader.Replica, _leader.Term);
         }
 
         foreach (var retry in TakeRetries())
         {
             retry.Fail(code, message);
         }
+    }
+
+    /// <inheritdoc/>
+    protected override void OnUnused()
+    {
+        var home = _home;
+        (_home, _partition, _leader, NextOfProducer) = (null, null, default, null);
+        (Batch, TooLarge, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
+        (MessageIds, Archived, Lookup, Offsets) = (null, [], null, []);
+        home?.Add(this);
+    }
+
+    private IProduceReply TakeReply()
+    {
+        var reply = _reply!;
+        _reply = null;
+        return reply;
     }
 
     private IReadOnlyList<ProduceWork> TakeRetries()

@@ -6,6 +6,9 @@ namespace ClusterLog.Broker.Shards;
 /// <summary>Someone who waits for an entry that this replica proposed as leader.</summary>
 internal abstract class Proposal : Waiting
 {
+    // How many have it until its entry is applied, or durable.
+    private int _keepers;
+
     /// <summary>Where the entry stands, once proposed.</summary>
     public LogIndex Index { get; private set; }
 
@@ -22,5 +25,25 @@ internal abstract class Proposal : Waiting
     {
         Index = entry.Index;
         Term = entry.Term;
+    }
+
+    /// <summary>To be called by whoever keeps it once it is proposed.</summary>
+    public void Keep() => _keepers++;
+
+    /// <summary>
+    /// One who has kept it will not touch it again. Who drops it without saying so leaves it to the collector, and does no
+    /// harm.
+    /// </summary>
+    public void LetGo()
+    {
+        if (--_keepers == 0 && IsAnswered)
+        {
+            OnUnused();
+        }
+    }
+
+    /// <summary>It was proposed and answered, and nobody has it any more.</summary>
+    protected virtual void OnUnused()
+    {
     }
 }

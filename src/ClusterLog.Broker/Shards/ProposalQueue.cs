@@ -17,9 +17,11 @@ internal sealed class ProposalQueue
 
     public void Add(Proposal proposal)
     {
+        proposal.Keep();
         _committing.Enqueue(proposal);
         if (proposal.CompletesWhenDurableHere)
         {
+            proposal.Keep();
             _syncing.Enqueue(proposal);
         }
     }
@@ -30,6 +32,7 @@ internal sealed class ProposalQueue
         while (_syncing.TryPeek(out var proposal) && proposal.Index <= index)
         {
             _syncing.Dequeue().Complete();
+            proposal.LetGo();
         }
     }
 
@@ -49,6 +52,8 @@ internal sealed class ProposalQueue
                     ErrorCode.NotLeader,
                     $"Entry {proposal.Index} of term {proposal.Term} was replaced by a new leader's; nothing was appended.");
             }
+
+            proposal.LetGo();
         }
     }
 

@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.Shards;
 internal abstract class Waiting
 {
     /// <summary>When to give up waiting, on the shard's clock in milliseconds.</summary>
-    public long DeadlineMilliseconds { get; init; }
+    public long DeadlineMilliseconds { get; set; }
 
     /// <summary>Until when it waits to be known who leads, on the shard's clock, once it does; see <see cref="Parking{TWaiting}"/>.</summary>
     public long ParkedUntilMilliseconds { get; set; }
@@ -34,6 +34,9 @@ internal abstract class Waiting
             OnFailed(code, message);
         }
     }
+
+    /// <summary>Makes one that was answered, and that nobody has any more, wait anew.</summary>
+    protected void Reopen() => (IsAnswered, DeadlineMilliseconds, ParkedUntilMilliseconds) = (false, 0, 0);
 
     protected abstract void OnCompleted();
 

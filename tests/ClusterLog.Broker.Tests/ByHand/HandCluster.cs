@@ -26,6 +26,7 @@ internal sealed class HandCluster : IDisposable
     private readonly Dictionary<int, HandBroker> _brokers = [];
     private readonly Queue<(int From, int To, GroupId Group, RaftMessage Message)> _network = new();
     private readonly HashSet<int> _cut = [];
+    private readonly Spares<ProduceWork> _works = new(16);
     private readonly Random _random;
 
     public HandCluster(int seed = 1)
@@ -217,9 +218,9 @@ internal sealed class HandCluster : IDisposable
         var reply = new HandReply();
         var deadline = (Time.GetTimestamp() / TimeSpan.TicksPerMillisecond) + 60_000;
         var ids = BatchMessageIds.TryRead(batch.Span, header);
-        _brokers[broker].Post(
-            info.Group,
-            new ProduceWork(info, batch, header, Acks.All, reply) { DeadlineMilliseconds = deadline, MessageIds = ids });
+        var work = ProduceWork.Of(_works, info, batch, header, Acks.All, reply);
+        (work.DeadlineMilliseconds, work.MessageIds) = (deadline, ids);
+        _brokers[broker].Post(info.Group, work);
         return reply;
     }
 

@@ -10,6 +10,9 @@ internal sealed class HandReply : IProduceReply
     /// <summary>Null while there is no answer.</summary>
     public ErrorCode? Code { get; private set; }
 
+    /// <summary>How often it was answered.</summary>
+    public int Answers { get; private set; }
+
     public long Offset { get; private set; } = -1;
 
     public bool IsDuplicate { get; private set; }
@@ -23,14 +26,15 @@ internal sealed class HandReply : IProduceReply
     /// <summary>Who was said to lead instead.</summary>
     public (ReplicaId Replica, Term Term) Leader { get; private set; }
 
-    public void Succeed(long baseOffset, bool isDuplicate) => (Code, Offset, IsDuplicate) = (ErrorCode.None, baseOffset, isDuplicate);
+    public void Succeed(long baseOffset, bool isDuplicate) =>
+        (Code, Offset, IsDuplicate, Answers) = (ErrorCode.None, baseOffset, isDuplicate, Answers + 1);
 
     public void Hold() => IsHeld = true;
 
     public void Tell(IReadOnlyList<long> offsets) => Offsets = offsets;
 
-    public void Fail(ErrorCode code, string message) => Code = code;
+    public void Fail(ErrorCode code, string message) => (Code, Answers) = (code, Answers + 1);
 
     public void Redirect(string message, ReplicaId leader, Term term) =>
-        (Code, Leader) = (ErrorCode.NotLeader, (leader, term));
+        (Code, Leader, Answers) = (ErrorCode.NotLeader, (leader, term), Answers + 1);
 }

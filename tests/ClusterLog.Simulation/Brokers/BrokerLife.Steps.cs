@@ -1,4 +1,6 @@
+using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
+using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Brokers;
@@ -8,6 +10,9 @@ internal sealed partial class BrokerLife
 {
     /// <summary>Ticks between two looks at storage by the clock, since it retries some things about each second.</summary>
     private const int TicksPerStorageLook = 5;
+
+    /// <summary>What produce requests are made of, as the product's handler has them.</summary>
+    public Spares<ProduceWork> ProduceWorks { get; } = new(64);
 
     /// <summary>Everything that a process does comes through here: it may die in the middle of it.</summary>
     private void Run(Action action) => _broker.Run(this, action);

@@ -101,11 +101,9 @@ internal sealed class ProduceAttempt(ProducerClient producer, ProducerBatch batc
             return;
         }
 
-        var work = new ProduceWork(partition, copy, header, acks, this)
-        {
-            DeadlineMilliseconds = life.Time.GetMilliseconds() + TimeoutMilliseconds,
-            MessageIds = BatchMessageIds.TryRead(copy.Span, header),
-        };
+        var work = ProduceWork.Of(life.ProduceWorks, partition, copy, header, acks, this);
+        work.DeadlineMilliseconds = life.Time.GetMilliseconds() + TimeoutMilliseconds;
+        work.MessageIds = BatchMessageIds.TryRead(copy.Span, header);
         if (!life.Post(partition.Group, work))
         {
             Fail(ErrorCode.ShuttingDown, "The broker is stopping.");
