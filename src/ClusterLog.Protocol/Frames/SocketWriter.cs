@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace ClusterLog.Protocol.Frames;
@@ -10,6 +12,7 @@ namespace ClusterLog.Protocol.Frames;
 /// (<c>sendmsg</c>). One writer at a time, who writes nothing while a flush is under way.
 /// </summary>
 /// <param name="socket">Connected; its owner closes it, which ends a flush that waits.</param>
+[SuppressMessage("Design", "CA1001", Justification = "Between two sends, what sends holds nothing of the system.")]
 internal sealed class SocketWriter(Socket socket) : PipeWriter
 {
     /// <summary>To copy less takes no longer than to name it to the system.</summary>
@@ -22,6 +25,7 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
 
     // Pooled arrays that pieces lie in. None is kept from one flush to the next: most connections are idle.
     private readonly List<byte[]> _rented = [];
+    private GatherSend? _gather;
     private byte[] _own = [];
     private int _start;
     private int _end;
@@ -76,6 +80,7 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     /// <param name="cancellationToken">Shuts the connection down, since a part of a frame may have been sent.</param>
     /// <exception cref="SocketException">The connection is lost, or was shut down.</exception>
     /// <exception cref="ObjectDisposedException">The socket is closed.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         using var cancelling = cancellationToken.UnsafeRegister(static writer => ((SocketWriter)writer!).CancelPendingFlush(), this);
@@ -86,7 +91,7 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
             {
                 0 => 0,
                 1 => await socket.SendAsync(_pieces[0].AsMemory(), CancellationToken.None).ConfigureAwait(false),
-                _ => await socket.SendAsync(_pieces).ConfigureAwait(false),
+                _ => await (_gather ??= new()).SendAsync(socket, _pieces).ConfigureAwait(false),
             };
 
             // A send ends early only where the connection does.
