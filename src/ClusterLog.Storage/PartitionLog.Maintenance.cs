@@ -1,5 +1,4 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Storage;
@@ -87,27 +86,25 @@ internal sealed partial class PartitionLog
             return;
         }
 
-        var entries = new List<LogEntry>();
-        var held = new PayloadHold();
+        if (_handedOver >= _commit)
+        {
+            return;
+        }
+
+        var entries = _engine.SegmentWriter.BeginEntries();
         long bytes = 0;
         for (var index = _handedOver.Next; index <= _commit && bytes < SegmentWriteBytesMax; index = index.Next)
         {
             var entry = _tail.At(index);
             entries.Add(entry);
-            held.Add(entry);
             bytes += entry.SizeBytes;
         }
 
-        if (entries.Count == 0)
-        {
-            return;
-        }
-
-        _handedOver = entries[^1].Index;
+        _handedOver = entries.Items[^1].Index;
         _waitingBytes -= bytes;
         _waitingSince = null;
         _progress.WriteQueued = true;
-        _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, entries, bytes, held));
+        _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, entries, bytes));
     }
 
     /// <summary>Lets go of all memory of a log that is removed or closed.</summary>

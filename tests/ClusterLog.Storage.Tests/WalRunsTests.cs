@@ -17,7 +17,7 @@ public sealed class WalRunsTests
         Assert.Null(_runs.Take(new LogIndex(8), Term));
         Assert.Null(_runs.Take(new LogIndex(6), new Term(2)));
         Assert.False(_file.HasSegments);
-        var run = _runs.Take(new LogIndex(7), Term)!;
+        var run = _runs.Take(new LogIndex(7), Term)!.Value;
         Assert.True(_file.HasSegments);
         Assert.Equal((7ul, 300, 400), (run.Last.Value, run.StartOf(new LogIndex(7)), run.StartOf(new LogIndex(8))));
     }
@@ -55,6 +55,20 @@ public sealed class WalRunsTests
         _runs.Add(Run(first: 4, count: 3));
         _runs.ForgetThrough(new LogIndex(last));
         Assert.Equal(kept, Held());
+    }
+
+    [Fact]
+    public void BeginStarts_AfterRunsWereForgotten_UsesOnlyThoseThatNobodyMayHave()
+    {
+        var (written, overwritten) = (Run(first: 1, count: 3), Run(first: 4, count: 3));
+        _runs.Add(written);
+        _runs.Add(overwritten);
+        _runs.ForgetFrom(new LogIndex(5));
+        _runs.ForgetThrough(new LogIndex(6));
+        Assert.Same(written.Starts, _runs.BeginStarts());
+        Assert.Empty(written.Starts);
+        Assert.NotSame(overwritten.Starts, _runs.BeginStarts());
+        Assert.Equal(400, overwritten.StartOf(new LogIndex(7)));
     }
 
     private IEnumerable<int> Held() => Enumerable.Range(1, 10).Where(

@@ -18,6 +18,7 @@ namespace ClusterLog.Storage.Segments;
 internal sealed partial class SegmentWriter : IDisposable
 {
     private const int BufferBytes = 4 << 20;
+    private const int SpareEntryListsMax = 32;
 
     private readonly IStorageDisk _disk;
     private readonly StorageOptions _options;
@@ -28,6 +29,7 @@ internal sealed partial class SegmentWriter : IDisposable
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly LinkedList<SegmentWrite> _queue = new();
+    private readonly Spares<HeldEntries> _spares = new(SpareEntryListsMax);
     private readonly Dictionary<GroupId, SegmentBuilder> _active = [];
     private readonly HashSet<GroupId> _closed = [];
 
@@ -59,6 +61,9 @@ internal sealed partial class SegmentWriter : IDisposable
 
     /// <summary>Called when there is something to do.</summary>
     public Action Wake { get; set; } = () => { };
+
+    /// <summary>An empty list for the entries of a write. Any thread.</summary>
+    public HeldEntries BeginEntries() => _spares.Take() ?? new HeldEntries(_spares);
 
     /// <summary>
     /// Any thread. At most one write of entries per group waits here at a time, and few checkpoints and starts, which
@@ -130,7 +135,7 @@ internal sealed partial class SegmentWriter : IDisposable
         }
 
         var write = done.Value;
-        write.Held?.Dispose();
+        write.Entries?.GiveBack();
         _counters.AddSegmentQueueBytes(-write.Bytes);
         _counters.AddSegmentWritingBytes(-write.Bytes);
         if (write.Entries is not null)
@@ -197,7 +202,7 @@ internal sealed partial class SegmentWriter : IDisposable
         }
         else if (write.Entries is { } entries)
         {
-            WriteSome(progress, entries);
+            WriteSome(progress, entries.Items);
         }
     }
 

@@ -59,13 +59,14 @@ internal sealed partial class WalLane
             _bytesInRuns += bytes;
             if (_current!.MayHaveSegments)
             {
-                var starts = new int[next - first + 1];
+                var (progress, index, term) = (entries[first].Progress, entries[first].Index, entries[first].Term);
+                var starts = progress.Runs.BeginStarts();
                 for (var i = first; i < next; i++)
                 {
-                    (starts[i - first], starts[i - first + 1]) = (entries[i].Start, entries[i].End);
+                    starts.Add(entries[i].Start);
                 }
 
-                var (progress, index, term) = (entries[first].Progress, entries[first].Index, entries[first].Term);
+                starts.Add(entries[next - 1].End);
                 progress.Runs.Add(new WalRun(_current, index, term, starts));
             }
         }

@@ -13,14 +13,28 @@ namespace ClusterLog.Storage.Wal;
 internal sealed class WalRuns
 {
     private readonly Lock _gate = new();
+
+    // Invariant: each begins behind the end of the one before it.
     private readonly List<WalRun> _runs = [];
+
+    // Of runs that are in segments; never more than there were runs at once.
+    private readonly Stack<List<int>> _spareStarts = new();
+
+    /// <summary>An empty list for the starts of a run that is to be added.</summary>
+    public List<int> BeginStarts()
+    {
+        lock (_gate)
+        {
+            return _spareStarts.TryPop(out var starts) ? starts : [];
+        }
+    }
 
     /// <summary>Adds the next run, in place of what stood at its indexes and behind.</summary>
     public void Add(WalRun run)
     {
         lock (_gate)
         {
-            _runs.RemoveAll(item => item.Last >= run.First);
+            RemoveFrom(run.First);
             _runs.Add(run);
         }
     }
@@ -30,16 +44,25 @@ internal sealed class WalRuns
     {
         lock (_gate)
         {
-            _runs.RemoveAll(run => run.Last >= first);
+            RemoveFrom(first);
         }
     }
 
-    /// <summary>Entries up to an index are in segments.</summary>
+    /// <summary>
+    /// Entries up to an index are in segments. For the one who takes runs, while it has none: so nobody has those that go.
+    /// </summary>
     public void ForgetThrough(LogIndex last)
     {
         lock (_gate)
         {
-            _runs.RemoveAll(run => run.Last <= last);
+            var count = 0;
+            for (; count < _runs.Count && _runs[count].Last <= last; count++)
+            {
+                _runs[count].Starts.Clear();
+                _spareStarts.Push(_runs[count].Starts);
+            }
+
+            _runs.RemoveRange(0, count);
         }
     }
 
@@ -65,13 +88,25 @@ internal sealed class WalRuns
     {
         lock (_gate)
         {
-            var run = _runs.Find(run => run.First <= index && run.Last >= index && run.Term == term);
-            if (run is not null)
+            foreach (var run in _runs)
             {
-                run.File.HasSegments = true;
+                if (run.First <= index && run.Last >= index && run.Term == term)
+                {
+                    run.File.HasSegments = true;
+                    return run;
+                }
             }
 
-            return run;
+            return null;
+        }
+    }
+
+    // The segment writer may have one of these: they are left to the collector.
+    private void RemoveFrom(LogIndex first)
+    {
+        while (_runs.Count > 0 && _runs[^1].Last >= first)
+        {
+            _runs.RemoveAt(_runs.Count - 1);
         }
     }
 }
