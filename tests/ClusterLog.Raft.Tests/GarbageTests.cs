@@ -6,26 +6,24 @@ namespace ClusterLog.Raft.Tests;
 /// <summary>A leader goes through this for every batch.</summary>
 public sealed class GarbageTests
 {
-    /// <summary>
-    /// The entry; to each follower an append with it, in a list that they share, and one that tells the commit; and the
-    /// two responses and what the log allocates for a read, which are the test's.
-    /// </summary>
-    private const int CommitBytesMax = 700;
+    /// <summary>The entry, which the log keeps, 64 bytes; and the list that the test's log makes for a read, 88.</summary>
+    private const int CommitBytesMax = 160;
 
     [Theory]
     [InlineData(100)]
     [InlineData(64 << 10)]
-    public void ProposeAndCommit_OfAnySize_AllocatesTheEntryAndItsMessagesOnly(int bytes)
+    public void ProposeAndCommit_OfAnySize_AllocatesTheEntryOnly(int bytes)
     {
         var single = new SingleCore();
+        single.Core.Spares = new();
         Commit(single, single.Lead());
         var payload = new byte[bytes];
-        var allocated = Garbage.BytesPerCall(() =>
+        var allocated = Garbage.BytesOfMostCalls(() =>
         {
             single.Core.Propose(EntryKind.Data, 1, 0, payload, out _);
             Commit(single, single.Core.TakeOutput());
         });
-        Assert.Equal(2001UL, single.Core.Commit.Value);
+        Assert.Equal(401UL, single.Core.Commit.Value);
         Assert.InRange(allocated, 1, CommitBytesMax);
     }
 
@@ -50,10 +48,22 @@ public sealed class GarbageTests
     {
         var (core, last) = (single.Core, single.Log.LastIndex);
         var token = output.Token!.Value;
-        core.Reuse(output);
-        core.Step(new AppendResponse(SingleCore.Id(2), SingleCore.Id(1), core.Term, last, false, LogIndex.Zero, Term.Zero));
-        core.Step(new AppendResponse(SingleCore.Id(3), SingleCore.Id(1), core.Term, last, false, LogIndex.Zero, Term.Zero));
+        Send(core, output);
+        for (var follower = 2; follower <= 3; follower++)
+        {
+            var response = AppendResponse.Of(
+                core.Spares, SingleCore.Id(follower), SingleCore.Id(1), core.Term, last, false, LogIndex.Zero, Term.Zero);
+            core.Step(response);
+            response.GiveBack();
+        }
+
         core.Durable(token);
-        core.Reuse(core.TakeOutput());
+        Send(core, core.TakeOutput());
+    }
+
+    private static void Send(RaftCore core, RaftOutput output)
+    {
+        output.Messages.ForEach(static message => message.GiveBack());
+        core.Reuse(output);
     }
 }

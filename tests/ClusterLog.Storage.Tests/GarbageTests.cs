@@ -9,11 +9,11 @@ namespace ClusterLog.Storage.Tests;
 /// <summary>Every batch goes from here to the write-ahead log and to a segment, and leaves memory again.</summary>
 public sealed class GarbageTests : IStorageCompletion
 {
-    /// <summary>
-    /// The entry, and the list that the test hands it over in; what the lane and the segment writer keep of it until it is
-    /// written; and a share of the files that are begun now and then.
-    /// </summary>
-    private const int WriteBytesMax = 520;
+    /// <summary>The entry, 64 bytes, and the list that the test hands it over in, 24.</summary>
+    private const int WriteBytesMax = 96;
+
+    /// <summary>The same with a share of segment writes, and of the files that are begun now and then.</summary>
+    private const int AverageBytesMax = 480;
 
     private int _durable;
 
@@ -40,8 +40,9 @@ public sealed class GarbageTests : IStorageCompletion
         var log = engine.OpenLog(new GroupId(1));
         var payload = new byte[bytes];
         using var submission = new WalSubmission(this);
-        Assert.InRange(Garbage.BytesPerCall(() => Write(engine, log, submission, payload), calls: 200), 1, WriteBytesMax);
-        Assert.Equal(400, _durable);
+        Assert.InRange(Garbage.BytesPerCall(() => Write(engine, log, submission, payload), calls: 200), 1, AverageBytesMax);
+        Assert.InRange(Garbage.BytesOfMostCalls(() => Write(engine, log, submission, payload)), 1, WriteBytesMax);
+        Assert.Equal(800, _durable);
         engine.Close();
     }
 

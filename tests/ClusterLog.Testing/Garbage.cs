@@ -15,6 +15,22 @@ public static class Garbage
         return (GC.GetAllocatedBytesForCurrentThread() - before) / calls;
     }
 
+    /// <summary>The same as the median: without what is done once in many calls, as when a file is begun or a list grows.</summary>
+    public static long BytesOfMostCalls(Action call, int calls = 200)
+    {
+        Repeat(call, calls);
+        var bytes = new long[calls];
+        for (var i = 0; i < calls; i++)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            call();
+            bytes[i] = GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        Array.Sort(bytes);
+        return bytes[calls / 2];
+    }
+
     private static void Repeat(Action call, int calls)
     {
         for (var i = 0; i < calls; i++)

@@ -9,11 +9,11 @@ namespace ClusterLog.Broker.Tests.ByHand;
 /// <summary>What a batch costs the collector on its way through shards and storage (steps 8 to 13), and back to a consumer.</summary>
 public sealed class GarbageTests : IDisposable
 {
-    /// <summary>
-    /// Of all three replicas: the work with its reply, the entry and its slice, the appends and their responses, and a share
-    /// of the writes to segments.
-    /// </summary>
-    private const int ProduceBytesMax = 2_400;
+    /// <summary>The entry and its slice, 112 bytes, which the three logs share here; and the test's reply, 64.</summary>
+    private const int KeptBytesMax = 184;
+
+    /// <summary>The same with a share of the writes to segments, and of tails that still grow, of all three replicas.</summary>
+    private const int ProduceBytesMax = 1_600;
 
     /// <summary>The question and its answer, with the list of entries and what holds their memory.</summary>
     private const int FetchBytesMax = 500;
@@ -45,6 +45,15 @@ public sealed class GarbageTests : IDisposable
     }
 
     public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(64 << 10)]
+    public void Produce_OfAnySize_AllocatesWhatTheLogKeepsOnly(int bytes)
+    {
+        var batch = RawFrames.Batch(new string('v', bytes));
+        Assert.InRange(Garbage.BytesOfMostCalls(() => Produce(batch)), 1, KeptBytesMax);
+    }
 
     [Theory]
     [InlineData(100)]

@@ -17,11 +17,11 @@ public sealed class GarbageTests
     private const int RoundsMax = 100;
     private const int RequestsPerRound = 30;
 
-    /// <summary>The request, the work and the reply; the entry with its slice, which the log keeps; a share of segment writes.</summary>
-    private const int ProduceBytesMax = 900;
+    /// <summary>The entry and its slice, which the log keeps, are 112 bytes. No further object fits: the least has 24.</summary>
+    private const int ProduceBytesMax = 120;
 
-    /// <summary>The same, and for each follower its entry and slice, and an append and a response at both ends.</summary>
-    private const int ReplicatedProduceBytesMax = 1_550;
+    /// <summary>The same on each of three brokers.</summary>
+    private const int ReplicatedProduceBytesMax = 344;
 
     /// <summary>The request with its partition, the tasks that wait for the shard, what it answers with, and the response.</summary>
     private const int FetchBytesMax = 3_000;
@@ -52,7 +52,7 @@ public sealed class GarbageTests
     }
 
     [Fact(Timeout = HangsAfterMs)]
-    public async Task Produce_OfAnIdempotentProducerToThreeReplicas_AllocatesLittleMoreThanItsMessages()
+    public async Task Produce_OfAnIdempotentProducerToThreeReplicas_AllocatesWhatTheLogsKeepOnly()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, payloadBlockBytes: 1 << 20);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 3, Cancelled);
@@ -77,21 +77,24 @@ public sealed class GarbageTests
     }
 
     /// <summary>
-    /// What a request allocates in the cheapest round, up to one that is cheap enough, and how many requests that took: in the others a
-    /// pool has grown, as it does while the disk is slow, or the broker has done something else meanwhile.
+    /// What most requests allocate in the cheapest round, up to one that is cheap enough, and how many requests that took: in the others a
+    /// pool has grown, as it does while the disk is slow. The median, since a broker does other things meanwhile, by the clock.
     /// </summary>
     private (long BytesPerRequest, int Requests) Measure(Socket socket, Func<int, byte[]> requestAt, long bytesMax)
     {
         var (least, requests) = (long.MaxValue, 0);
+        var spent = new long[RequestsPerRound];
         for (var round = 0; round < RoundsMax && least > bytesMax; round++)
         {
-            var before = GC.GetTotalAllocatedBytes(precise: true);
             for (var i = 0; i < RequestsPerRound; i++)
             {
+                var before = GC.GetTotalAllocatedBytes(precise: true);
                 Ask(socket, requestAt(requests + i));
+                spent[i] = GC.GetTotalAllocatedBytes(precise: true) - before;
             }
 
-            least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / RequestsPerRound);
+            Array.Sort(spent);
+            least = Math.Min(least, spent[RequestsPerRound / 2]);
             requests += RequestsPerRound;
         }
 
