@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Protocol.Frames;
@@ -104,7 +105,7 @@ public sealed class SocketWriterTests : IDisposable
         await Assert.ThrowsAsync<SocketException>(() => flushing);
     }
 
-    private Task BeginBlockedFlush(CancellationToken cancellationToken)
+    private Task<FlushResult> BeginBlockedFlush(CancellationToken cancellationToken)
     {
         _writer.Write("head"u8);
         _writer.Borrow(new byte[BlockingBytes]);
