@@ -32,5 +32,5 @@ internal static class CompressionCheck
     }
 
     private static bool LooksInside(TopicConfig config) =>
-        config.Cleanup.HasFlag(CleanupPolicy.Compact) || config.MaxRecordBytes != TopicConfig.Unlimited;
+        config.Cleanup.Has(CleanupPolicy.Compact) || config.MaxRecordBytes != TopicConfig.Unlimited;
 }

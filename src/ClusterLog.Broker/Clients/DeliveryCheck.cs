@@ -33,7 +33,7 @@ internal static class DeliveryCheck
                 + FeatureGate.WhoHoldsBack(snapshot, FeatureLevel.QueueControl));
         }
 
-        return topic.Cleanup.HasFlag(CleanupPolicy.Compact)
+        return topic.Cleanup.Has(CleanupPolicy.Compact)
             ? new(
                 ErrorCode.InvalidBatch,
                 "the topic is compacted, and keeps the latest record of each key: key hashes, message ids, priorities, delays and routing "

@@ -85,7 +85,7 @@ internal sealed class ProduceHandler(ClientServices services)
         }
 
         validation = DeliveryCheck.Check(partition.Config, batch.Span, header, metadata);
-        return validation.IsValid && partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
+        return validation.IsValid && partition.Config.Cleanup.Has(CleanupPolicy.Compact)
             ? KeyCheck.Check(batch, recordBytesMax)
             : validation;
     }

@@ -59,11 +59,11 @@ internal sealed record TopicConfig
     public bool WasAcked { get; init; }
 
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
-    public bool DeletesAcked => Cleanup.HasFlag(CleanupPolicy.Acked);
+    public bool DeletesAcked => Cleanup.Has(CleanupPolicy.Acked);
 
     /// <summary>Whether old records go at all: by number, size or age, or once they are done.</summary>
     public bool HasRetention =>
-        Cleanup.HasFlag(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
+        Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
 
     /// <summary>Whether it has settings that only brokers of <see cref="Features.FeatureLevel.QueueControl"/> know.</summary>
     public bool IsOfQueueControl => DeletesAcked || Depth.IsSet || DeduplicationMs != DeduplicationMsDefault;
@@ -72,7 +72,7 @@ internal sealed record TopicConfig
     /// Why no new topic is to have it, in words; null where one may. Asked before anything is replicated: topics that were
     /// created by an earlier version have it nevertheless.
     /// </summary>
-    public string? RefuseNew() => Cleanup.HasFlag(CleanupPolicy.Compact) && Durability == Durability.Memory
+    public string? RefuseNew() => Cleanup.Has(CleanupPolicy.Compact) && Durability == Durability.Memory
         ? "cleanup=compact does not go with durability=memory: a record that is superseded goes for good, and what is "
             + "committed in memory only, in whose favour it went, may be lost"
         : null;
@@ -86,7 +86,7 @@ internal sealed record TopicConfig
     /// later one, and a dead letter for one that is there already.
     /// </remarks>
     public string? RefuseQueues() =>
-        Cleanup.HasFlag(CleanupPolicy.Compact) ? "cleanup=compact deletes records that are superseded, whether they are done or not"
+        Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact deletes records that are superseded, whether they are done or not"
         : Durability == Durability.Memory ? "with durability=memory it could be forgotten what is done"
         : null;
 
@@ -106,7 +106,7 @@ internal sealed record TopicConfig
         { DeduplicationMs: < 0 or > DeduplicationMsMax } =>
             $"deduplication.window must be 0 to 7d; found {DeduplicationMs} ms",
         { TombstoneGraceMs: < 0 } => $"tombstone.grace must be at least 0; found {TombstoneGraceMs} ms",
-        { Depth.IsLimited: true } when Cleanup.HasFlag(CleanupPolicy.Compact) =>
+        { Depth.IsLimited: true } when Cleanup.Has(CleanupPolicy.Compact) =>
             "depth.records, depth.bytes and depth.age do not go with cleanup=compact, which decides by keys what stays",
         _ => Depth.Refuse(),
     };

@@ -79,7 +79,7 @@ internal sealed partial class Partition
     // begun on what another had left. Those that are placed later know better. Nor while one that has left may come back as
     // the same: it would hold records whose marks of deletion had gone meanwhile.
     private bool MayMoveHorizon(long unixNow) =>
-        Address.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
+        Address.Config.Cleanup.Has(CleanupPolicy.Compact)
         && Replica.IsReadyToServe
         && !Address.IsMoving
         && MembershipPlan.IsReached(Replica.Configuration, Address.Replicas)
