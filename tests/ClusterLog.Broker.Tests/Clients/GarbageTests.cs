@@ -23,9 +23,6 @@ public sealed class GarbageTests
     /// <summary>The same on each of three brokers.</summary>
     private const int ReplicatedProduceBytesMax = 344;
 
-    /// <summary>The request with its partition, the tasks that wait for the shard, what it answers with, and the response.</summary>
-    private const int FetchBytesMax = 3_000;
-
     private readonly byte[] _response = new byte[1 << 20];
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -46,8 +43,8 @@ public sealed class GarbageTests
         var (spent, produced) = Measure(socket, _ => produce, ProduceBytesMax);
         Assert.InRange(spent, 1, ProduceBytesMax);
         var fetch = RawFrames.Of(1, RawFrames.Fetch("t", 0, produced - 1));
-        (spent, _) = Measure(socket, _ => fetch, FetchBytesMax);
-        Assert.InRange(spent, 1, FetchBytesMax);
+        (spent, _) = Measure(socket, _ => fetch, bytesMax: 0);
+        Assert.Equal(0, spent);
         Assert.True(Ask(socket, fetch) > bytes);
     }
 
