@@ -226,16 +226,18 @@ public sealed class BadFrameTests(TightBroker broker) : IClassFixture<TightBroke
     [Fact(Timeout = HangsAfterMs)]
     public async Task Client_ThatDoesNotTakeItsLastReply_IsCutOff()
     {
-        var (toBroker, toClient) = (new Pipe(), new Pipe());
+        var (toBroker, toClient) = (new Pipe(), new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1)));
         var transport = new DefaultConnectionContext(
             "last", new PipeConnection.Duplex(toBroker.Reader, toClient.Writer), null!);
         await toBroker.Writer.WriteAsync(new byte[4], Cancelled);
 
-        // The handler is done, and its transport would go on trying to send for as long as the client likes.
-        await broker.Cluster[1].ClientConnections.OnConnectedAsync(transport);
+        // Nothing more is read, and the refusal would wait to be sent for as long as the client likes.
+        var serving = broker.Cluster[1].ClientConnections.OnConnectedAsync(transport);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, transport.ConnectionClosed)
             .ContinueWith(static _ => { }, Cancelled, TaskContinuationOptions.None, TaskScheduler.Default);
         Assert.True(transport.ConnectionClosed.IsCancellationRequested);
+        await toClient.Reader.CompleteAsync();
+        await serving;
     }
 
     private Task<Neighbour> StartNeighbourAsync() =>

@@ -17,11 +17,11 @@ public sealed class FetchGarbageTests : IDisposable
     /// <summary>So many fetches wait for each batch that what it costs to produce it hardly counts.</summary>
     private const int Consumers = 50;
 
-    /// <summary>The request, and a share of the batch: the same for any number of partitions.</summary>
-    private const int ShortBytesMax = 135;
+    /// <summary>A share of what the log keeps of the batch, and less than the smallest object: for any number of partitions.</summary>
+    private const int ShortBytesMax = 16;
 
-    /// <summary>The same, and a share of the sends that borrow a long batch.</summary>
-    private const int LongBytesMax = 250;
+    /// <summary>The same, and what the runtime takes to name more than eight pieces to one send.</summary>
+    private const int LongBytesMax = 100;
 
     private readonly byte[] _response = new byte[1 << 20];
 
