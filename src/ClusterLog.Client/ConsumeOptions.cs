@@ -22,8 +22,8 @@ public sealed record ConsumeOptions
     public bool UntilEnd { get; init; }
 
     /// <summary>
-    /// The bytes that one answer of a broker holds at most, unless one batch alone is larger; default 4 MiB. Up to two
-    /// answers of each broker are kept in memory: the one that is being read and the next.
+    /// The bytes that one answer of a broker holds at most, unless one batch alone is larger; default 4 MiB. Up to three
+    /// answers of each broker are kept in memory: the one that is being read and the next two.
     /// </summary>
     public int FetchBytesMax { get; init; } = 4 * 1024 * 1024;
 
@@ -50,6 +50,8 @@ public sealed record ConsumeOptions
 
     internal FetchSettings ToSettings() => new()
     {
+        // With one, reader and brokers wait for each other in turns.
+        UnreadAnswersMax = 2,
         FetchBytesMax = FetchBytesMax,
         PartitionFetchBytesMax = PartitionFetchBytesMax,
         FetchWaitMax = FetchWaitMax,

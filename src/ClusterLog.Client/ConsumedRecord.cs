@@ -5,7 +5,7 @@ using ClusterLog.Protocol.Batches;
 namespace ClusterLog.Client;
 
 /// <summary>
-/// A committed record. Its memory is the caller's to keep; it may hold that of some records beside it, 32 KiB at most.
+/// A committed record. Its memory is the caller's to keep; it may hold that of some records beside it, 64 KiB at most.
 /// </summary>
 /// <param name="Partition">Where it was read.</param>
 /// <param name="Offset">Its place there.</param>

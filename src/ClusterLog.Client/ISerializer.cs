@@ -12,6 +12,6 @@ public interface ISerializer<T>
     /// <summary>Writes a value, which is not null: null is a record without key or value, and nobody is asked about it.</summary>
     void Serialize(T value, IBufferWriter<byte> output);
 
-    /// <summary>Reads a value back. The memory stays as it is; it may hold that of some records beside it, 32 KiB at most.</summary>
+    /// <summary>Reads a value back. The memory stays as it is; it may hold that of some records beside it, 64 KiB at most.</summary>
     T Deserialize(ReadOnlyMemory<byte> bytes);
 }

@@ -15,7 +15,7 @@ public static class Serializers
     public static ISerializer<byte[]> Bytes { get; } = new BytesSerializer();
 
     /// <summary>
-    /// Bytes as they are. What is read is the record's own memory, which may hold that of some records beside it, 32 KiB at most.
+    /// Bytes as they are. What is read is the record's own memory, which may hold that of some records beside it, 64 KiB at most.
     /// </summary>
     public static ISerializer<ReadOnlyMemory<byte>> Memory { get; } = new MemorySerializer();
 

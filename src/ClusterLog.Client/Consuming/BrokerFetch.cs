@@ -17,8 +17,8 @@ internal sealed class BrokerFetch
     /// <summary>Which partition comes first in the next fetch: each in its turn, so that none starves the others.</summary>
     public int Turn { get; set; }
 
-    /// <summary>Whether an answer waits to be read, so that no more is to be fetched.</summary>
-    public bool HasUnread => Volatile.Read(ref _unread) > 0;
+    /// <summary>How many answers wait to be read.</summary>
+    public int Unread => Volatile.Read(ref _unread);
 
     public void AddUnread() => Interlocked.Increment(ref _unread);
 

@@ -65,7 +65,7 @@ internal sealed partial class FetchLoop
             _brokers.Add(leader.BrokerId, broker = new BrokerFetch());
         }
 
-        if (cursors.Length == 0 || broker.HasUnread)
+        if (cursors.Length == 0 || broker.Unread >= _settings.UnreadAnswersMax)
         {
             return;
         }

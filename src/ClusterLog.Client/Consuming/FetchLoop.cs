@@ -5,13 +5,13 @@ using ClusterLog.Client.Connections;
 namespace ClusterLog.Client.Consuming;
 
 /// <summary>
-/// Fetches partitions from their leaders, as long as no answer of that leader waits to be read, and puts the answers in the
+/// Fetches partitions from their leaders, as long as few answers of that leader wait to be read, and puts the answers in the
 /// order in which they came. A partition is in one fetch at a time, so its records stay in order when it moves from leader to
 /// leader. Partitions come and go at any time, without the others noticing.
 /// </summary>
 internal sealed partial class FetchLoop : IAsyncDisposable
 {
-    // A broker gets no further fetch while it has an unread answer, so the channel is bounded by what is under way.
+    // A broker gets no further fetch while it has enough unread answers, so the channel is bounded by what is under way.
     private readonly Channel<FetchedSet> _sets = Channel.CreateUnbounded<FetchedSet>(
         new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
 

@@ -18,6 +18,9 @@ internal sealed record FetchSettings
     /// </summary>
     public long PrefetchBytesMax { get; init; } = long.MaxValue;
 
+    /// <summary>A broker is not asked while so many of its answers wait to be read.</summary>
+    public int UnreadAnswersMax { get; init; } = 1;
+
     /// <summary>How long a broker that has nothing new waits before it answers so.</summary>
     public required TimeSpan FetchWaitMax { get; init; }
 

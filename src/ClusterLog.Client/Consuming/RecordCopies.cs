@@ -7,7 +7,7 @@ namespace ClusterLog.Client.Consuming;
 /// <param name="records">The records of the batch, as they are encoded.</param>
 internal ref struct RecordCopies(ReadOnlySpan<byte> records)
 {
-    private const int PieceBytes = 32 << 10;
+    private const int PieceBytes = 64 << 10;
 
     private readonly ReadOnlySpan<byte> _records = records;
     private byte[] _piece = [];

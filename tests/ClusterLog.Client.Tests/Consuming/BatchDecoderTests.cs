@@ -28,7 +28,7 @@ public sealed class BatchDecoderTests
             Assert.Equal((false, "last"), (record.Key.HasValue, record.GetHeader("h")));
             Assert.Equal(value, record.Value!.Value.ToArray());
             Assert.True(MemoryMarshal.TryGetArray(record.Value.Value, out var kept));
-            Assert.InRange(kept.Array!.Length, 0, Math.Max(32 << 10, value.Length + 32));
+            Assert.InRange(kept.Array!.Length, 0, Math.Max(64 << 10, value.Length + 32));
         }
     }
 
