@@ -163,9 +163,12 @@ def consume():
 
 
 def latency(rate=1000, count=4000):
-    """Milliseconds until a page is replicated, by percentile; from when it was due, as the load generators count."""
+    """Milliseconds until a page is replicated, by percentile: from when it was due, as the load generators count. None is due before the
+    last is answered, so that one stall counts once."""
     leader, piece, taken = connect(lead, PAGE_BYTES), memory(PAGE_BYTES), []
-    for due in itertools.islice(itertools.count(time.monotonic(), 1 / rate), count):
+    due = 0
+    for _ in range(count):
+        due = max(due + 1 / rate, time.monotonic())
         time.sleep(max(0, due - time.monotonic()))
         leader.sendall(piece)
         leader.recv(1)
