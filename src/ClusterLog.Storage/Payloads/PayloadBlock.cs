@@ -13,11 +13,10 @@ internal sealed class PayloadBlock
     // Slices that have not ended, and one more while slices are still cut from it.
     private int _uses;
 
-    public unsafe PayloadBlock(PayloadMemory memory)
+    public PayloadBlock(PayloadMemory memory)
     {
         Memory = memory;
         Bytes = GC.AllocateUninitializedArray<byte>(memory.BlockBytes, pinned: true);
-        PageAdvice.UseHuge(AddressOf(0), Bytes.Length);
     }
 
     ~PayloadBlock()
@@ -31,6 +30,20 @@ internal sealed class PayloadBlock
     public PayloadMemory Memory { get; }
 
     public byte[] Bytes { get; }
+
+    /// <summary>Whether it has asked for huge pages.</summary>
+    public bool IsHuge { get; private set; }
+
+    /// <summary>Asks for huge pages from now on, in place of those that it has. Nobody else has the block.</summary>
+    public unsafe void UseHugePages()
+    {
+        if (!IsHuge)
+        {
+            IsHuge = true;
+            ReleasePages();
+            PageAdvice.UseHuge(AddressOf(0), Bytes.Length);
+        }
+    }
 
     /// <summary>Slices are cut from it from now on. Nobody else has the block.</summary>
     public void Open() => Volatile.Write(ref _uses, 1);

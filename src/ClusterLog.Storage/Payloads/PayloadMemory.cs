@@ -19,20 +19,25 @@ internal sealed class PayloadMemory
     // Slices begin at multiples of it.
     private const int Alignment = 16;
 
+    // Huge pages are for blocks that fill sooner. Whoever first touches one waits until all of it is there, for some milliseconds in
+    // a virtual machine: among single records those were the slowest.
+    private static readonly TimeSpan QuickFill = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _gate = new();
 
     // The one that came back first is used first: should anyone still read it, that is seen the sooner by poison.
     private readonly Queue<PayloadBlock> _free = new();
 
-    // Those beyond what is kept: used again until the collector has them, so that a load that swings does not pile up garbage.
-    private readonly List<WeakReference<PayloadBlock>> _surplus = [];
+    // Those beyond what is kept, until they are trimmed. The collector must not have them before: it would keep their pages.
+    private readonly List<PayloadBlock> _surplus = [];
 
-    // The same, of which the system has the pages back.
+    // Those of which the system has the pages back: used again until the collector has them.
     private readonly List<WeakReference<PayloadBlock>> _released = [];
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
     private PayloadBlock? _open;
+    private long _openedAt;
     private int _filled;
 
     // So many of the first surplus blocks were not needed since the last trim.
@@ -44,7 +49,7 @@ internal sealed class PayloadMemory
     /// What may be in use; beyond it, payloads get arrays of their own, and from three quarters of it on whoever takes
     /// them along for long copies them.
     /// </param>
-    /// <param name="freeBytesMax">What is kept for reuse; blocks that come back beyond it are left to the collector.</param>
+    /// <param name="freeBytesMax">What is kept for reuse; blocks that come back beyond it are kept until <see cref="Trim"/>.</param>
     /// <param name="blockBytes">Bytes of one block; half of it is the longest slice.</param>
     /// <param name="poisons">
     /// Fills each block with <see cref="Poison"/> when it comes back, and looks when it is used again whether somebody has
@@ -56,6 +61,9 @@ internal sealed class PayloadMemory
         (_bytesMax, BlockBytes, _poisons) = (bytesMax, blockBytes, poisons);
         _freeBlocksMax = (int)Math.Min(freeBytesMax / blockBytes, int.MaxValue);
     }
+
+    /// <summary>Tells how fast blocks are filled.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Bytes of one block.</summary>
     public int BlockBytes { get; }
@@ -107,17 +115,10 @@ internal sealed class PayloadMemory
     /// <returns>Their bytes.</returns>
     public long Trim()
     {
-        List<PayloadBlock> blocks = [];
+        List<PayloadBlock> blocks;
         lock (_gate)
         {
-            for (var i = 0; i < _unneeded; i++)
-            {
-                if (_surplus[i].TryGetTarget(out var block))
-                {
-                    blocks.Add(block);
-                }
-            }
-
+            blocks = _surplus[.._unneeded];
             _surplus.RemoveRange(0, _unneeded);
             _unneeded = _surplus.Count;
         }
@@ -151,7 +152,7 @@ internal sealed class PayloadMemory
             }
             else
             {
-                _surplus.Add(new(block));
+                _surplus.Add(block);
             }
         }
     }
@@ -175,7 +176,7 @@ internal sealed class PayloadMemory
                 return false;
             }
 
-            block = TakeLast(_released) ?? new PayloadBlock(this);
+            block = TakeReleased() ?? new PayloadBlock(this);
         }
         else if (_poisons && block.Bytes.AsSpan().IndexOfAnyExcept(Poison) is >= 0 and var position)
         {
@@ -183,26 +184,36 @@ internal sealed class PayloadMemory
                 $"Byte {position} of a block of payloads was written after all its payloads were gone.");
         }
 
+        if (full is not null && Time.GetElapsedTime(_openedAt) < QuickFill)
+        {
+            block.UseHugePages();
+        }
+
         Interlocked.Increment(ref _blocksInUse);
         block.Open();
-        _open = block;
+        (_open, _openedAt) = (block, Time.GetTimestamp());
         return true;
     }
 
     private PayloadBlock? TakeFree()
     {
-        var block = _free.TryDequeue(out var free) ? free : TakeLast(_surplus);
-        _unneeded = Math.Min(_unneeded, _surplus.Count);
+        if (!_free.TryDequeue(out var block) && _surplus.Count > 0)
+        {
+            block = _surplus[^1];
+            _surplus.RemoveAt(_surplus.Count - 1);
+            _unneeded = Math.Min(_unneeded, _surplus.Count);
+        }
+
         return block;
     }
 
-    private static PayloadBlock? TakeLast(List<WeakReference<PayloadBlock>> blocks)
+    private PayloadBlock? TakeReleased()
     {
         PayloadBlock? block = null;
-        while (block is null && blocks.Count > 0)
+        while (block is null && _released.Count > 0)
         {
-            blocks[^1].TryGetTarget(out block);
-            blocks.RemoveAt(blocks.Count - 1);
+            _released[^1].TryGetTarget(out block);
+            _released.RemoveAt(_released.Count - 1);
         }
 
         return block;

@@ -35,6 +35,9 @@ internal sealed class PayloadSlice : MemoryManager<byte>
     /// <summary>Its memory is dear: whoever wants to keep it for long should copy it.</summary>
     public bool IsCrowded => _block.Memory.IsCrowded;
 
+    /// <summary>Whether its block has asked for huge pages.</summary>
+    public bool IsInHugePages => _block.IsHuge;
+
     /// <summary>The slice that these bytes lie in; null where they are memory of their own.</summary>
     public static PayloadSlice? Of(ReadOnlyMemory<byte> bytes) =>
         MemoryMarshal.TryGetMemoryManager<byte, PayloadSlice>(bytes, out var slice) ? slice : null;

@@ -27,7 +27,7 @@ public sealed class PayloadMemoryTests
     }
 
     [Fact]
-    public void Rent_AfterMoreCameBackThanIsKept_UsesWhatTheCollectorHasLeft()
+    public void Rent_AfterMoreCameBackThanIsKept_UsesItAgain()
     {
         var memory = new PayloadMemory(bytesMax: 4 * BlockBytes, freeBytesMax: 0, BlockBytes);
         Memory<byte>[] rented = [memory.Rent(SliceBytes), memory.Rent(SliceBytes)];
