@@ -35,6 +35,9 @@ internal sealed class LogTail
     /// <summary>What was given with the oldest entry here.</summary>
     public long FirstArrival => _ring[_head].Arrival;
 
+    /// <summary>What was given with the entry at an index that is here.</summary>
+    public long ArrivalAt(LogIndex index) => _ring[(_head + checked((int)(index.Value - _first))) & (_ring.Length - 1)].Arrival;
+
     public LogEntry this[int position] => _ring[(_head + position) & (_ring.Length - 1)].Entry!;
 
     /// <summary>The entry at an index that is here.</summary>

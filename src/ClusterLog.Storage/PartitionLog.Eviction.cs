@@ -34,7 +34,7 @@ internal sealed partial class PartitionLog
         Evict(long.MinValue, (2 * budget) + BlocksBytes);
 
         // Of many busy logs none may have enough for a segment write before all together have filled the memory.
-        if (_waitingBytes > 0 && _engine.Counters.TailArrived - _waitingArrival >= Math.Max(budget / 2, BlocksBytes))
+        if (_waitingBytes > 0 && _engine.Counters.TailArrived - _tail.ArrivalAt(_handedOver.Next) >= Math.Max(budget / 2, BlocksBytes))
         {
             HandOver();
         }

@@ -19,9 +19,6 @@ internal sealed partial class PartitionLog
     private long _waitingBytes;
     private long? _waitingSince;
 
-    // How many bytes had come into memory, of any log, when the oldest of them began to wait.
-    private long _waitingArrival;
-
     /// <summary>
     /// Entries up to <paramref name="commit"/> may go to segments; they will never be truncated. Starts a segment write
     /// when enough of them wait.
@@ -35,7 +32,6 @@ internal sealed partial class PartitionLog
             committed += _tail.At(index).SizeBytes;
         }
 
-        _waitingArrival = _waitingBytes == 0 ? _engine.Counters.TailArrived : _waitingArrival;
         _waitingBytes += committed;
         _engine.Counters.AddSegmentQueueBytes(committed);
         _commit = LogIndex.Max(_commit, limit);

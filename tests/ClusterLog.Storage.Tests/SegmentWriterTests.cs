@@ -100,6 +100,22 @@ public sealed class SegmentWriterTests
         Assert.Equal(LogIndex.Zero, logs[^1].ColdView().LastIndex);
     }
 
+    [Fact]
+    public void EvictOld_OfAnEntryThatWasCommittedLate_CountsItsAgeFromWhenItCame()
+    {
+        var machine = new Machine(4, static options => (options.WalFileBytes, options.SegmentFlushBytes) = (4 << 20, 1 << 20));
+        var (late, entry) = (machine.Engine.OpenLog(new GroupId(100)), Entries.Make(1, 1, 0, bytes: 100));
+        late.Append([entry]);
+        machine.Engine.Submit(Submissions.Of(machine.Completion, late.Group.Value, entry));
+        CommitToEach(machine, groups: 65, 512 << 10);
+        late.CommitTo(entry.Index);
+
+        late.EvictOld();
+        machine.RunAll();
+
+        Assert.Equal(entry.Index, late.ColdView().LastIndex);
+    }
+
     private static void OnSegments(Machine machine, Action<string> before) => machine.Disk.Before = (call, path) =>
     {
         if (path.EndsWith(".log", StringComparison.Ordinal))
