@@ -194,7 +194,7 @@ internal sealed partial class Shard
         }
 
         _active.Clear();
-        _tails.Evict(Services.Storage);
+        _tails.Evict(Services.Storage, NowMilliseconds);
         Submit();
 
         if (_announcements.Count > 0)
