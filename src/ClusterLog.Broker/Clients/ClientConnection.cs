@@ -139,10 +139,13 @@ internal sealed class ClientConnection
     private async Task ProcessAsync()
     {
         var input = _transport.Transport.Input;
-        for (var reads = 1; ; reads++)
+        var fairness = new SocketFairness(Services.Time);
+        while (true)
         {
+            fairness.BeginRead();
             var read = await input.ReadAsync(Closed);
             var buffer = read.Buffer;
+            fairness.EndRead(buffer.Length);
             bool goesOn;
             while (!TakeFrames(ref buffer, out goesOn))
             {
@@ -154,7 +157,7 @@ internal sealed class ClientConnection
                 return;
             }
 
-            if (reads % SocketFairness.ReadsMax == 0)
+            if (fairness.MustYield)
             {
                 await Task.Yield();
             }

@@ -17,6 +17,7 @@ internal sealed partial class PeerConnection
     private const int DirectBytesMin = 16 << 10;
 
     private readonly PeerFrameAssembler _assembler;
+    private readonly SocketFairness _fairness;
     private readonly SpareMessages _spares = new();
 
     private async Task RunReceivingAsync()
@@ -36,18 +37,19 @@ internal sealed partial class PeerConnection
     {
         var (input, socket) = (_context.Transport.Input, _context as PeerSocket);
         long unthrottledBytes = 0;
-        for (var reads = 1; EndReason is null; reads++)
+        while (EndReason is null)
         {
+            _fairness.BeginRead();
             var takenBytes = socket is not null && _assembler.Missing.Length >= DirectBytesMin
                 ? TakeRest(await socket.ReadAsync(_assembler.Missing))
                 : TakeRead(await input.ReadAsync());
-            if (reads % SocketFairness.ReadsMax == 0)
+            if (_fairness.MustYield)
             {
                 await Task.Yield();
             }
 
             unthrottledBytes += takenBytes;
-            if (unthrottledBytes >= ReadThrottle.PeerBytesPerPause && _mesh.Throttle is { } throttle)
+            if (unthrottledBytes >= ReadThrottle.PeerBytesPerPause && takenBytes >= ReadThrottle.BytesMin && _mesh.Throttle is { } throttle)
             {
                 unthrottledBytes = 0;
                 await throttle.WaitAsync(takenBytes);
@@ -59,6 +61,7 @@ internal sealed partial class PeerConnection
     private long TakeRead(in ReadResult read)
     {
         var buffer = read.Buffer;
+        _fairness.EndRead(buffer.Length);
         Take(ref buffer, isLast: read.IsCompleted || read.IsCanceled);
         var takenBytes = read.Buffer.Length - buffer.Length;
         _context.Transport.Input.AdvanceTo(buffer.Start, buffer.End);
@@ -68,6 +71,7 @@ internal sealed partial class PeerConnection
     /// <summary>Handles bytes that were read straight into their frame.</summary>
     private long TakeRest(int bytes)
     {
+        _fairness.EndRead(bytes);
         _assembler.Advance(bytes);
         _counters.CountReceived(0, bytes);
         var nothingElse = ReadOnlySequence<byte>.Empty;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Sockets;
 using ClusterLog.Raft;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
@@ -43,6 +44,7 @@ internal sealed partial class PeerConnection : IDisposable
         _outbound = new PeerOutbound(mesh.Options.OutboundBytesMax, mesh.Options.ControlBytesMax);
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
+        _fairness = new SocketFairness(mesh.Time);
         _lastReceived = _lastSent = mesh.Time.GetTimestamp();
     }
 
