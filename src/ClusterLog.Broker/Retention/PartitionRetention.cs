@@ -73,6 +73,12 @@ internal sealed class PartitionRetention(Partition partition)
             LookOnceWritten();
         }
 
+        if (Config.RetentionMs != TopicConfig.Unlimited && _bytesUnseen >= partition.Replica.Services.Storage.Options.SegmentFlushBytes)
+        {
+            // So much may go to the segments without waiting for its time, and be too old before that.
+            partition.Replica.CallAt(partition.Replica.NowMilliseconds + _pace.StepMilliseconds);
+        }
+
         _depth?.OnApplied();
     }
 

@@ -9,8 +9,15 @@ public sealed class RetentionTests : IDisposable
 {
     private static readonly int[] All = [1, 2, 3];
 
-    private readonly HandCluster _cluster = new() { Checkpoints = new() { EntriesMax = 1000 } };
+    private readonly HandCluster _cluster;
+    private TimeSpan _flushInterval;
     private int _sequence;
+
+    public RetentionTests() => _cluster = new()
+    {
+        Checkpoints = new() { EntriesMax = 1000 },
+        Configure = options => options.SegmentFlushInterval = _flushInterval,
+    };
 
     public void Dispose() => _cluster.Dispose();
 
@@ -100,6 +107,18 @@ public sealed class RetentionTests : IDisposable
             Assert.InRange(300 - _cluster[id].Partition(info).StartOffset, 60, 75);
             Assert.InRange(300 - _cluster[id].Replica(info.Group).Log.FirstOffset, 60, 90);
         }
+    }
+
+    [Fact]
+    public void Age_ThatIsShort_ExpiresWhatWentToSegmentsByItsSizeWithoutWaitingForTheirTime()
+    {
+        _flushInterval = TimeSpan.FromMinutes(1);
+        var info = Info(new TopicConfig { RetentionMs = 1_000 });
+        var leader = StartThree(info);
+        _cluster.Tick(20);
+        Produce(leader, info, 100);
+        _cluster.Tick(50);
+        Assert.Equal(100, _cluster[leader].Partition(info).StartOffset);
     }
 
     [Fact]
