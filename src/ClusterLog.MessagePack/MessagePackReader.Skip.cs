@@ -12,6 +12,10 @@ internal ref partial struct MessagePackReader
     /// <summary>Reads how many pairs of key and value follow, two bytes or more each; 0 in a failed reader.</summary>
     public int ReadMapHeader() => ReadCollectionHeader(MessagePackType.Map);
 
+    /// <summary>Passes over whole values that the caller has read by itself, and that are so many bytes.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">Fewer remain.</exception>
+    public void Advance(int bytes) => _reader.Advance(bytes);
+
     /// <summary>
     /// Passes over one whole value, also of a kind that this reader's user does not know. Nothing is consumed unless
     /// all of it is there. Collections deeper than <see cref="MessagePackLimits.DepthMax"/> are malformed.

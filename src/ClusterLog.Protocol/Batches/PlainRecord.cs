@@ -4,33 +4,49 @@ using ClusterLog.MessagePack;
 namespace ClusterLog.Protocol.Batches;
 
 /// <summary>
-/// The form that most records have: four fields, no headers, key and value below 64 KiB. Where such a one ends is found in a fraction of the
-/// time that it takes to read it.
+/// The form that most records have: four fields, no headers, key and value below 64 KiB. Such a one is read in a fraction of the time that
+/// a reader of all forms takes.
 /// </summary>
-internal static class PlainRecord
+/// <param name="TimestampDelta">Milliseconds after the base timestamp of its batch.</param>
+/// <param name="Key">Where its key is.</param>
+/// <param name="Value">Where its value is.</param>
+internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Field Key, PlainRecord.Field Value)
 {
     private const byte FourFields = MessagePackCode.FixArray | 4;
 
-    /// <summary>The bytes of the first of these records; 0 where it has another form, or is not whole.</summary>
-    public static int SizeOf(ReadOnlySpan<byte> records)
+    /// <summary>Its bytes, of which the last says that there are no headers.</summary>
+    public int Size => Value.End + 1;
+
+    /// <summary>Reads the first of these records; false where it has another form, or is not whole.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> records, out PlainRecord record)
     {
-        var keyAt = records switch
+        var (timestampDelta, keyAt) = records switch
         {
-            [FourFields, <= MessagePackCode.PositiveFixIntMax, ..] => 2,
-            [FourFields, MessagePackCode.UInt8, ..] => 3,
-            [FourFields, MessagePackCode.UInt16, ..] => 4,
-            _ => records.Length,
+            [FourFields, <= MessagePackCode.PositiveFixIntMax and var delta, ..] => (delta, 2),
+            [FourFields, MessagePackCode.UInt8, var delta, ..] => (delta, 3),
+            [FourFields, MessagePackCode.UInt16, _, _, ..] => (BinaryPrimitives.ReadUInt16BigEndian(records[2..]), 4),
+            _ => (0, records.Length),
         };
-        var headersAt = EndOfBytes(records, EndOfBytes(records, keyAt));
-        return headersAt < records.Length && records[headersAt] == MessagePackCode.Nil ? headersAt + 1 : 0;
+        var key = FieldAt(records, keyAt);
+        record = new(timestampDelta, key, FieldAt(records, key.End));
+        return record.Value.End < records.Length && records[record.Value.End] == MessagePackCode.Nil;
     }
 
-    /// <summary>Where a key or a value ends; at the end of all or beyond where there is none.</summary>
-    private static int EndOfBytes(ReadOnlySpan<byte> records, int at) => records[Math.Min(at, records.Length)..] switch
+    /// <summary>It ends at the end of all, or beyond, where there is none.</summary>
+    private static Field FieldAt(ReadOnlySpan<byte> records, int at) => records[Math.Min(at, records.Length)..] switch
     {
-        [MessagePackCode.Nil, ..] => at + 1,
-        [MessagePackCode.Binary8, var length, ..] => at + 2 + length,
-        [MessagePackCode.Binary16, _, _, ..] => at + 3 + BinaryPrimitives.ReadUInt16BigEndian(records[(at + 1)..]),
-        _ => records.Length,
+        [MessagePackCode.Nil, ..] => new(Start: -1, at + 1),
+        [MessagePackCode.Binary8, var length, ..] => new(at + 2, at + 2 + length),
+        [MessagePackCode.Binary16, _, _, ..] => new(at + 3, at + 3 + BinaryPrimitives.ReadUInt16BigEndian(records[(at + 1)..])),
+        _ => new(Start: -1, records.Length),
     };
+
+    /// <summary>Where a key or a value is, from the beginning of its record.</summary>
+    /// <param name="Start">Of its bytes; negative where it is nil.</param>
+    /// <param name="End">Where the next field begins.</param>
+    public readonly record struct Field(int Start, int End)
+    {
+        /// <summary>Its bytes in the record, or null.</summary>
+        public ReadOnlyMemory<byte>? Of(ReadOnlyMemory<byte> record) => Start < 0 ? default(ReadOnlyMemory<byte>?) : record[Start..End];
+    }
 }

@@ -38,8 +38,8 @@ internal ref struct RecordBatchReader
     /// <summary>The header of the batch.</summary>
     public RecordBatchHeader Header { get; }
 
-    /// <summary>The records that were not skipped, as they are encoded and not compressed: keys and values are parts of it.</summary>
-    public ReadOnlyMemory<byte> Records { get; private set; }
+    /// <summary>The records, as they are encoded and not compressed: keys and values are parts of it.</summary>
+    public ReadOnlyMemory<byte> Records { get; }
 
     /// <summary>What its records say about their delivery.</summary>
     public readonly DeliveryBlock Deliveries => _deliveries;
@@ -112,12 +112,17 @@ internal ref struct RecordBatchReader
             return false;
         }
 
-        record = ReadRecord();
+        record = TryPassPlain(out var plain) ? ToRecord(plain) : ReadRecord();
         if (!_reader.Ok)
         {
             Error = $"Batch at offset {Header.BaseOffset}, record {_read} of {Header.RecordCount}: {_reader.Error}";
             record = default;
             return false;
+        }
+
+        if (!_deliveries.IsEmpty)
+        {
+            record = record with { Delivery = _deliveries[_read] };
         }
 
         _read++;
@@ -128,19 +133,10 @@ internal ref struct RecordBatchReader
     public void SkipTowards(long offset)
     {
         var count = Math.Min(offset - Header.BaseOffset, Header.RecordCount);
-        if (_read >= count || Error is not null || Header.Attributes.IsCompacted)
+        while (_read < count && Error is null && TryPassPlain(out _))
         {
-            return;
+            _read++;
         }
-
-        var rest = Records.Span[(int)_reader.Consumed..];
-        for (; _read < count && PlainRecord.SizeOf(rest) is > 0 and var size; _read++)
-        {
-            rest = rest[size..];
-        }
-
-        Records = Records[^rest.Length..];
-        _reader = new MessagePackReader(Records);
     }
 
     private static BatchValidation? Decompress(
@@ -164,6 +160,24 @@ internal ref struct RecordBatchReader
         return null;
     }
 
+    private bool TryPassPlain(out PlainRecord plain)
+    {
+        if (!PlainRecord.TryRead(Records.Span[(int)_reader.Consumed..], out plain) || Header.Attributes.IsCompacted)
+        {
+            return false;
+        }
+
+        _reader.Advance(plain.Size);
+        return true;
+    }
+
+    private BatchRecord ToRecord(in PlainRecord plain)
+    {
+        (Encoded, UnknownFields) = (Records.Slice((int)_reader.Consumed - plain.Size, plain.Size), 0);
+        var timestamp = unchecked(Header.BaseTimestamp + plain.TimestampDelta);
+        return new BatchRecord(Header.BaseOffset + _read, timestamp, plain.Key.Of(Encoded), plain.Value.Of(Encoded), []);
+    }
+
     private BatchRecord ReadRecord()
     {
         var isCompacted = Header.Attributes.IsCompacted;
@@ -177,8 +191,7 @@ internal ref struct RecordBatchReader
         WireArray.SkipFields(ref _reader, UnknownFields);
         Encoded = _reader.Ok ? Records[start..(int)_reader.Consumed] : default;
         _lastDelta = delta;
-        var record = new BatchRecord(Header.BaseOffset + delta, timestamp, key, value, headers);
-        return _deliveries.IsEmpty ? record : record with { Delivery = _deliveries[_read] };
+        return new BatchRecord(Header.BaseOffset + delta, timestamp, key, value, headers);
     }
 
     private int ReadOffsetDelta()

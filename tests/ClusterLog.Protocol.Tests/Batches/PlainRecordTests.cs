@@ -2,18 +2,43 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Protocol.Tests.Batches;
 
-/// <summary>Records that are passed over unread, among those that have to be read for that.</summary>
+/// <summary>Records that are read in short, among those that are not.</summary>
 public sealed class PlainRecordTests
 {
     [Theory]
     [InlineData("9400C0C0C0")]
     [InlineData("94CC80C401AAC400C0")]
     [InlineData("94CD0100C0C50002C0C0C0")]
-    public void SizeOf_Record_IsToldOnlyWhereItIsWhole(string hex)
+    public void TryRead_Record_SucceedsOnlyWhereItIsWhole(string hex)
     {
         var record = Convert.FromHexString(hex);
-        Assert.Equal(record.Length, PlainRecord.SizeOf([.. record, .. record]));
-        Assert.All(Enumerable.Range(0, record.Length), length => Assert.Equal(0, PlainRecord.SizeOf(record.AsSpan(0, length))));
+        Assert.True(PlainRecord.TryRead([.. record, .. record], out var plain));
+        Assert.Equal(record.Length, plain.Size);
+        Assert.All(Enumerable.Range(0, record.Length), length => Assert.False(PlainRecord.TryRead(record.AsSpan(0, length), out _)));
+    }
+
+    [Fact]
+    public void TryRead_RecordsAtTheBordersOfAllForms_GivesWhatWasAppended()
+    {
+        int?[] lengths = [null, 0, 1, 255, 256, 65_535, 65_536];
+        long[] times = [0, -1, 127, 128, 255, 256, 65_535, 65_536];
+        var records = (from time in times from key in lengths from value in lengths select (time, key, value)).ToArray();
+        using var builder = new RecordBatchBuilder();
+        Array.ForEach(records, record => builder.Append(1_000 + record.time, Bytes(record.key, 1), Bytes(record.value, 2), []));
+
+        Assert.True(RecordBatchReader.TryOpen(builder.Build(), out var reader).IsValid);
+        for (var i = 0; i < records.Length; i++)
+        {
+            Assert.True(reader.TryRead(out var read), reader.Error);
+            Assert.Equal((i, records[i]), ((int)read.Offset, (read.Timestamp - 1_000, read.Key?.Length, read.Value?.Length)));
+            Assert.False(read.Key?.Span.ContainsAnyExcept((byte)1) == true || read.Value?.Span.ContainsAnyExcept((byte)2) == true);
+        }
+
+        Assert.False(reader.TryRead(out _));
+        Assert.Null(reader.Error);
+
+        static ReadOnlyMemory<byte>? Bytes(int? length, byte each) =>
+            length is { } count ? new ReadOnlyMemory<byte>([.. Enumerable.Repeat(each, count)]) : default(ReadOnlyMemory<byte>?);
     }
 
     [Theory]
