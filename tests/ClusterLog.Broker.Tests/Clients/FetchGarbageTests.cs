@@ -1,14 +1,11 @@
-using System.Buffers.Binary;
-using System.Net.Sockets;
 using ClusterLog.Broker.Tests.Cluster;
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
 /// <summary>What consumers that follow the end of their partitions cost the collector in a whole broker, from socket to socket.</summary>
 [Collection(AloneCollection.Name)]
-public sealed class FetchGarbageTests : IDisposable
+public sealed class FetchGarbageTests
 {
     private const int HangsAfterMs = 60_000;
     private const int RoundsMax = 100;
@@ -23,14 +20,7 @@ public sealed class FetchGarbageTests : IDisposable
     /// <summary>The same, and what the runtime takes to name more than eight pieces to one send.</summary>
     private const int LongBytesMax = 100;
 
-    private readonly byte[] _response = new byte[1 << 20];
-
-    // Never used asynchronously: only then do its calls allocate nothing.
-    private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = HangsAfterMs };
-
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _socket.Dispose();
 
     [Theory(Timeout = HangsAfterMs)]
     [InlineData(1, 100, ShortBytesMax)]
@@ -46,9 +36,7 @@ public sealed class FetchGarbageTests : IDisposable
             await cluster.LeaderOfAsync("t", partition, Cancelled);
         }
 
-        _socket.Connect(cluster[1].ClientEndPoint);
-        _socket.Send(RawFrames.Of(1, RawFrames.Handshake));
-        ReceiveResponse();
+        using var connection = new BlockingConnection(cluster[1].ClientEndPoint);
 
         // The cheapest round counts: in the others a pool has grown, or the broker has done something else meanwhile.
         var produce = RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(new string('v', bytes))));
@@ -60,7 +48,7 @@ public sealed class FetchGarbageTests : IDisposable
             var received = 0L;
             foreach (var fetch in fetches)
             {
-                received += Follow(fetch, produce);
+                received += Follow(connection, fetch, produce);
             }
 
             least = Math.Min(least, (GC.GetTotalAllocatedBytes(precise: true) - before) / (BatchesPerRound * Consumers));
@@ -79,37 +67,20 @@ public sealed class FetchGarbageTests : IDisposable
         [.. Enumerable.Range(0, partitions).Select(partition => new FetchPartition("t", partition, partition == 0 ? end : 0, 1 << 10))]));
 
     /// <summary>On one connection the fetches reach the shard before the batch does, so each waits. Gives the bytes of all answers.</summary>
-    private long Follow(byte[] fetch, byte[] produce)
+    private static long Follow(BlockingConnection connection, byte[] fetch, byte[] produce)
     {
         for (var i = 0; i < Consumers; i++)
         {
-            _socket.Send(fetch);
+            connection.Send(fetch);
         }
 
-        _socket.Send(produce);
+        connection.Send(produce);
         var received = 0L;
         for (var i = 0; i < Consumers + 1; i++)
         {
-            received += ReceiveResponse();
+            received += connection.ReceiveResponse();
         }
 
         return received;
-    }
-
-    private int ReceiveResponse()
-    {
-        Receive(FrameReader.PrefixBytes);
-        var length = BinaryPrimitives.ReadInt32LittleEndian(_response);
-        Receive(length);
-        return length;
-    }
-
-    private void Receive(int bytes)
-    {
-        for (var received = 0; received < bytes;)
-        {
-            var more = _socket.Receive(_response, received, bytes - received, SocketFlags.None);
-            received += more > 0 ? more : throw new EndOfStreamException("The broker has closed the connection.");
-        }
     }
 }

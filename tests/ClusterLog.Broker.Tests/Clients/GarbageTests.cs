@@ -1,8 +1,4 @@
-using System.Buffers.Binary;
-using System.Net;
-using System.Net.Sockets;
 using ClusterLog.Broker.Tests.Cluster;
-using ClusterLog.Protocol.Frames;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
@@ -23,8 +19,6 @@ public sealed class GarbageTests
     /// <summary>The same on each of three brokers.</summary>
     private const int ReplicatedProduceBytesMax = 344;
 
-    private readonly byte[] _response = new byte[1 << 20];
-
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory(Timeout = HangsAfterMs)]
@@ -36,16 +30,15 @@ public sealed class GarbageTests
             1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
         await cluster.LeaderOfAsync("t", 0, Cancelled);
-        using var socket = Connect(cluster[1].ClientEndPoint);
-        Ask(socket, RawFrames.Of(1, RawFrames.Handshake));
+        using var connection = new BlockingConnection(cluster[1].ClientEndPoint);
 
         var produce = RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(new string('v', bytes))));
-        var (spent, produced) = Measure(socket, _ => produce, ProduceBytesMax);
+        var (spent, produced) = Measure(connection, _ => produce, ProduceBytesMax);
         Assert.InRange(spent, 1, ProduceBytesMax);
         var fetch = RawFrames.Of(1, RawFrames.Fetch("t", 0, produced - 1));
-        (spent, _) = Measure(socket, _ => fetch, bytesMax: 0);
+        (spent, _) = Measure(connection, _ => fetch, bytesMax: 0);
         Assert.Equal(0, spent);
-        Assert.True(Ask(socket, fetch) > bytes);
+        Assert.True(connection.Ask(fetch) > bytes);
     }
 
     [Fact(Timeout = HangsAfterMs)]
@@ -54,30 +47,21 @@ public sealed class GarbageTests
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, payloadBlockBytes: 1 << 20);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 3, Cancelled);
         var leader = await cluster.LeaderOfAsync("t", 0, Cancelled);
-        using var socket = Connect(leader.ClientEndPoint);
-        Ask(socket, RawFrames.Of(1, RawFrames.Handshake));
+        using var connection = new BlockingConnection(leader.ClientEndPoint);
 
         var value = new string('v', 100);
         var requests = Enumerable.Range(0, RoundsMax * RequestsPerRound)
             .Select(sequence => RawFrames.Of(1, RawFrames.Produce("t", 0, RawFrames.Batch(7, 0, sequence, value))))
             .ToArray();
-        var (spent, _) = Measure(socket, sequence => requests[sequence], ReplicatedProduceBytesMax);
+        var (spent, _) = Measure(connection, sequence => requests[sequence], ReplicatedProduceBytesMax);
         Assert.InRange(spent, 1, ReplicatedProduceBytesMax);
-    }
-
-    /// <summary>A socket that was never used asynchronously: only then do its calls allocate nothing.</summary>
-    private static Socket Connect(IPEndPoint broker)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = HangsAfterMs };
-        socket.Connect(broker);
-        return socket;
     }
 
     /// <summary>
     /// What most requests allocate in the cheapest round, up to one that is cheap enough, and how many requests that took: in the others a
     /// pool has grown, as it does while the disk is slow. The median, since a broker does other things meanwhile, by the clock.
     /// </summary>
-    private (long BytesPerRequest, int Requests) Measure(Socket socket, Func<int, byte[]> requestAt, long bytesMax)
+    private static (long BytesPerRequest, int Requests) Measure(BlockingConnection connection, Func<int, byte[]> requestAt, long bytesMax)
     {
         var (least, requests) = (long.MaxValue, 0);
         var spent = new long[RequestsPerRound];
@@ -86,7 +70,7 @@ public sealed class GarbageTests
             for (var i = 0; i < RequestsPerRound; i++)
             {
                 var before = GC.GetTotalAllocatedBytes(precise: true);
-                Ask(socket, requestAt(requests + i));
+                connection.Ask(requestAt(requests + i));
                 spent[i] = GC.GetTotalAllocatedBytes(precise: true) - before;
             }
 
@@ -96,23 +80,5 @@ public sealed class GarbageTests
         }
 
         return (least, requests);
-    }
-
-    /// <summary>Waits for the answer on this thread, which allocates nothing; gives the answer's length.</summary>
-    private int Ask(Socket socket, byte[] request)
-    {
-        socket.Send(request);
-        Receive(socket, FrameReader.PrefixBytes);
-        var length = BinaryPrimitives.ReadInt32LittleEndian(_response);
-        Receive(socket, length);
-        return length;
-    }
-
-    private void Receive(Socket socket, int bytes)
-    {
-        for (var received = 0; received < bytes;)
-        {
-            received += socket.Receive(_response, received, bytes - received, SocketFlags.None);
-        }
     }
 }

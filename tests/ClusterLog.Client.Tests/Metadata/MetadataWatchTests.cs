@@ -53,7 +53,10 @@ public sealed class MetadataWatchTests : IAsyncDisposable
         await using var reading = await ReadingAsync(client, "t");
         for (var leader = 1; leader <= 2; leader++)
         {
-            var teller = Assert.Single(_cluster.Brokers, static broker => broker.Watches > 0);
+            // Between an answer and the next watch there is none.
+            FakeBroker[] tellers = [];
+            await _cluster.WaitUntilAsync(() => (tellers = [.. _cluster.Brokers.Where(static broker => broker.Watches > 0)]).Length > 0);
+            var teller = Assert.Single(tellers);
             await teller.StopAsync();
             await _cluster.WaitUntilAsync(() => _cluster.Brokers.Any(broker => broker != teller && broker.Watches > 0));
             teller.Start();
