@@ -20,8 +20,8 @@ REPLICAS = 3
 SECONDS = 2
 FORKED = multiprocessing.get_context("fork")
 
-# Ways to write, both past the page cache.
-SYNCED, UNSYNCED = os.O_DIRECT | os.O_DSYNC, os.O_DIRECT
+# Ways to write: two past the page cache, and one through it.
+SYNCED, UNSYNCED, CACHED = os.O_DIRECT | os.O_DSYNC, os.O_DIRECT, 0
 
 
 def memory(size):
@@ -40,21 +40,28 @@ class Log:
         with tempfile.NamedTemporaryFile() as named:
             self.file = os.open(named.name, os.O_WRONLY | way)
             self.readable = os.open(named.name, os.O_RDONLY)
-        self.size, self.position = size, 0
+        self.size, self.way, self.position = size, way, 0
         piece = memory(PIECE_BYTES)
         for _ in range(size // PIECE_BYTES):
             self.write(piece)
 
     def write(self, piece):
         self.position = (self.position + os.pwrite(self.file, piece, self.position)) % self.size
+        if self.way == CACHED and self.position == 0:
+            os.fdatasync(self.file)  # a log has all that it writes go to the disk some time
 
 
-def connect(serve, *arguments):
-    """A connection to a new process, which serves it until it is shut down. Returns once that has said that it is ready."""
+def both_ends():
     with socket.create_server(("127.0.0.1", 0)) as listener:
         near, far = socket.create_connection(listener.getsockname()), listener.accept()[0]
     for end in (near, far):
         end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return near, far
+
+
+def connect(serve, *arguments):
+    """A connection to a new process, which serves it until it is shut down. Returns once that has said that it is ready."""
+    near, far = both_ends()
     with far:
         FORKED.Process(target=serve, args=(far, *arguments)).start()
     near.recv(1)
@@ -76,8 +83,8 @@ def follow(leader, size, way):
         leader.sendall(b".")
 
 
-def lead(client, size, way=SYNCED):
-    """Answers once it has a piece on disk, and one of its followers has."""
+def lead(client, size, way=SYNCED, consumer=None):
+    """Answers once it has a piece on disk, and one of its followers has. Then a consumer gets it."""
     log, held = Log(way=way), {connect(follow, size, way): 0 for _ in range(REPLICAS - 1)}
     for count, piece in enumerate(pieces(client, size), 1):
         for follower in held:
@@ -87,6 +94,8 @@ def lead(client, size, way=SYNCED):
             for follower in select.select(held, (), ())[0]:
                 held[follower] += len(follower.recv(PAGE_BYTES))
         client.sendall(b".")
+        if consumer:
+            consumer.sendall(piece)
     for follower in held:
         hang_up(follower)
 
@@ -162,20 +171,36 @@ def consume():
     return side_by_side(receive)
 
 
-def latency(rate=1000, count=4000):
-    """Milliseconds until a page is replicated, by percentile: from when it was due, as the load generators count. None is due before the
-    last is answered, so that one stall counts once."""
-    leader, piece, taken = connect(lead, PAGE_BYTES), memory(PAGE_BYTES), []
-    due = 0
+def paced(*steps, rate=1000, count=4000):
+    """For each of the steps of a record: milliseconds until it is done, by percentile, from when the record was due, as the load generators
+    count. None is due before the last is done, so that one stall counts once."""
+    due, taken = 0, [[] for _ in steps]
     for _ in range(count):
         due = max(due + 1 / rate, time.monotonic())
         time.sleep(max(0, due - time.monotonic()))
-        leader.sendall(piece)
-        leader.recv(1)
-        taken.append(time.monotonic() - due)
+        for step, times in zip(steps, taken):
+            step()
+            times.append(time.monotonic() - due)
+    shares = {"p50": 0.5, "p99": 0.99, "p99.9": 0.999}
+    return [{name: 1000 * sorted(times)[int(count * share)] for name, share in shares.items()} for times in taken]
+
+
+def latency():
+    """Until a page is replicated."""
+    leader, piece = connect(lead, PAGE_BYTES), memory(PAGE_BYTES)
+    [found] = paced(lambda: (leader.sendall(piece), leader.recv(1)))
     hang_up(leader)
-    taken.sort()
-    return {name: 1000 * taken[int(count * share)] for name, share in (("p50", 0.5), ("p99", 0.99), ("p99.9", 0.999))}
+    return found
+
+
+def latency_with_consumer():
+    """The same, and until a consumer has it, who need not even ask."""
+    consumer, far = both_ends()
+    with consumer, far:
+        leader, piece = connect(lead, PAGE_BYTES, SYNCED, far), memory(PAGE_BYTES)
+        found = paced(lambda: (leader.sendall(piece), leader.recv(1)), lambda: consumer.recv_into(piece, PAGE_BYTES, socket.MSG_WAITALL))
+        hang_up(leader)
+    return dict(zip(("acknowledged", "consumed"), found))
 
 
 def measure():
@@ -185,6 +210,7 @@ def measure():
         "bare: synced writes, MB/s": disk(),
         "bare: produce, MB/s": produce(SYNCED),
         "bare: produce without syncs, MB/s": produce(UNSYNCED),
+        "bare: produce through the page cache, MB/s": produce(CACHED),
         "bare: consume, cold, MB/s": cold,
         "bare: consume, warm, MB/s": warm,
         **{f"bare: acknowledged, 1,000/s, {name}, ms": value for name, value in latency().items()},

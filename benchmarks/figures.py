@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The figures of docs/performance.md: three broker processes and a client on this machine, 3 replicas, acks=all, fsync on. Each round
 also measures what the machine can do at most (bare.py). Unless a row says otherwise, records have 1,024 B and go to 12 partitions.
+Latency is measured again where the machine's host has disturbed it (host.py); the table has the median of all attempts too.
 
 Usage: figures.py [ROUNDS]   (default 5, of three minutes each, with 6 GB of disk)
 """
@@ -14,6 +15,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import bare  # noqa: E402
 import cluster as harness  # noqa: E402
+import host  # noqa: E402
 from cluster import Cluster, arguments, say, wait_for  # noqa: E402
 from cold_consume import forget_cached  # noqa: E402
 from process import cpu_seconds, resident_mib  # noqa: E402
@@ -44,34 +46,46 @@ def largest_mib(cluster):
     return max(map(resident_mib, cluster.processes.values()))
 
 
+def throughput(what, run):
+    """One load at its full rate, once."""
+    return host.once(lambda: {f"{what}, MB/s": run()["mbPerSecond"]})
+
+
 def single_records(cluster):
-    yield latencies("acknowledged, 1,000/s", bench(cluster, "paced", "--rate=1000", "--linger=0", warm_up=4)["latencyMs"])
-    yield latencies("consumed, 1,000/s", bench(cluster, "paced", "--rate=1000", workload="latency", warm_up=4)["endToEndMs"])
+    def paced(*options, **load):
+        return bench(cluster, "paced", "--rate=1000", *options, warm_up=4, **load)
+
+    yield host.attempts(lambda: latencies("acknowledged, 1,000/s", paced("--linger=0")["latencyMs"]))
+    yield host.attempts(lambda: latencies("consumed, 1,000/s", paced(workload="latency")["endToEndMs"]))
 
 
 def used_files(cluster):
     """Retention frees as much as comes: the steady state."""
-    full = bench(cluster, "twelve", "--batch-bytes=128KiB")
-    yield {"produce, batches of 128 KiB, MB/s": full["mbPerSecond"]}
-    yield {"produce, durability=memory, MB/s": bench(cluster, "memory", "--batch-bytes=128KiB")["mbPerSecond"]}
-    yield {"produce, batches of 1 MiB, MB/s": bench(cluster, "twelve", "--batch-bytes=1MiB")["mbPerSecond"]}
-    yield {"resident, largest broker, MiB": largest_mib(cluster)}
-    yield {"produce, 1 partition, MB/s": bench(cluster, "one")["mbPerSecond"]}
-    yield {"produce, 100 B, k/s": bench(cluster, "twelve", size=100)["recordsPerSecond"] / 1000}
-    half = bench(cluster, "twelve", f"--rate={full['recordsPerSecond'] / 2:.0f}", warm_up=4)
-    yield latencies("acknowledged, half the full rate", half["latencyMs"])
-    yield bare.measure()
+    full = throughput("produce, batches of 128 KiB", lambda: bench(cluster, "twelve", "--batch-bytes=128KiB"))
+    yield full
+    yield throughput("produce, durability=memory", lambda: bench(cluster, "memory", "--batch-bytes=128KiB"))
+    yield throughput("produce, batches of 1 MiB", lambda: bench(cluster, "twelve", "--batch-bytes=1MiB"))
+    yield host.once(lambda: {"resident, largest broker, MiB": largest_mib(cluster)})
+    yield throughput("produce, 1 partition", lambda: bench(cluster, "one"))
+    yield host.once(lambda: {"produce, 100 B, k/s": bench(cluster, "twelve", size=100)["recordsPerSecond"] / 1000})
+    [megabytes] = full[0].result.values()
+    half = f"--rate={megabytes * 1e6 / RECORD_BYTES / 2:.0f}"
+    yield host.attempts(lambda: latencies("acknowledged, half the full rate", bench(cluster, "twelve", half, warm_up=4)["latencyMs"]))
+    yield host.once(bare.measure)
 
 
 def new_space(cluster):
+    def consume(*options):
+        return cluster.cli("bench", "consume", "--topic", "kept", *options)
+
     with new_topic(cluster, "kept", 12):
-        yield {"produce, new space, MB/s": bench(cluster, "kept", seconds=2, warm_up=1)["mbPerSecond"]}
+        yield throughput("produce, new space", lambda: bench(cluster, "kept", seconds=2, warm_up=1))
         forget_cached(cluster.folder)
-        for state, *options in (("cold",), ("warm", "--warm-up=4s")):
-            yield {f"consume, {state}, MB/s": cluster.cli("bench", "consume", "--topic", "kept", *options)["mbPerSecond"]}
+        yield throughput("consume, cold", consume)
+        yield throughput("consume, warm", lambda: consume("--warm-up=4s"))
     with new_topic(cluster, "thousand", 1000):
-        yield {"produce, new space, 1,000 partitions, MB/s": bench(cluster, "thousand", seconds=2, warm_up=2)["mbPerSecond"]}
-        yield {"resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)}
+        yield throughput("produce, new space, 1,000 partitions", lambda: bench(cluster, "thousand", seconds=2, warm_up=2))
+        yield host.once(lambda: {"resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)})
 
 
 @contextlib.contextmanager
@@ -90,8 +104,16 @@ def idle(cluster):
     return sum(map(cpu_seconds, cluster.processes.values())) - before
 
 
-def idling(cluster):
-    yield {"idle, 1,000 partitions, % of a core for each broker": 100 * idle(cluster) / cluster.size / IDLE_SECONDS}
+def quiet_partitions(cluster):
+    yield host.once(lambda: {"idle, 1,000 partitions, % of a core for each broker": 100 * idle(cluster) / cluster.size / IDLE_SECONDS})
+
+
+def row(what, rounds):
+    """Of one figure: for each round its attempts, of which the first counts."""
+    counted = [tried[0].result[what] for tried in rounds]
+    every = statistics.median(attempt.result[what] for tried in rounds for attempt in tried)
+    stolen = statistics.median(tried[0].stolen for tried in rounds)
+    return f"| {what} | {statistics.median(counted):.4g} | {min(counted):.4g} to {max(counted):.4g} | {every:.4g} | {stolen:.0f} |"
 
 
 def main():
@@ -101,14 +123,14 @@ def main():
 
     def repeat(loads, times=rounds):
         for _ in range(times):
-            for figures in loads(cluster):
-                for what, figure in figures.items():
-                    say(f"{what}: {figure:.4g}")
-                    found[what].append(figure)
+            for tried in loads(cluster):
+                for what in tried[0].result:
+                    say(f"{what}: " + ", ".join(f"{result[what]:.4g} ({stolen:.0f} % stolen)" for stolen, result in tried))
+                    found[what].append(tried)
 
     with Cluster() as cluster:
         create(cluster, "paced")
-        bench(cluster, "paced", "--rate=1000", workload="latency", seconds=10)  # uncounted: the brokers compile their code
+        bench(cluster, "paced", "--rate=1000", workload="latency", seconds=30)  # uncounted: the brokers compile their code
         repeat(single_records)
         cluster.cli("topic", "delete", "paced", "--yes")
         create(cluster, "twelve", 12, RETENTION)
@@ -122,10 +144,9 @@ def main():
         create(cluster, "idle", 1000)
         bench(cluster, "idle", seconds=1)
         idle(cluster)  # uncounted: what was produced goes to segments
-        repeat(idling)
-    print("\n| | median | least to most |\n|---|---|---|")
-    for what, figures in found.items():
-        print(f"| {what} | {statistics.median(figures):.4g} | {min(figures):.4g} to {max(figures):.4g} |")
+        repeat(quiet_partitions)
+    print("\n| | median | least to most | median of all attempts | kept by the host, % |\n|---|---|---|---|---|")
+    print("\n".join(row(*figure) for figure in found.items()))
 
 
 if __name__ == "__main__":

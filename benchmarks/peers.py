@@ -68,6 +68,9 @@ class Peer:
     kinds = {}
     options = ()
 
+    # Seconds before the first latency of new processes is counted.
+    first_warm_up = PACED["warm_up"]
+
     def __enter__(self):
         # Behind those of the three comes that of Erlang's directory of nodes.
         refuse_used([*(self.port(server, use) for server in range(3) for use in range(3)), self.port(3)])
@@ -232,6 +235,9 @@ class ClusterLog(Cluster):
 
     kinds = {"clusterlog": "majority, synced"}
     last_topic = None
+
+    # Brokers compile code for half a minute after their start, in bursts that take a core from the others.
+    first_warm_up = 30
 
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
