@@ -10,6 +10,7 @@ internal static unsafe partial class PageAdvice
 
     private const int DontNeed = 4;
     private const int HugePage = 14;
+    private const int NoHugePage = 15;
 
     /// <summary>Asks for huge pages, for whole ones that nobody has touched yet. Whether it is taken changes nothing but time.</summary>
     /// <remarks>
@@ -17,19 +18,24 @@ internal static unsafe partial class PageAdvice
     /// ordinary pages, one for a huge page. Virtual disks take a third more of the latter (docs/performance.md). And whoever
     /// streams through memory has the processor look up one page in place of 512, which is dear in a virtual machine.
     /// </remarks>
-    public static void UseHuge(void* start, int bytes)
-    {
-        if (bytes >= HugePageBytes)
-        {
-            Advise((nuint)start & ~((nuint)Environment.SystemPageSize - 1), (nuint)start + (nuint)bytes, HugePage);
-        }
-    }
+    public static void UseHuge(void* start, int bytes) => AdviseSize(start, bytes, HugePage);
+
+    /// <summary>Asks for ordinary pages, whatever was asked for these addresses before.</summary>
+    public static void UseSmall(void* start, int bytes) => AdviseSize(start, bytes, NoHugePage);
 
     /// <summary>The whole pages within these bytes take no memory, and hold anything, until they are written.</summary>
     public static void Release(void* start, int bytes)
     {
         var page = (nuint)Environment.SystemPageSize;
         Advise(((nuint)start + page - 1) / page * page, ((nuint)start + (nuint)bytes) / page * page, DontNeed);
+    }
+
+    private static void AdviseSize(void* start, int bytes, int advice)
+    {
+        if (bytes >= HugePageBytes)
+        {
+            Advise((nuint)start & ~((nuint)Environment.SystemPageSize - 1), (nuint)start + (nuint)bytes, advice);
+        }
     }
 
     private static void Advise(nuint first, nuint end, int advice)

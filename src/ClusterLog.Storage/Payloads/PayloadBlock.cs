@@ -13,10 +13,11 @@ internal sealed class PayloadBlock
     // Slices that have not ended, and one more while slices are still cut from it.
     private int _uses;
 
-    public PayloadBlock(PayloadMemory memory)
+    public unsafe PayloadBlock(PayloadMemory memory)
     {
         Memory = memory;
         Bytes = GC.AllocateUninitializedArray<byte>(memory.BlockBytes, pinned: true);
+        PageAdvice.UseSmall(AddressOf(0), Bytes.Length);
     }
 
     ~PayloadBlock()
@@ -40,7 +41,7 @@ internal sealed class PayloadBlock
         if (!IsHuge)
         {
             IsHuge = true;
-            ReleasePages();
+            PageAdvice.Release(AddressOf(0), Bytes.Length);
             PageAdvice.UseHuge(AddressOf(0), Bytes.Length);
         }
     }
@@ -64,10 +65,12 @@ internal sealed class PayloadBlock
         }
     }
 
-    /// <summary>It takes no memory until it is written again. Nobody else has the block.</summary>
+    /// <summary>It takes no memory until it is written again, and ordinary pages then. Nobody else has the block.</summary>
     public unsafe void ReleasePages()
     {
+        IsHuge = false;
         PageAdvice.Release(AddressOf(0), Bytes.Length);
+        PageAdvice.UseSmall(AddressOf(0), Bytes.Length);
         GC.KeepAlive(this);
     }
 

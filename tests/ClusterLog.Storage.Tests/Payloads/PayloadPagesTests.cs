@@ -35,6 +35,22 @@ public sealed class PayloadPagesTests
         Assert.Equal(PayloadMemory.DefaultBlockBytes, _memory.Trim() + _memory.Trim());
     }
 
+    [Fact]
+    public void Rent_SlowlyFromAHugeBlockThatWasTrimmed_GivesOrdinaryPages()
+    {
+        Memory<byte>[] rented = [.. Enumerable.Range(0, 6).Select(_ => _memory.Rent(HalfBlockBytes))];
+        var huge = rented[2].Span;
+        Assert.True(IsHuge(rented[2]));
+        Array.ForEach(rented[2..4], static bytes => PayloadSlice.Discard(bytes));
+        Assert.Equal(PayloadMemory.DefaultBlockBytes, _memory.Trim() + _memory.Trim());
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        var again = _memory.Rent(HalfBlockBytes);
+
+        Assert.Equal((true, false), (again.Span == huge, IsHuge(again)));
+        GC.KeepAlive(rented);
+    }
+
     // A method of its own, so that nothing refers to the block afterwards.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void LeaveOneBlockOver()
