@@ -18,6 +18,7 @@ PAGE_BYTES = 4096
 FILE_BYTES = 64 << 20
 REPLICAS = 3
 SECONDS = 2
+RECORDS = 4000
 FORKED = multiprocessing.get_context("fork")
 
 # Ways to write: two past the page cache, and one through it.
@@ -171,7 +172,7 @@ def consume():
     return side_by_side(receive)
 
 
-def paced(*steps, rate=1000, count=4000):
+def paced(*steps, rate=1000, count=RECORDS):
     """For each of the steps of a record: milliseconds until it is done, by percentile, from when the record was due, as the load generators
     count. None is due before the last is done, so that one stall counts once."""
     due, taken = 0, [[] for _ in steps]
@@ -185,10 +186,10 @@ def paced(*steps, rate=1000, count=4000):
     return [{name: 1000 * sorted(times)[int(count * share)] for name, share in shares.items()} for times in taken]
 
 
-def latency():
+def latency(count=RECORDS):
     """Until a page is replicated."""
     leader, piece = connect(lead, PAGE_BYTES), memory(PAGE_BYTES)
-    [found] = paced(lambda: (leader.sendall(piece), leader.recv(1)))
+    [found] = paced(lambda: (leader.sendall(piece), leader.recv(1)), count=count)
     hang_up(leader)
     return found
 
@@ -203,8 +204,11 @@ def latency_with_consumer():
     return dict(zip(("acknowledged", "consumed"), found))
 
 
-def measure():
-    """All figures, by what they are."""
+def latencies():
+    return {f"bare: acknowledged, 1,000/s, {name}, ms": value for name, value in latency().items()}
+
+
+def throughputs():
     cold, warm = consume()
     return {
         "bare: synced writes, MB/s": disk(),
@@ -213,9 +217,8 @@ def measure():
         "bare: produce through the page cache, MB/s": produce(CACHED),
         "bare: consume, cold, MB/s": cold,
         "bare: consume, warm, MB/s": warm,
-        **{f"bare: acknowledged, 1,000/s, {name}, ms": value for name, value in latency().items()},
     }
 
 
 if __name__ == "__main__":
-    print("\n".join(f"{what}: {figure:.4g}" for what, figure in measure().items()))
+    print("\n".join(f"{what}: {figure:.4g}" for what, figure in (throughputs() | latencies()).items()))

@@ -3,7 +3,7 @@
 also measures what the machine can do at most (bare.py). Unless a row says otherwise, records have 1,024 B and go to 12 partitions.
 Latency is measured again where the machine's host has disturbed it (host.py); the table has the median of all attempts too.
 
-Usage: figures.py [ROUNDS]   (default 5, of three minutes each, with 6 GB of disk)
+Usage: figures.py [ROUNDS]   (default 5, of three to four minutes each, with 6 GB of disk)
 """
 import collections
 import contextlib
@@ -57,6 +57,7 @@ def single_records(cluster):
 
     yield host.attempts(lambda: latencies("acknowledged, 1,000/s", paced("--linger=0")["latencyMs"]))
     yield host.attempts(lambda: latencies("consumed, 1,000/s", paced(workload="latency")["endToEndMs"]))
+    yield host.attempts(bare.latencies)
 
 
 def used_files(cluster):
@@ -64,14 +65,15 @@ def used_files(cluster):
     full = throughput("produce, batches of 128 KiB", lambda: bench(cluster, "twelve", "--batch-bytes=128KiB"))
     yield full
     yield throughput("produce, durability=memory", lambda: bench(cluster, "memory", "--batch-bytes=128KiB"))
-    yield throughput("produce, batches of 1 MiB", lambda: bench(cluster, "twelve", "--batch-bytes=1MiB"))
-    yield host.once(lambda: {"resident, largest broker, MiB": largest_mib(cluster)})
+    yield host.once(lambda: {
+        "produce, batches of 1 MiB, MB/s": bench(cluster, "twelve", "--batch-bytes=1MiB")["mbPerSecond"],
+        "resident, largest broker, MiB": largest_mib(cluster)})
     yield throughput("produce, 1 partition", lambda: bench(cluster, "one"))
     yield host.once(lambda: {"produce, 100 B, k/s": bench(cluster, "twelve", size=100)["recordsPerSecond"] / 1000})
     [megabytes] = full[0].result.values()
     half = f"--rate={megabytes * 1e6 / RECORD_BYTES / 2:.0f}"
     yield host.attempts(lambda: latencies("acknowledged, half the full rate", bench(cluster, "twelve", half, warm_up=4)["latencyMs"]))
-    yield host.once(bare.measure)
+    yield host.once(bare.throughputs)
 
 
 def new_space(cluster):
@@ -84,8 +86,9 @@ def new_space(cluster):
         yield throughput("consume, cold", consume)
         yield throughput("consume, warm", lambda: consume("--warm-up=4s"))
     with new_topic(cluster, "thousand", 1000):
-        yield throughput("produce, new space, 1,000 partitions", lambda: bench(cluster, "thousand", seconds=2, warm_up=2))
-        yield host.once(lambda: {"resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)})
+        yield host.once(lambda: {
+            "produce, new space, 1,000 partitions, MB/s": bench(cluster, "thousand", seconds=2, warm_up=2)["mbPerSecond"],
+            "resident, largest broker, 1,000 partitions, MiB": largest_mib(cluster)})
 
 
 @contextlib.contextmanager

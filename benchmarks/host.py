@@ -4,7 +4,7 @@ latency shows long before anything else. Such a measurement is repeated, whateve
 import collections
 import pathlib
 
-# Of the processors' time, in percent: a measurement from which the host has kept more is disturbed.
+# Of the processors' time, in percent: a measurement, with its warm-up, from which the host has kept more is disturbed.
 STOLEN_MAX = 2
 ATTEMPTS_MAX = 3
 

@@ -68,9 +68,6 @@ class Peer:
     kinds = {}
     options = ()
 
-    # Seconds before the first latency of new processes is counted.
-    first_warm_up = PACED["warm_up"]
-
     def __enter__(self):
         # Behind those of the three comes that of Erlang's directory of nodes.
         refuse_used([*(self.port(server, use) for server in range(3) for use in range(3)), self.port(3)])
@@ -126,6 +123,10 @@ class Peer:
                 return json.loads(done.stdout)
             say(f"{' '.join(command[2:])} has failed:\n{done.stdout}{done.stderr}")
         sys.exit(f"FAILED: {workload} of {kind}, {ATTEMPTS} times")
+
+    def warm_up(self, kind):
+        """An uncounted load: processes that have just started may compile their code."""
+        self.measure(kind, "produce", partitions=12, record_size=100, duration=3, warm_up=1)
 
     def measure_queues(self, kind, **load):
         """The figures of work queues by their names; none where it is not measured as one."""
@@ -236,9 +237,6 @@ class ClusterLog(Cluster):
     kinds = {"clusterlog": "majority, synced"}
     last_topic = None
 
-    # Brokers compile code for half a minute after their start, in bursts that take a core from the others.
-    first_warm_up = 30
-
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
         wanted = [f"--{name.replace('_', '-')}={value}{'s' if name in ('duration', 'warm_up') else ''}" for name, value in options.items()]
@@ -250,6 +248,11 @@ class ClusterLog(Cluster):
         self.last_topic = topic
         return self.cli("bench", workload, "--topic", topic, "--partitions", str(partitions), "--replicas", "3",
                         "--record-size", str(record_size), *wanted)
+
+    def warm_up(self, kind):
+        """Brokers go on compiling for half a minute, also what only single records need."""
+        Peer.warm_up(self, kind)
+        self.measure(kind, "latency", partitions=12, rate=1000, duration=20)
 
     def measure_queues(self, kind, **load):
         self.measure(kind, "produce", **QUEUES, duration=load["duration"])
