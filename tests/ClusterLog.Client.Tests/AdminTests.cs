@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 
@@ -118,13 +120,15 @@ public sealed class AdminTests : IAsyncDisposable
     [Fact]
     public async Task DescribeTopic_NoBrokerUp_FailsWhenTheRequestTimeoutHasPassed()
     {
-        await using var client = _cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(300));
-        foreach (var broker in _cluster.Brokers)
-        {
-            await broker.StopAsync();
-        }
+        await using var cluster = new FakeCluster(1);
+        await using var client = cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(300));
+
+        // Keeps the port without listening: the broker of another test might get it, and answer.
+        using var keeper = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await cluster.Brokers[0].StopAsync();
+        keeper.Bind(new IPEndPoint(IPAddress.Loopback, cluster.Brokers[0].Port));
 
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.DescribeTopicAsync("a", Cancel));
-        Assert.True(error.IsTransient);
+        Assert.True(error.IsTransient, error.Message);
     }
 }
