@@ -120,15 +120,19 @@ public sealed class AdminTests : IAsyncDisposable
     [Fact]
     public async Task DescribeTopic_NoBrokerUp_FailsWhenTheRequestTimeoutHasPassed()
     {
-        await using var cluster = new FakeCluster(1);
-        await using var client = cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(300));
+        await using var client = _cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(300));
 
-        // Keeps the port without listening: the broker of another test might get it, and answer.
-        using var keeper = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        await cluster.Brokers[0].StopAsync();
-        keeper.Bind(new IPEndPoint(IPAddress.Loopback, cluster.Brokers[0].Port));
+        // They keep the ports without listening: the broker of another test might get one, and answer.
+        List<Socket> keepers = [];
+        foreach (var broker in _cluster.Brokers)
+        {
+            keepers.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+            await broker.StopAsync();
+            keepers[^1].Bind(new IPEndPoint(IPAddress.Loopback, broker.Port));
+        }
 
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.DescribeTopicAsync("a", Cancel));
+        keepers.ForEach(static keeper => keeper.Dispose());
         Assert.True(error.IsTransient, error.Message);
     }
 }
