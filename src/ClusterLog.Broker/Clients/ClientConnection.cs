@@ -138,6 +138,7 @@ internal sealed class ClientConnection
 
     private async Task ProcessAsync()
     {
+        long unthrottledBytes = 0;
         var input = _transport.Transport.Input;
         var fairness = new SocketFairness(Services.Time);
         while (true)
@@ -169,7 +170,7 @@ internal sealed class ClientConnection
                 return;
             }
 
-            await Services.Throttle.WaitAsync(takenBytes);
+            await Services.Throttle.WaitAsync(takenBytes, ref unthrottledBytes);
         }
     }
 

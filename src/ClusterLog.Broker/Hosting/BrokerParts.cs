@@ -184,7 +184,10 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         var events = new PeerEvents();
         var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId);
         var throttle = new ReadThrottle(
-            () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
+            () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time)
+        {
+            BytesPerPause = ReadThrottle.PeerBytesPerPause,
+        };
         Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);
         Keys = NewKeyIndex(loggers);
         MessageIds = NewMessageIdArchive(logger);

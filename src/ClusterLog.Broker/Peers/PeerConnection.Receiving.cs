@@ -48,11 +48,9 @@ internal sealed partial class PeerConnection
                 await Task.Yield();
             }
 
-            unthrottledBytes += takenBytes;
-            if (unthrottledBytes >= ReadThrottle.PeerBytesPerPause && takenBytes >= ReadThrottle.BytesMin && _mesh.Throttle is { } throttle)
+            if (_mesh.Throttle is { } throttle)
             {
-                unthrottledBytes = 0;
-                await throttle.WaitAsync(takenBytes);
+                await throttle.WaitAsync(takenBytes, ref unthrottledBytes);
             }
         }
     }

@@ -25,9 +25,23 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     /// <summary>For a client, of which there may be many.</summary>
     public static readonly TimeSpan ClientPauseMax = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>How far a connection is read at least from one wait to the next.</summary>
+    public int BytesPerPause { get; init; }
+
     /// <summary>Completes when a connection may read on. Never fails.</summary>
     /// <param name="takenBytes">What it has taken in with its last read.</param>
-    public Task WaitAsync(long takenBytes) => takenBytes >= BytesMin && isBehind() ? PauseAsync() : Task.CompletedTask;
+    /// <param name="unthrottledBytes">Its count of the bytes since it last could have waited.</param>
+    public Task WaitAsync(long takenBytes, ref long unthrottledBytes)
+    {
+        unthrottledBytes += takenBytes;
+        if (takenBytes < BytesMin || unthrottledBytes < BytesPerPause)
+        {
+            return Task.CompletedTask;
+        }
+
+        unthrottledBytes = 0;
+        return isBehind() ? PauseAsync() : Task.CompletedTask;
+    }
 
     private async Task PauseAsync()
     {

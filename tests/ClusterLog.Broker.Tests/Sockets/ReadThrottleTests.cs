@@ -10,6 +10,7 @@ public sealed class ReadThrottleTests
     private readonly ManualTimeProvider _time = new();
     private readonly ReadThrottle _throttle;
     private volatile bool _isBehind = true;
+    private long _unthrottled;
 
     public ReadThrottleTests() => _throttle = new ReadThrottle(() => _isBehind, StepsMax * ReadThrottle.Step, static () => { }, _time);
 
@@ -19,7 +20,17 @@ public sealed class ReadThrottleTests
     public void Wait_AfterASmallReadOrWithDisksThatKeepUp_IsOverAtOnce(bool isBehind, int bytes)
     {
         _isBehind = isBehind;
-        Assert.True(_throttle.WaitAsync(bytes).IsCompletedSuccessfully);
+        Assert.True(_throttle.WaitAsync(bytes, ref _unthrottled).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public void Wait_OfAPeer_ComesOnceForSoManyBytes_AndASmallReadDoesNotUseItUp()
+    {
+        const int Large = ReadThrottle.BytesMin;
+        var throttle = new ReadThrottle(static () => true, ReadThrottle.Step, static () => { }, _time) { BytesPerPause = (2 * Large) + 1 };
+        int[] reads = [Large, Large, 1, Large, Large];
+
+        Assert.Equal([false, false, false, true, false], reads.Select(bytes => !throttle.WaitAsync(bytes, ref _unthrottled).IsCompleted).ToArray());
     }
 
     [Theory]
@@ -27,7 +38,7 @@ public sealed class ReadThrottleTests
     [InlineData(int.MaxValue, StepsMax)]
     public async Task Wait_WithDisksThatAreBehind_LastsUntilTheyAreNotOrItsLimit(int stepsBehind, int expected)
     {
-        var (wait, steps) = (_throttle.WaitAsync(ReadThrottle.BytesMin), 0);
+        var (wait, steps) = (_throttle.WaitAsync(ReadThrottle.BytesMin, ref _unthrottled), 0);
         while (!wait.IsCompleted)
         {
             if (_time.TimerCount > 0)
