@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 
@@ -121,18 +119,12 @@ public sealed class AdminTests : IAsyncDisposable
     public async Task DescribeTopic_NoBrokerUp_FailsWhenTheRequestTimeoutHasPassed()
     {
         await using var client = _cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(300));
-
-        // They keep the ports without listening: the broker of another test might get one, and answer.
-        List<Socket> keepers = [];
         foreach (var broker in _cluster.Brokers)
         {
-            keepers.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
             await broker.StopAsync();
-            keepers[^1].Bind(new IPEndPoint(IPAddress.Loopback, broker.Port));
         }
 
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.DescribeTopicAsync("a", Cancel));
-        keepers.ForEach(static keeper => keeper.Dispose());
         Assert.True(error.IsTransient, error.Message);
     }
 }

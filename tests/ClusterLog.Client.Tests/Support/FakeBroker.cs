@@ -10,6 +10,7 @@ internal sealed class FakeBroker : IAsyncDisposable
     private readonly FakeCluster _cluster;
     private readonly List<FakeConnection> _connections = [];
     private TcpListener? _listener;
+    private Socket? _keeper;
     private Task _accepting = Task.CompletedTask;
 
     public FakeBroker(FakeCluster cluster, int id)
@@ -52,6 +53,7 @@ internal sealed class FakeBroker : IAsyncDisposable
         Life += 1_000 + Id;
         Told.Clear();
         _listener = new TcpListener(IPAddress.Loopback, Port);
+        _keeper?.Dispose();
         _listener.Start();
         Port = ((IPEndPoint)_listener.LocalEndpoint).Port;
         _accepting = AcceptAsync(_listener);
@@ -60,8 +62,16 @@ internal sealed class FakeBroker : IAsyncDisposable
     /// <summary>Breaks all connections, as a crash does, and listens no more.</summary>
     public async Task StopAsync()
     {
-        _listener?.Dispose();
-        _listener = null;
+        if (_listener is not null)
+        {
+            _listener.Dispose();
+            _listener = null;
+
+            // Keeps the port without listening: the broker of another test might get it, and answer.
+            _keeper = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            _keeper.Bind(new IPEndPoint(IPAddress.Loopback, Port));
+        }
+
         await _accepting;
         await DropConnectionsAsync();
     }
@@ -81,7 +91,13 @@ internal sealed class FakeBroker : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync() => await StopAsync();
+    public async ValueTask DisposeAsync()
+    {
+        _listener?.Dispose();
+        _listener = null;
+        await StopAsync();
+        _keeper?.Dispose();
+    }
 
     private async Task AcceptAsync(TcpListener listener)
     {
