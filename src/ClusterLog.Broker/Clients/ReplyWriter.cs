@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using ClusterLog.Broker.Threads;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -41,7 +42,7 @@ internal sealed class ReplyWriter
     {
         if (_replies.Writer.TryWrite(reply))
         {
-            _news.Give();
+            FollowUps.AddWriter(_news);
         }
         else
         {

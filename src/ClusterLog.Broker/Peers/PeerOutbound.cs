@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Threads;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.Peers;
 
@@ -56,7 +57,14 @@ internal sealed class PeerOutbound
     {
         if (Volatile.Read(ref _hasUnflushed) && Interlocked.Exchange(ref _hasUnflushed, false))
         {
-            _news.Give(isLong: Bytes > FollowUpBytesMax);
+            if (Bytes > FollowUpBytesMax)
+            {
+                _news.Give();
+            }
+            else
+            {
+                FollowUps.AddWriter(_news);
+            }
         }
     }
 
@@ -93,6 +101,6 @@ internal sealed class PeerOutbound
             _waiting.Clear();
         }
 
-        _news.Give(isLong: true);
+        _news.Give();
     }
 }

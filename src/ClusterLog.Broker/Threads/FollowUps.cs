@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using ClusterLog.Protocol.Threads;
+
 namespace ClusterLog.Broker.Threads;
 
 /// <summary>
@@ -14,6 +17,9 @@ internal static class FollowUps
     private static Queue<IThreadPoolWorkItem>? _waiting;
 
     [ThreadStatic]
+    private static Queue<IThreadPoolWorkItem>? _writers;
+
+    [ThreadStatic]
     private static bool _hasBegun;
 
     /// <summary>Has something done by this thread at the end of its work, or by the pool where it has not begun any.</summary>
@@ -22,6 +28,19 @@ internal static class FollowUps
         if (!TryAdd(item))
         {
             ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
+        }
+    }
+
+    /// <summary>Wakes a loop that writes to a socket. It goes on after all other follow-ups, so that what they add leaves in one write.</summary>
+    public static void AddWriter(LoopSignal writer)
+    {
+        if (!_hasBegun)
+        {
+            writer.Give();
+        }
+        else if (writer.TryWake())
+        {
+            _writers!.Enqueue(writer);
         }
     }
 
@@ -46,9 +65,13 @@ internal static class FollowUps
         }
 
         _waiting ??= new Queue<IThreadPoolWorkItem>();
+        _writers ??= new Queue<IThreadPoolWorkItem>();
         _hasBegun = true;
         return new Scope(isOutermost: true, hasOtherWork);
     }
+
+    private static bool TryTake([NotNullWhen(true)] out IThreadPoolWorkItem? item) =>
+        _waiting!.TryDequeue(out item) || _writers!.TryDequeue(out item);
 
     /// <summary>Work that has begun. Where it is a part of other such work, its follow-ups are that one's.</summary>
     public readonly ref struct Scope(bool isOutermost, Func<bool>? hasOtherWork)
@@ -65,7 +88,7 @@ internal static class FollowUps
 
             try
             {
-                for (var done = 0; done < CountMax && hasOtherWork?.Invoke() != true && _waiting!.TryDequeue(out var item); done++)
+                for (var done = 0; done < CountMax && hasOtherWork?.Invoke() != true && TryTake(out var item); done++)
                 {
                     item.Execute();
                 }
@@ -73,7 +96,7 @@ internal static class FollowUps
             finally
             {
                 _hasBegun = false;
-                while (_waiting!.TryDequeue(out var left))
+                while (TryTake(out var left))
                 {
                     ThreadPool.UnsafeQueueUserWorkItem(left, preferLocal: false);
                 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Threads;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.Tests.Threads;
 
@@ -17,6 +18,32 @@ public sealed class FollowUpsTests
         }
 
         Assert.Equal(["the work", "first", "brought about by the second"], _done);
+    }
+
+    [Fact]
+    public void AWriterGoesOnOnce_AfterAllOthers()
+    {
+        var signal = new LoopSignal();
+        async Task WriteAsync()
+        {
+            await signal.WaitAsync().ConfigureAwait(false);
+            _done.Add("writer");
+            await signal.WaitAsync().ConfigureAwait(false);
+        }
+
+        _ = WriteAsync();
+        using (FollowUps.Begin())
+        {
+            FollowUps.AddWriter(signal);
+            FollowUps.Add(new Item(() => FollowUps.Add(new Item(() =>
+            {
+                _done.Add("more to write");
+                FollowUps.AddWriter(signal);
+            }))));
+        }
+
+        Assert.Equal(["more to write", "writer"], _done);
+        Assert.True(signal.TryWake());
     }
 
     [Fact]
