@@ -174,14 +174,16 @@ def consume():
 
 def paced(*steps, rate=1000, count=RECORDS):
     """For each of the steps of a record: milliseconds until it is done, by percentile, from when the record was due, as the load generators
-    count. None is due before the last is done, so that one stall counts once."""
-    due, taken = 0, [[] for _ in steps]
-    for _ in range(count):
-        due = max(due + 1 / rate, time.monotonic())
-        time.sleep(max(0, due - time.monotonic()))
+    count. All that have come due during a stall go together, at the cost of one."""
+    started, done, taken = time.monotonic(), 0, [[] for _ in steps]
+    while done < count:
+        time.sleep(max(0, started + done / rate - time.monotonic()))
+        due = range(done, min(count, max(done, int((time.monotonic() - started) * rate)) + 1))
         for step, times in zip(steps, taken):
             step()
-            times.append(time.monotonic() - due)
+            since_start = time.monotonic() - started
+            times.extend(since_start - record / rate for record in due)
+        done = due.stop
     shares = {"p50": 0.5, "p99": 0.99, "p99.9": 0.999}
     return [{name: 1000 * sorted(times)[int(count * share)] for name, share in shares.items()} for times in taken]
 
