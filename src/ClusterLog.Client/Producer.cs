@@ -47,7 +47,8 @@ public sealed partial class Producer : IAsyncDisposable
 
     /// <summary>
     /// Puts a record into the buffer, and completes when it is there: at once, unless the buffer is full or nothing is
-    /// known of the topic yet. Cancelling has an effect until then.
+    /// known of the topic yet. Cancelling has an effect until then. Without a linger, a record that is the producer's only one
+    /// is also compressed and written to its socket within the call.
     /// </summary>
     /// <param name="record">The record; its memory may be used again when the call has completed.</param>
     /// <param name="onDelivery">

@@ -11,14 +11,23 @@ internal sealed partial class BrokerConnection
 
     private async Task ProcessReadsAsync(CancellationToken cancellationToken)
     {
+        // Who starts this loop awaits it before it leaves a thread to the application.
+        await Handoff.ToPool();
         var receiver = new FrameReceiver(Address, _stream, _options.FrameBytesMax);
-        while (await receiver.ReceiveAsync(cancellationToken).ConfigureAwait(false) is { } frame)
+        using var handoff = new Handoff();
+        while (true)
         {
-            Dispatch(frame);
+            await handoff.While(receiver.ReceiveAsync(cancellationToken));
+            if (receiver.Frame.IsEmpty)
+            {
+                return;
+            }
+
+            Dispatch(receiver.Frame, receiver.IsLent, handoff);
         }
     }
 
-    private void Dispatch(ReadOnlyMemory<byte> frame)
+    private void Dispatch(ReadOnlyMemory<byte> frame, bool isLent, Handoff handoff)
     {
         var reader = new MessagePackReader(frame);
         if (!ResponseFrame.TryReadHeader(ref reader, out var header))
@@ -45,11 +54,17 @@ internal sealed partial class BrokerConnection
 
         if (wasFull)
         {
-            _canWrite.Set();
+            _canWrite.Give();
+        }
+
+        if (isLent && request.KeepsFrame)
+        {
+            reader = new MessagePackReader(frame.ToArray());
+            _ = ResponseFrame.TryReadHeader(ref reader, out _);
         }
 
         ClientMeter.RecordRequest(request, Address, header.Error, _time);
-        if (!request.Complete(ref reader, header, Address))
+        if (!request.Complete(ref reader, header, Address, handoff))
         {
             throw new ClusterLogException(
                 ErrorCode.RequestTimedOut, $"Broker {Address} answered {request.Api} with bytes that cannot be read.");

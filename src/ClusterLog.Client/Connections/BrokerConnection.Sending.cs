@@ -2,6 +2,7 @@ using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Connections;
 
@@ -14,7 +15,7 @@ internal sealed partial class BrokerConnection
     private const int WriteBytesMax = 1024 * 1024;
 
     private readonly Queue<PendingRequest> _waiting = [];
-    private readonly AsyncSignal _canWrite = new();
+    private readonly LoopSignal _canWrite = new();
     private uint _nextCorrelationId;
     private bool _takesTraces;
 
@@ -33,7 +34,9 @@ internal sealed partial class BrokerConnection
     /// Adds a request behind those that were added before. Never waits; a request that cannot be sent is failed before
     /// this returns.
     /// </summary>
-    public void Send(PendingRequest request)
+    /// <param name="request">The request.</param>
+    /// <param name="isAlone">Whether others are unlikely to follow: then the calling thread writes it, unless somebody writes already.</param>
+    public void Send(PendingRequest request, bool isAlone = false)
     {
         request.Deadline = _time.GetTimestamp() + _time.ToTimestamps(request.Timeout);
         request.Trace = _takesTraces ? request.Trace : null;
@@ -47,13 +50,17 @@ internal sealed partial class BrokerConnection
             }
         }
 
-        if (error is null)
-        {
-            _canWrite.Set();
-        }
-        else
+        if (error is not null)
         {
             request.Fail(error);
+        }
+        else if (!isAlone)
+        {
+            _canWrite.Give();
+        }
+        else if (_canWrite.TryWake())
+        {
+            _canWrite.Execute();
         }
     }
 
@@ -74,8 +81,9 @@ internal sealed partial class BrokerConnection
             return null;
         }
 
-        foreach (var range in handshake.Apis)
+        for (var i = 0; i < handshake.Apis.Count; i++)
         {
+            var range = handshake.Apis[i];
             if (range.Api == request.Api)
             {
                 return request.Version >= range.VersionMin && request.Version <= range.VersionMax
@@ -94,21 +102,19 @@ internal sealed partial class BrokerConnection
     {
         using var scratch = new FrameBuffer();
         var output = new SocketWriter(_stream.Socket);
+        using var closing = _canWrite.GiveOn(cancellationToken);
         while (true)
         {
+            await _canWrite.WaitAsync().ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
             while (TryTakeWaiting(out var request, out var correlationId))
             {
                 request.WriteTo(output, scratch, correlationId);
                 if (output.UnflushedBytes >= WriteBytesMax)
                 {
+                    _canWrite.Give();
                     break;
                 }
-            }
-
-            if (output.UnflushedBytes == 0)
-            {
-                await _canWrite.WaitAsync(cancellationToken).ConfigureAwait(false);
-                continue;
             }
 
             await output.FlushAsync(cancellationToken).ConfigureAwait(false);

@@ -146,6 +146,9 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         var writing = RunLoopAsync(ProcessWritesAsync);
         var reading = RunLoopAsync(ProcessReadsAsync);
         await Task.WhenAll(writing, reading).ConfigureAwait(false);
+
+        // The last of them may have ended on a thread that it was lent.
+        await Handoff.ToPool();
         await _deadlineTimer.DisposeAsync().ConfigureAwait(false);
         await _stream.DisposeAsync().ConfigureAwait(false);
         FailAll();
@@ -168,8 +171,9 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         {
             Close(error);
         }
-        catch (Exception error) when (error is IOException or SocketException or ObjectDisposedException)
+        catch (Exception error)
         {
+            // Mostly the socket's. Whatever else it is, requests must not wait for a loop that has ended.
             Close(Lost(error.Message, error));
         }
     }

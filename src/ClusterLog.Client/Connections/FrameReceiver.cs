@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 
 namespace ClusterLog.Client.Connections;
 
 /// <summary>
-/// Cuts a stream of bytes into frames. Many small frames come with one read; a large one is read straight into memory
+/// Cuts a stream of bytes into frames. Many small frames come with one read, and stay where they are; a large one is read straight into memory
 /// of its own, so at most its beginning is copied. One reader at a time.
 /// </summary>
 internal sealed class FrameReceiver
@@ -29,19 +30,46 @@ internal sealed class FrameReceiver
     }
 
     /// <summary>
-    /// The next frame, in memory that is the caller's to keep, or to give back (<see cref="FrameMemory"/>); null at the end of the
-    /// stream. Throws for a frame that is empty or too large, and for half a frame.
+    /// The frame that was received last; empty at the end of the stream. Its memory is the caller's to keep, or to give back
+    /// (<see cref="FrameMemory"/>), unless <see cref="IsLent"/>.
     /// </summary>
-    public async ValueTask<ReadOnlyMemory<byte>?> ReceiveAsync(CancellationToken cancellationToken)
+    public ReadOnlyMemory<byte> Frame { get; private set; }
+
+    /// <summary>Whether the frame lies where it was read, and is gone with the next.</summary>
+    public bool IsLent { get; private set; }
+
+    /// <summary>Receives the next <see cref="Frame"/>. Throws for one that is empty or too large, and for half a frame.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask ReceiveAsync(CancellationToken cancellationToken)
     {
+        Frame = default;
         while (_end - _start < FrameReader.PrefixBytes)
         {
-            if (!await FillAsync(cancellationToken).ConfigureAwait(false))
+            var count = await _stream.ReadAsync(MakeRoom(), cancellationToken).ConfigureAwait(false);
+            if (count == 0 && _end == _start)
             {
-                return _end == _start ? null : throw new EndOfStreamException("The connection ended within a frame.");
+                return;
             }
+
+            Advance(count);
         }
 
+        var length = TakeLength();
+        IsLent = length <= _end - _start;
+        if (IsLent)
+        {
+            Frame = _buffer.AsMemory(_start, length);
+            _start += length;
+            return;
+        }
+
+        var frame = FrameMemory.Rent(length);
+        await ReadIntoAsync(frame, cancellationToken).ConfigureAwait(false);
+        Frame = frame;
+    }
+
+    private int TakeLength()
+    {
         var length = BinaryPrimitives.ReadUInt32LittleEndian(_buffer.AsSpan(_start));
         if (length == 0 || length > (uint)_frameBytesMax)
         {
@@ -58,28 +86,13 @@ internal sealed class FrameReceiver
         }
 
         _start += FrameReader.PrefixBytes;
-        var frame = FrameMemory.Rent((int)length);
-        var buffered = Math.Min(frame.Length, _end - _start);
-        _buffer.AsSpan(_start, buffered).CopyTo(frame.Span);
-        _start += buffered;
-        if (buffered < frame.Length)
-        {
-            await ReadRestAsync(frame[buffered..], cancellationToken).ConfigureAwait(false);
-        }
-
-        return frame;
+        return (int)length;
     }
 
-    private async ValueTask ReadRestAsync(Memory<byte> rest, CancellationToken cancellationToken)
+    private async ValueTask ReadIntoAsync(Memory<byte> rest, CancellationToken cancellationToken)
     {
-        // What is left of a small frame is read through the buffer, since the next frames often come with it.
-        while (rest.Length < BufferBytes / 2)
+        while (true)
         {
-            if (!await FillAsync(cancellationToken).ConfigureAwait(false))
-            {
-                throw new EndOfStreamException("The connection ended within a frame.");
-            }
-
             var count = Math.Min(rest.Length, _end - _start);
             _buffer.AsSpan(_start, count).CopyTo(rest.Span);
             _start += count;
@@ -88,25 +101,24 @@ internal sealed class FrameReceiver
             {
                 return;
             }
-        }
 
-        await _stream.ReadExactlyAsync(rest, cancellationToken).ConfigureAwait(false);
+            // What is left of a small frame is read through the buffer, since the next frames often come with it.
+            if (rest.Length >= BufferBytes / 2)
+            {
+                await _stream.ReadExactlyAsync(rest, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
+            Advance(await _stream.ReadAsync(MakeRoom(), cancellationToken).ConfigureAwait(false));
+        }
     }
 
-    private async ValueTask<bool> FillAsync(CancellationToken cancellationToken)
+    private Memory<byte> MakeRoom()
     {
-        if (_start == _end)
-        {
-            (_start, _end) = (0, 0);
-        }
-        else if (_end == _buffer.Length)
-        {
-            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-            (_start, _end) = (0, _end - _start);
-        }
-
-        var count = await _stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
-        _end += count;
-        return count > 0;
+        _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
+        (_start, _end) = (0, _end - _start);
+        return _buffer.AsMemory(_end);
     }
+
+    private void Advance(int count) => _end += count > 0 ? count : throw new EndOfStreamException("The connection ended within a frame.");
 }

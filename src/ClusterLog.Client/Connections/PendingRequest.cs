@@ -8,7 +8,7 @@ namespace ClusterLog.Client.Connections;
 
 /// <summary>
 /// A request on its way and the place where its answer goes. Exactly one of <see cref="Complete"/> and
-/// <see cref="Fail"/> is called, once, on a thread of the connection that must not be blocked.
+/// <see cref="Fail"/> is called, once each time that it is sent, on any thread, which must not be blocked.
 /// </summary>
 internal abstract class PendingRequest
 {
@@ -27,20 +27,38 @@ internal abstract class PendingRequest
     /// <summary>The trace that it belongs to, if any. The connection drops it where the broker would not take it.</summary>
     public TraceContext? Trace { get; set; }
 
+    /// <summary>Whether what is read of the answer refers to its bytes.</summary>
+    public virtual bool KeepsFrame => true;
+
     /// <summary>Writes the frame.</summary>
     public abstract void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId);
 
     /// <summary>
     /// Takes the answer, whose body follows in the reader. False if the body is malformed: the request has failed
-    /// then, and the connection is of no more use.
+    /// then, and the connection is of no more use. A loop that waits for it may be woken by the <paramref name="handoff"/>.
     /// </summary>
-    public abstract bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker);
+    public abstract bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff);
 
     /// <summary>There will be no answer.</summary>
     public abstract void Fail(ClusterLogException error);
 
+    /// <summary>Reads an answer, or the error that it is. False where it is malformed, as <see cref="Complete"/> has it.</summary>
+    protected bool Read<TResponse>(
+        ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, out TResponse response, out ClusterLogException? error)
+        where TResponse : IWireFields<TResponse>
+    {
+        if (header.Error != ErrorCode.None)
+        {
+            (response, error) = (default!, ToException(Api, ref reader, header, broker));
+            return true;
+        }
+
+        error = ResponseFrame.TryReadBody(ref reader, header, out response!) ? null : Malformed(Api, reader.Error, broker);
+        return error is null;
+    }
+
     /// <summary>Puts a broker's error answer in words.</summary>
-    protected static ClusterLogException ToException(
+    private static ClusterLogException ToException(
         ApiKey api, ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker)
     {
         // The broker's own words name what it is about; those of the code only stand in for them.
@@ -55,7 +73,7 @@ internal abstract class PendingRequest
     }
 
     /// <summary>Puts an answer that cannot be read in words.</summary>
-    protected static ClusterLogException Malformed(ApiKey api, string? error, BrokerAddress broker) => new(
+    private static ClusterLogException Malformed(ApiKey api, string? error, BrokerAddress broker) => new(
         ErrorCode.MalformedRequest, $"Broker {broker} answered {api} with a body that cannot be read. {error}")
     {
         // The connection is closed and the request may be sent on another, where the answer may be whole.
@@ -86,22 +104,11 @@ internal sealed class PendingRequest<TRequest, TResponse> : PendingRequest
     public override void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId) =>
         RequestFrame.Write(output, scratch, correlationId, _request, Trace);
 
-    public override bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker)
+    public override bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
     {
-        if (header.Error != ErrorCode.None)
-        {
-            _completion.TrySetException(ToException(Api, ref reader, header, broker));
-            return true;
-        }
-
-        if (ResponseFrame.TryReadBody<TResponse>(ref reader, header, out var response))
-        {
-            _completion.TrySetResult(response);
-            return true;
-        }
-
-        _completion.TrySetException(Malformed(Api, reader.Error, broker));
-        return false;
+        var isReadable = Read<TResponse>(ref reader, header, broker, out var response, out var error);
+        _ = error is null ? _completion.TrySetResult(response) : _completion.TrySetException(error);
+        return isReadable;
     }
 
     public override void Fail(ClusterLogException error) => _completion.TrySetException(error);

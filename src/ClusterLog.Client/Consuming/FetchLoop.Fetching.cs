@@ -1,10 +1,12 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Consuming;
 
-/// <content>Questions to brokers, each a task that ends with a result for the loop.</content>
+/// <content>Questions to brokers, each of which comes back to the loop.</content>
 internal sealed partial class FetchLoop
 {
     private FetchRequest ToRequest(PartitionCursor[] cursors, TimeSpan wait, int underWay)
@@ -20,57 +22,62 @@ internal sealed partial class FetchLoop
         return new FetchRequest((int)wait.TotalMilliseconds, 1, _settings.AnswerBytesOf(_brokers.Count, underWay), partitions);
     }
 
-    private Task FetchAsync(
-        BrokerFetch broker, PartitionLeader leader, PartitionCursor[] cursors, FetchRequest request,
-        CancellationToken cancellationToken) =>
-        AskAsync(
-            new FetchResult(broker, leader, cursors),
-            async result => result with
-            {
-                Fetched = await AskLeaderAsync<FetchRequest, FetchResponse>(
-                    leader, request, _access.Options.RequestTimeout + _settings.FetchWaitMax, cancellationToken)
-                    .ConfigureAwait(false),
-            });
+    private void Fetch(BrokerFetch broker, PartitionLeader leader, PartitionCursor[] cursors, FetchRequest request) =>
+        Ask(new Question<FetchRequest, FetchResponse>(request)
+        {
+            Loop = this,
+            Leader = leader,
+            Cursors = cursors,
+            Broker = broker,
+            Timeout = _access.Options.RequestTimeout + _settings.FetchWaitMax,
+        });
 
-    private Task LookAsync(PartitionLeader leader, PartitionCursor[] cursors, CancellationToken cancellationToken) =>
-        AskAsync(
-            new FetchResult(null, leader, cursors),
-            async result => result with
-            {
-                Located = await AskLeaderAsync<ListOffsetsRequest, ListOffsetsResponse>(
-                    leader,
-                    new ListOffsetsRequest([.. cursors.Select(static cursor =>
-                        new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.LookFor!.Value))]),
-                    _access.Options.RequestTimeout,
-                    cancellationToken).ConfigureAwait(false),
-            });
-
-    private async Task<TResponse> AskLeaderAsync<TRequest, TResponse>(
-        PartitionLeader leader, TRequest request, TimeSpan timeout, CancellationToken cancellationToken)
-        where TRequest : IRequest<TRequest, TResponse>
-        where TResponse : IWireFields<TResponse>
+    private void Look(PartitionLeader leader, PartitionCursor[] cursors)
     {
-        var connection = await _access.Connections.GetAsync(leader.Address).WaitAsync(cancellationToken).ConfigureAwait(false);
-        return await connection.SendAsync<TRequest, TResponse>(request, timeout, cancellationToken).ConfigureAwait(false);
+        var request = new ListOffsetsRequest(
+            [.. cursors.Select(static cursor => new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.LookFor!.Value))]);
+        Ask(new Question<ListOffsetsRequest, ListOffsetsResponse>(request)
+        {
+            Loop = this,
+            Leader = leader,
+            Cursors = cursors,
+            Timeout = _access.Options.RequestTimeout,
+        });
     }
 
-    private async Task AskAsync(FetchResult result, Func<FetchResult, Task<FetchResult>> ask)
+    private void Ask(Question question)
+    {
+        question.Trace = ClientTracing.OfCaller;
+        foreach (var cursor in question.Cursors)
+        {
+            cursor.Question = question;
+        }
+
+        var connecting = _access.Connections.GetAsync(question.Leader.Address);
+        if (connecting.IsCompletedSuccessfully)
+        {
+            connecting.Result.Send(question, isAlone: true);
+        }
+        else
+        {
+            _running.Add(AskAsync(question, connecting, _stopping.Token));
+        }
+    }
+
+    private static async Task AskAsync(Question question, Task<BrokerConnection> connecting, CancellationToken cancellationToken)
     {
         try
         {
-            result = await ask(result).ConfigureAwait(false);
+            (await connecting.WaitAsync(cancellationToken).ConfigureAwait(false)).Send(question);
         }
         catch (ClusterLogException error)
         {
-            result = result with { Error = error };
+            question.Fail(error);
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
         {
-            result = result with { Error = new ClusterLogException(ErrorCode.ShuttingDown, error.Message, error) };
+            question.Fail(new ClusterLogException(ErrorCode.ShuttingDown, error.Message, error));
         }
-
-        _results.Enqueue(result);
-        _signal.Set();
     }
 
     // Woken when the answer is there: another leader may be tried before the pause is over.
@@ -85,6 +92,6 @@ internal sealed partial class FetchLoop
             // The pause ends anyway, and then it is asked again.
         }
 
-        _signal.Set();
+        _signal.Give();
     }
 }

@@ -12,42 +12,50 @@ internal sealed partial class FetchLoop
     // Damage on the way is another one with each attempt; damage in what a broker holds is the same.
     private const int SameDamageMax = 3;
 
-    private void Take(FetchResult result)
+    // Of the answer that is being taken: its batches, each with its place among those of its partition.
+    private readonly List<(int Place, FetchedBatch Batch)> _taken = [];
+
+    private void Take(Question question)
     {
-        if (result.Broker is { } broker)
+        question.Broker?.UnderWay -= 1;
+        switch (question)
         {
-            broker.UnderWay--;
+            case { Error: { } error }:
+                foreach (var cursor in question.Cursors.Where(question.IsAbout))
+                {
+                    Pause(cursor, error);
+                }
+
+                break;
+            case Question<FetchRequest, FetchResponse> fetch:
+                TakeAnswer(question, fetch.Response.Partitions);
+                break;
+            case Question<ListOffsetsRequest, ListOffsetsResponse> look:
+                TakePositions(question, look.Response);
+                break;
         }
 
-        if (result.Error is { } error)
+        foreach (var cursor in question.Cursors)
         {
-            foreach (var cursor in result.Cursors.Where(result.IsAbout))
+            if (question.IsAbout(cursor))
             {
-                Pause(cursor, error);
+                cursor.Question = null;
             }
-        }
-        else if (result.Located is { } located)
-        {
-            TakePositions(result, located);
-        }
-        else
-        {
-            TakeAnswer(result, result.Fetched!);
-        }
-
-        foreach (var cursor in result.Cursors.Where(result.IsAbout))
-        {
-            cursor.Question = null;
         }
     }
 
-    private void TakePositions(FetchResult result, ListOffsetsResponse response)
+    private void TakePositions(Question question, ListOffsetsResponse response)
     {
-        foreach (var (cursor, found) in Pair(result, response.Partitions, static found => (found.Topic, found.Partition)))
+        foreach (var (cursor, found) in question.Cursors.Zip(response.Partitions))
         {
+            if (!IsFor(cursor, question, found.Topic, found.Partition))
+            {
+                continue;
+            }
+
             if (found.Error != ErrorCode.None)
             {
-                var message = $"Broker {result.Leader.Address} does not tell where {cursor.Id} begins: {ErrorCodes.Describe(found.Error)}.";
+                var message = $"Broker {question.Leader.Address} does not tell where {cursor.Id} begins: {ErrorCodes.Describe(found.Error)}.";
                 TakeError(cursor, new ClusterLogException(found.Error, message));
             }
             else if (found.Offset < 0)
@@ -72,15 +80,20 @@ internal sealed partial class FetchLoop
         }
 
         cursor.MoveTo(position);
-        _sets.Writer.TryWrite(new FetchedSet(null, [new FetchedBatch(cursor, default, position, position)]));
+        Sets.Add(new FetchedSet(null, [new FetchedBatch(cursor, default, position, position)]), handoff: null);
     }
 
-    private void TakeAnswer(FetchResult result, FetchResponse response)
+    private void TakeAnswer(Question question, IReadOnlyList<FetchedPartition> partitions)
     {
-        var byPartition = new List<List<FetchedBatch>>();
         var frame = new FetchedFrame();
-        foreach (var (cursor, fetched) in Pair(result, response.Partitions, static fetched => (fetched.Topic, fetched.Partition)))
+        for (var i = 0; i < Math.Min(question.Cursors.Length, partitions.Count); i++)
         {
+            var (cursor, fetched) = (question.Cursors[i], partitions[i]);
+            if (!IsFor(cursor, question, fetched.Topic, fetched.Partition))
+            {
+                continue;
+            }
+
             if (fetched.HighWatermark >= 0)
             {
                 cursor.HighWatermark = fetched.HighWatermark;
@@ -88,43 +101,37 @@ internal sealed partial class FetchLoop
 
             if (fetched.Error != ErrorCode.None)
             {
-                TakeError(cursor, result.Leader, fetched);
+                TakeError(cursor, question.Leader, fetched);
             }
-            else if (TakeBatches(cursor, result.Leader, fetched.Batches, frame) is { Count: > 0 } batches)
+            else
             {
-                byPartition.Add(batches);
+                TakeBatches(cursor, question.Leader, fetched.Batches, frame);
             }
         }
 
-        if (byPartition.Count > 0)
+        if (_taken.Count > 0)
         {
-            result.Broker!.AddUnread();
-            _sets.Writer.TryWrite(new FetchedSet(result.Broker, Interleave(byPartition)));
+            // One batch of each partition in turn.
+            FetchedBatch[] batches = _taken is [var only]
+                ? [only.Batch]
+                : [.. _taken.OrderBy(static taken => taken.Place).Select(static taken => taken.Batch)];
+            _taken.Clear();
+            question.Broker!.AddUnread();
+            Sets.Add(new FetchedSet(question.Broker, batches), _handoff);
         }
     }
 
     /// <summary>Answers come in the order asked. What was removed meanwhile is left out, what another is asked about, and what was not asked for.</summary>
-    private static IEnumerable<(PartitionCursor Cursor, T Answer)> Pair<T>(
-        FetchResult result, IReadOnlyList<T> answers, Func<T, (string Topic, int Partition)> idOf)
-    {
-        for (var i = 0; i < Math.Min(result.Cursors.Count, answers.Count); i++)
-        {
-            var (cursor, answer) = (result.Cursors[i], answers[i]);
-            if (!cursor.IsRemoved && result.IsAbout(cursor) && (cursor.Id.Topic, cursor.Id.Partition) == idOf(answer))
-            {
-                yield return (cursor, answer);
-            }
-        }
-    }
+    private static bool IsFor(PartitionCursor cursor, Question question, string topic, int partition) =>
+        !cursor.IsRemoved && question.IsAbout(cursor) && (cursor.Id.Topic, cursor.Id.Partition) == (topic, partition);
 
-    private List<FetchedBatch> TakeBatches(
-        PartitionCursor cursor, PartitionLeader leader, IReadOnlyList<ReadOnlySequence<byte>> batches, FetchedFrame frame)
+    private void TakeBatches(PartitionCursor cursor, PartitionLeader leader, IReadOnlyList<ReadOnlySequence<byte>> batches, FetchedFrame frame)
     {
-        var taken = new List<FetchedBatch>(batches.Count);
-        foreach (var sequence in batches)
+        var first = _taken.Count;
+        for (var i = 0; i < batches.Count; i++)
         {
             // The frame is one array, and so is each part of it.
-            var bytes = sequence.First;
+            var bytes = batches[i].First;
             var validation = RecordBatchValidator.ValidateStored(bytes.Span);
             if (!validation.IsValid || !RecordBatchHeader.TryRead(bytes.Span, out var header))
             {
@@ -136,16 +143,16 @@ internal sealed partial class FetchLoop
                     IsTransient = cursor.CountDamage(validation.Message) < SameDamageMax,
                 };
                 Pause(cursor, error);
-                return taken;
+                return;
             }
 
             if (header.NextOffset > cursor.NextOffset && !cursor.IsDone)
             {
                 // Of a compacted batch there may be nothing left but the offsets that it takes.
                 var hasRecords = !header.Attributes.IsControl && header.RecordCount > 0;
-                taken.Add(hasRecords
+                _taken.Add((_taken.Count - first, hasRecords
                     ? new FetchedBatch(cursor, bytes, cursor.NextOffset, header.NextOffset, frame, IsValidated: true)
-                    : new FetchedBatch(cursor, default, cursor.NextOffset, header.NextOffset));
+                    : new FetchedBatch(cursor, default, cursor.NextOffset, header.NextOffset)));
                 if (hasRecords)
                 {
                     frame.Add();
@@ -156,24 +163,5 @@ internal sealed partial class FetchLoop
         }
 
         cursor.Failures = 0;
-        return taken;
-    }
-
-    /// <summary>One batch of each partition in turn.</summary>
-    private static List<FetchedBatch> Interleave(List<List<FetchedBatch>> byPartition)
-    {
-        var interleaved = new List<FetchedBatch>();
-        for (var i = 0; byPartition.Exists(batches => i < batches.Count); i++)
-        {
-            foreach (var batches in byPartition)
-            {
-                if (i < batches.Count)
-                {
-                    interleaved.Add(batches[i]);
-                }
-            }
-        }
-
-        return interleaved;
     }
 }

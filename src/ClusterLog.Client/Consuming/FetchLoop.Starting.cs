@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client.Metadata;
 
 namespace ClusterLog.Client.Consuming;
@@ -5,13 +6,22 @@ namespace ClusterLog.Client.Consuming;
 /// <content>Which partitions are asked of whom, and when.</content>
 internal sealed partial class FetchLoop
 {
+    // The partitions that can be asked about, while that is done. The lists are kept as long as the metadata are the same.
+    private readonly Dictionary<PartitionLeader, List<PartitionCursor>> _byLeader = new(LeaderAddressComparer.Instance);
+    private ClusterSnapshot? _snapshot;
+
     private void StartAll(long now)
     {
         var snapshot = _access.Metadata.Current;
-        var byLeader = new Dictionary<PartitionLeader, List<PartitionCursor>>(LeaderAddressComparer.Instance);
+        if (snapshot != _snapshot)
+        {
+            _snapshot = snapshot;
+            _byLeader.Clear();
+        }
+
         foreach (var cursor in _cursors)
         {
-            var leader = snapshot.FindLeader(cursor.Id);
+            var leader = cursor.Route.LeaderIn(snapshot);
             if (cursor.IsDone || cursor.IsHeld || (cursor.IsBusy && !cursor.HasMovedTo(leader)))
             {
                 continue;
@@ -30,35 +40,34 @@ internal sealed partial class FetchLoop
             }
 
             (cursor.Question, cursor.Leader) = (null, leader);
-            if (!byLeader.TryGetValue(leader, out var cursors))
+            if (!_byLeader.TryGetValue(leader, out var cursors))
             {
-                byLeader.Add(leader, cursors = []);
+                _byLeader.Add(leader, cursors = []);
             }
 
             cursors.Add(cursor);
         }
 
-        foreach (var (leader, cursors) in byLeader)
+        foreach (var (leader, cursors) in _byLeader)
         {
-            StartLooking(leader, [.. cursors.Where(static cursor => cursor.LookFor is not null)]);
-            StartFetching(leader, [.. cursors.Where(static cursor => cursor.LookFor is null)], now);
+            if (cursors.Exists(IsLooking))
+            {
+                Look(leader, [.. cursors.Where(IsLooking)]);
+                cursors.RemoveAll(IsLooking);
+            }
+
+            StartFetching(leader, CollectionsMarshal.AsSpan(cursors), now);
+            cursors.Clear();
         }
     }
 
-    private void StartLooking(PartitionLeader leader, PartitionCursor[] cursors)
-    {
-        if (cursors.Length > 0)
-        {
-            Array.ForEach(cursors, cursor => cursor.Question = cursors);
-            _running.Add(LookAsync(leader, cursors, _stopping.Token));
-        }
-    }
+    private static bool IsLooking(PartitionCursor cursor) => cursor.LookFor is not null;
 
     /// <summary>
     /// Asks a leader for all of its partitions that can be fetched now. If others of them are in a fetch that waits for new
     /// records, these do not wait for its end, but for the same time: then all go in one fetch again.
     /// </summary>
-    private void StartFetching(PartitionLeader leader, PartitionCursor[] cursors, long now)
+    private void StartFetching(PartitionLeader leader, ReadOnlySpan<PartitionCursor> cursors, long now)
     {
         if (!_brokers.TryGetValue(leader.BrokerId, out var broker))
         {
@@ -84,8 +93,7 @@ internal sealed partial class FetchLoop
         var underWay = broker.UnderWay++;
         var first = (int)((uint)broker.Turn++ % (uint)cursors.Length);
         PartitionCursor[] rotated = [.. cursors[first..], .. cursors[..first]];
-        Array.ForEach(rotated, cursor => cursor.Question = rotated);
-        _running.Add(FetchAsync(broker, leader, rotated, ToRequest(rotated, wait, underWay), _stopping.Token));
+        Fetch(broker, leader, rotated, ToRequest(rotated, wait, underWay));
     }
 
     private static bool IsNews(PartitionLeader? leader, PartitionLeader? stale) =>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Threading.Channels;
 using ClusterLog.Client.Connections;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Consuming;
 
@@ -11,17 +11,14 @@ namespace ClusterLog.Client.Consuming;
 /// </summary>
 internal sealed partial class FetchLoop : IAsyncDisposable
 {
-    // A broker gets no further fetch while it has enough unread answers, so the channel is bounded by what is under way.
-    private readonly Channel<FetchedSet> _sets = Channel.CreateUnbounded<FetchedSet>(
-        new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
-
     private readonly ConcurrentQueue<PartitionCursor> _added = new();
-    private readonly ConcurrentQueue<FetchResult> _results = new();
+    private readonly ConcurrentQueue<Question> _returned = new();
     private readonly Dictionary<int, BrokerFetch> _brokers = [];
     private readonly HashSet<Task> _running = [];
     private readonly List<PartitionCursor> _cursors = [];
     private readonly CancellationTokenSource _stopping;
-    private readonly AsyncSignal _signal = new();
+    private readonly LoopSignal _signal = new();
+    private readonly Handoff _handoff = new();
     private readonly ClusterAccess _access;
     private readonly FetchSettings _settings;
     private readonly Action? _onFailed;
@@ -37,11 +34,11 @@ internal sealed partial class FetchLoop : IAsyncDisposable
         (_access, _settings, _onFailed) = (access, settings, onFailed);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         _timer = access.Time.CreateTimer(
-            static state => ((AsyncSignal)state!).Set(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            static state => ((LoopSignal)state!).Give(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>What has been fetched. Ends when every partition is done, or with the error that ended the loop.</summary>
-    public ChannelReader<FetchedSet> Sets => _sets.Reader;
+    public FetchedSets Sets { get; } = new();
 
     /// <summary>Has something go on beside the loop, until that ends; an error ends the loop. Only before it is started.</summary>
     public void RunBeside(Func<CancellationToken, Task> work) => _running.Add(Task.Run(
@@ -66,7 +63,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
     /// <summary>Starts fetching.</summary>
     public void Start()
     {
-        _access.Metadata.Changed += _signal.Set;
+        _access.Metadata.Changed += _signal.Give;
         _run = Task.Run(RunAsync);
     }
 
@@ -74,41 +71,50 @@ internal sealed partial class FetchLoop : IAsyncDisposable
     public void Add(PartitionCursor cursor)
     {
         _added.Enqueue(cursor);
-        _signal.Set();
+        _signal.Give();
     }
 
     /// <summary>Fetches a partition no more; what was fetched of it is not to be read. Any thread.</summary>
     public void Remove(PartitionCursor cursor)
     {
         cursor.IsRemoved = true;
-        _signal.Set();
+        _signal.Give();
     }
 
     /// <summary>The caller begins to read this answer: the next may be fetched from its broker.</summary>
     public void Begin(FetchedSet set)
     {
         set.Broker?.RemoveUnread();
-        _signal.Set();
+        _signal.Give();
     }
 
     /// <summary>The caller has little left to read of a partition: more may be fetched. Any thread.</summary>
     public void Release(PartitionCursor cursor)
     {
         cursor.IsHeld = false;
-        _signal.Set();
+        _signal.Give();
+    }
+
+    /// <summary>A question has its answer, or an error. Any thread.</summary>
+    /// <param name="question">The question.</param>
+    /// <param name="handoff">Of the calling loop, if it can spare its thread.</param>
+    public void OnReturned(Question question, Handoff? handoff)
+    {
+        _returned.Enqueue(question);
+        _signal.Give(handoff);
     }
 
     /// <summary>Ends the loop, and whoever reads what it fetches, with this error. Any thread.</summary>
     public void Fail(Exception reason)
     {
         _failure ??= reason;
-        _signal.Set();
+        _signal.Give();
     }
 
-    /// <summary>Stops fetching and waits until nothing is under way.</summary>
+    /// <summary>Stops fetching and waits for the loop. What brokers answer afterwards is read by nobody.</summary>
     public async ValueTask DisposeAsync()
     {
-        _access.Metadata.Changed -= _signal.Set;
+        _access.Metadata.Changed -= _signal.Give;
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _run.ConfigureAwait(false);
         await _timer.DisposeAsync().ConfigureAwait(false);
@@ -133,15 +139,18 @@ internal sealed partial class FetchLoop : IAsyncDisposable
             _onFailed?.Invoke();
         }
 
-        _sets.Writer.TryComplete(reason);
+        _handoff.Dispose();
+        Sets.Complete(reason);
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_running).ConfigureAwait(false);
     }
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
+        using var stopping = _signal.GiveOn(cancellationToken);
         while (true)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             if (_failure is { } failure)
             {
                 throw failure;
@@ -153,9 +162,9 @@ internal sealed partial class FetchLoop : IAsyncDisposable
             }
 
             _cursors.RemoveAll(static cursor => cursor.IsRemoved);
-            while (_results.TryDequeue(out var result))
+            while (_returned.TryDequeue(out var question))
             {
-                Take(result);
+                Take(question);
             }
 
             if (_settings.EndsWhenDone && _cursors.TrueForAll(static cursor => cursor.IsDone))
@@ -164,17 +173,30 @@ internal sealed partial class FetchLoop : IAsyncDisposable
             }
 
             _running.RemoveWhere(static task => task.IsCompleted);
-            var now = _access.Time.GetTimestamp();
-            StartAll(now);
-            Arm(now);
-            await _signal.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+            // A reader who waits comes first; with Begin he wakes this loop for the next fetch.
+            if (!_handoff.IsPending)
+            {
+                var now = _access.Time.GetTimestamp();
+                StartAll(now);
+                Arm(now);
+            }
+
+            await _handoff.While(_signal.WaitAsync());
         }
     }
 
     private void Arm(long now)
     {
-        var next = _cursors.Where(cursor => !cursor.IsBusy && !cursor.IsDone && cursor.PausedUntil > now)
-            .Select(static cursor => cursor.PausedUntil).DefaultIfEmpty(long.MaxValue).Min();
+        var next = long.MaxValue;
+        foreach (var cursor in _cursors)
+        {
+            if (cursor.PausedUntil > now && !cursor.IsBusy && !cursor.IsDone)
+            {
+                next = Math.Min(next, cursor.PausedUntil);
+            }
+        }
+
         if (next != long.MaxValue)
         {
             var wait = TimeSpan.FromSeconds((next - now) / (double)_access.Time.TimestampFrequency);

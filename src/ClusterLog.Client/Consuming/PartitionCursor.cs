@@ -21,6 +21,7 @@ internal sealed class PartitionCursor
     public PartitionCursor(TopicPartition id, StartPosition start, long endOffset = long.MaxValue)
     {
         Id = id;
+        Route = new PartitionRoute(id);
         EndOffset = endOffset;
         StartsAtEarliest = start.Kind is StartPositionKind.Earliest or StartPositionKind.Timestamp;
         if (start.Kind == StartPositionKind.Offset)
@@ -34,6 +35,9 @@ internal sealed class PartitionCursor
     }
 
     public TopicPartition Id { get; }
+
+    /// <summary>Who leads it.</summary>
+    public PartitionRoute Route { get; }
 
     /// <summary>The first offset that has not been fetched, unless it is being looked for.</summary>
     public long NextOffset { get; private set; }
@@ -50,11 +54,8 @@ internal sealed class PartitionCursor
     /// <summary>Whether all that is wanted has been fetched.</summary>
     public bool IsDone => LookFor is null && NextOffset >= EndOffset;
 
-    /// <summary>
-    /// The partitions of the question about it that is under way; null if there is none. Answers to other questions are
-    /// not for it any more.
-    /// </summary>
-    public IReadOnlyList<PartitionCursor>? Question { get; set; }
+    /// <summary>The question about it that is under way; null if there is none. Answers to others are not for it any more.</summary>
+    public Question? Question { get; set; }
 
     /// <summary>Whether a broker is being asked about it.</summary>
     public bool IsBusy => Question is not null;

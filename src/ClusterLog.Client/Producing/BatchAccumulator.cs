@@ -14,12 +14,16 @@ internal sealed class BatchAccumulator
     private const int ReserveBytesMin = 64;
     private const int ReserveBytesMax = 16 * 1024;
 
+    // About as many as a partition has at a time, unless its broker is behind. They hold no records.
+    private const int SparesMax = 8;
+
     private readonly Lock _gate = new();
+    private readonly Stack<ProducerBatch> _spares = [];
     private readonly Queue<ProducerBatch> _ready = [];
     private readonly HashSet<ProducerBatch> _unsettled = [];
     private readonly BufferBudget _budget;
     private readonly TimeProvider _time;
-    private readonly Action _wakeSender;
+    private readonly WakeSender _wakeSender;
     private readonly BatchClosed _onBatchClosed;
     private readonly int _batchBytesMax;
     private readonly int _reserveBytes;
@@ -32,7 +36,7 @@ internal sealed class BatchAccumulator
     private bool _ended;
 
     public BatchAccumulator(
-        ProducerOptions options, BufferBudget budget, TimeProvider time, Action wakeSender, BatchClosed onBatchClosed)
+        ProducerOptions options, BufferBudget budget, TimeProvider time, WakeSender wakeSender, BatchClosed onBatchClosed)
     {
         _budget = budget;
         _time = time;
@@ -53,24 +57,26 @@ internal sealed class BatchAccumulator
     {
         AppendResult result;
         ProducerBatch? open;
-        bool mustWake;
+        long life;
+        bool mustWake, isAlone;
         var now = _time.GetTimestamp();
         lock (_gate)
         {
-            open = _open;
+            (open, life) = (_open, _open?.Life ?? 0);
             result = AppendLocked(record, headers, bytesMax, handler, now, out mustWake);
+            isAlone = mustWake && _lingerTicks == 0 && _open?.ReservedBytes == _budget.Used;
         }
 
         if (result == AppendResult.BatchClosed)
         {
             // Not on the sender's thread, which all partitions share: so as many compress as enqueue.
-            open!.Compress(Compression);
+            open!.Compress(Compression, life);
             _onBatchClosed(isDue: false);
         }
 
         if (mustWake)
         {
-            _wakeSender();
+            _wakeSender(isAlone);
         }
 
         return result;
@@ -90,7 +96,7 @@ internal sealed class BatchAccumulator
         }
 
         _onBatchClosed(isDue: false);
-        _wakeSender();
+        _wakeSender(isAlone: false);
     }
 
     /// <summary>Whether a batch is to be sent now; if not, when one will be, or long.MaxValue.</summary>
@@ -164,13 +170,18 @@ internal sealed class BatchAccumulator
     /// <summary>A batch has been reported and its memory is free: its bytes go back to the budget.</summary>
     public void Release(ProducerBatch batch)
     {
+        var bytes = batch.ReservedBytes;
+        batch.Release();
         lock (_gate)
         {
             _unsettled.Remove(batch);
+            if (_spares.Count < SparesMax)
+            {
+                _spares.Push(batch);
+            }
         }
 
-        batch.Release();
-        _budget.Release(batch.ReservedBytes);
+        _budget.Release(bytes);
     }
 
     /// <summary>Adds the tasks of all batches whose outcome is open.</summary>
@@ -178,7 +189,7 @@ internal sealed class BatchAccumulator
     {
         lock (_gate)
         {
-            tasks.AddRange(_unsettled.Select(batch => batch.Settled));
+            tasks.AddRange(_unsettled.Select(static batch => batch.WhenSettled()));
         }
     }
 
@@ -227,7 +238,8 @@ internal sealed class BatchAccumulator
             if (_open is null)
             {
                 var expectedBytes = Math.Max(needed, Math.Max(_reserveBytes, _lastBatchBytes));
-                _open = new ProducerBatch((int)Math.Min(_batchBytesMax, expectedBytes), _time, now);
+                _open = _spares.TryPop(out var spare) ? spare : new ProducerBatch(_time);
+                _open.Open((int)Math.Min(_batchBytesMax, expectedBytes), now);
                 _unsettled.Add(_open);
             }
 

@@ -10,6 +10,7 @@ internal sealed partial class PartitionSender
     // With the default pauses a topic that nobody knows any more is given up after some four seconds.
     private const int UnknownTopicFailuresMax = 8;
 
+    private readonly PartitionRoute _route;
     private Task? _awaited;
     private Task<BrokerConnection>? _connecting;
     private Task<ProducerIdentity>? _identifying;
@@ -20,6 +21,8 @@ internal sealed partial class PartitionSender
     private long _pausedUntil;
     private int _failures;
 
+    private PartitionLeader? Leader => _route.LeaderIn(_access.Metadata.Current);
+
     /// <summary>Whether it waits for a leader that can be reached, so that news of another may end that.</summary>
     public bool AwaitsLeader(long now) => now < _pausedUntil || _connecting is not null;
 
@@ -29,7 +32,7 @@ internal sealed partial class PartitionSender
     {
         connection = null;
         wakeAt = long.MaxValue;
-        var leader = _access.Metadata.Current.FindLeader(_partition);
+        var leader = Leader;
         if (now < _pausedUntil && !IsNews(leader))
         {
             wakeAt = _pausedUntil;
@@ -72,6 +75,14 @@ internal sealed partial class PartitionSender
         return true;
     }
 
+    /// <summary>The connection on which the last batch has got through, if its broker still leads.</summary>
+    private bool TryGetOpenConnection(long now, [NotNullWhen(true)] out BrokerConnection? connection)
+    {
+        connection = _lastConnection;
+        return _failures == 0 && now >= _pausedUntil && _connecting is null && connection is { IsClosed: false }
+            && Leader is { } leader && leader == _lastLeader && leader.Address == connection.Address;
+    }
+
     private bool TryGetIdentity(long now, out long wakeAt)
     {
         wakeAt = long.MaxValue;
@@ -110,7 +121,7 @@ internal sealed partial class PartitionSender
     private long PauseAfter(ClusterLogException error, long now)
     {
         Pause(error, ++_failures, now);
-        var hasNews = _staleLeader is not null && IsNews(_access.Metadata.Current.FindLeader(_partition));
+        var hasNews = _staleLeader is not null && IsNews(Leader);
         if (!hasNews && !_access.Stopping.IsCancellationRequested)
         {
             WakeAfter(_access.Metadata.CatchUpAsync(_failures));

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Producing;
 
@@ -7,6 +8,7 @@ internal sealed partial class PartitionSender
     // Long enough that hardly a batch is sent twice for nothing, short enough to notice an upgrade of the brokers.
     private static readonly TimeSpan CompressionPause = TimeSpan.FromMinutes(1);
 
+    private Action<Exception>? _onHandlerFault;
     private long _uncompressedUntil = long.MinValue;
 
     /// <summary>Gives up what is older than the delivery timeout.</summary>
@@ -23,7 +25,7 @@ internal sealed partial class PartitionSender
 
         while (Accumulator.TakeOpenedBefore(openedBefore) is { } batch)
         {
-            Report(batch, -1, Expired(batch));
+            Report(batch, null, Expired(batch));
             Accumulator.Release(batch);
         }
     }
@@ -44,7 +46,7 @@ internal sealed partial class PartitionSender
 
         while (Accumulator.TakeOpenedBefore(long.MaxValue) is { } batch)
         {
-            Report(batch, -1, error(false));
+            Report(batch, null, error(false));
             Accumulator.Release(batch);
         }
     }
@@ -58,8 +60,7 @@ internal sealed partial class PartitionSender
         {
             _failures = 0;
             _staleLeader = null;
-            (batch.Backlog, batch.Offsets) = (exchange.Backlog, exchange.Offsets);
-            Report(batch, exchange.BaseOffset, null);
+            Report(batch, exchange.Response, null);
             Remove(batch);
         }
         else if (batch.IsReported)
@@ -133,7 +134,7 @@ internal sealed partial class PartitionSender
 
     private void GiveUp(ProducerBatch batch, ClusterLogException error)
     {
-        Report(batch, -1, error);
+        Report(batch, null, error);
         _isSequenceBroken = _options.Idempotent;
         if (!batch.IsSent)
         {
@@ -147,7 +148,7 @@ internal sealed partial class PartitionSender
         Accumulator.Release(batch);
     }
 
-    private void Report(ProducerBatch batch, long baseOffset, ClusterLogException? error)
+    private void Report(ProducerBatch batch, ProduceResponse? answer, ClusterLogException? error)
     {
         if (batch.IsReported)
         {
@@ -162,7 +163,7 @@ internal sealed partial class PartitionSender
             _unheard.Add(_partition, unheard, error);
         }
 
-        batch.Report(_partition, baseOffset, error, fault => ProducingLog.HandlerFailed(_access.Logger, fault, _partition));
+        batch.Report(_partition, answer, error, _onHandlerFault ??= fault => ProducingLog.HandlerFailed(_access.Logger, fault, _partition));
     }
 
     private ClusterLogException Expired(ProducerBatch batch)

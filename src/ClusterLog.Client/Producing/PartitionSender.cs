@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -9,8 +10,8 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Producing;
 
 /// <summary>
-/// Sends one partition's batches in order, several at a time. Step 3 of a record's way. Only <see cref="OnReturned"/>
-/// may be called from other threads than that of the <see cref="SenderLoop"/>.
+/// Sends one partition's batches in order, several at a time. Step 3 of a record's way. For the <see cref="SenderLoop"/> alone,
+/// save for what says otherwise.
 /// </summary>
 /// <remarks>
 /// When one of the batches in flight comes back with a transient error, none is sent until all have come back; then all
@@ -60,7 +61,8 @@ internal sealed partial class PartitionSender
         _identities = identities;
         _loop = loop;
         _partition = partition;
-        Accumulator = new BatchAccumulator(options, budget, access.Time, () => loop.Wake(this), onBatchClosed);
+        _route = new PartitionRoute(partition);
+        Accumulator = new BatchAccumulator(options, budget, access.Time, isAlone => loop.OnAppended(this, isAlone), onBatchClosed);
 
         // Without sequences a leader cannot tell that a batch overtook another, so only one may be under way.
         _inFlightMax = options.Idempotent ? options.RequestsInFlightPerPartitionMax : 1;
@@ -77,10 +79,10 @@ internal sealed partial class PartitionSender
     public long ScheduledAt { get; set; } = long.MaxValue;
 
     /// <summary>Takes an attempt's outcome. Any thread.</summary>
-    public void OnReturned(ProduceExchange exchange)
+    public void OnReturned(ProduceExchange exchange, Handoff? handoff)
     {
         _returned.Enqueue(exchange);
-        _loop.Wake(this);
+        _loop.Wake(this, handoff);
     }
 
     /// <summary>Notes that there is something to do; false if that was noted already. Any thread.</summary>
@@ -103,6 +105,22 @@ internal sealed partial class PartitionSender
         return SendNew(now);
     }
 
+    /// <summary>
+    /// Sends a batch on the thread of whoever has filled it, where nothing is in the way: so nothing fails here, and no handler is called.
+    /// False leaves it to <see cref="Advance"/>.
+    /// </summary>
+    public bool TrySendAlone(long now)
+    {
+        if (_inFlight.Count > 0 || _isRecovering || _isSequenceBroken || _identity is null
+            || !Accumulator.IsDue(now, isIdle: true, out _) || !TryGetOpenConnection(now, out var connection))
+        {
+            return false;
+        }
+
+        SendNext(connection, now, isAlone: true);
+        return true;
+    }
+
     private long SendAgain(long now)
     {
         if (_inFlight.Count > 0)
@@ -115,7 +133,7 @@ internal sealed partial class PartitionSender
             _counters.CountRetries(_partition.Topic, _inFlight.Count);
             foreach (var batch in _inFlight)
             {
-                Send(batch, connection);
+                Send(batch, connection, isAlone: false);
             }
         }
 
@@ -152,13 +170,18 @@ internal sealed partial class PartitionSender
                 return wakeAt;
             }
 
-            var batch = Accumulator.Take();
-            Seal(batch, now);
-            _inFlight.Add(batch);
-            Send(batch, connection);
+            SendNext(connection, now, isAlone: false);
         }
 
         return long.MaxValue;
+    }
+
+    private void SendNext(BrokerConnection connection, long now, bool isAlone)
+    {
+        var batch = Accumulator.Take();
+        Seal(batch, now);
+        _inFlight.Add(batch);
+        Send(batch, connection, isAlone);
     }
 
     private void Seal(ProducerBatch batch, long now)
@@ -168,19 +191,21 @@ internal sealed partial class PartitionSender
             Accumulator.Compression = _options.Compression;
         }
 
-        batch.Compress(Accumulator.Compression);
+        batch.Compress(Accumulator.Compression, batch.Life);
         batch.Seal(_identity!, _options.Idempotent ? _nextSequence : -1, _sealedBatches++);
         _nextSequence = ProducerSequence.Add(_nextSequence, batch.Count);
         _counters.CountBatch(_partition.Topic, batch.SizeBytes);
     }
 
-    private void Send(ProducerBatch batch, BrokerConnection connection)
+    private void Send(ProducerBatch batch, BrokerConnection connection, bool isAlone)
     {
         batch.Attempts++;
         batch.SentAt ??= _access.Time.GetTimestamp();
         batch.IsSent = true;
         _outstanding++;
-        var request = new ProduceRequest(
+        var exchange = batch.Exchange ??= new ProduceExchange(this, batch) { Timeout = _access.Options.RequestTimeout };
+        exchange.Trace = ClientTracing.IsOn ? batch.FindTrace() : null;
+        exchange.Request = new ProduceRequest(
             _partition.Topic,
             _partition.Partition,
             _options.Acks,
@@ -189,10 +214,6 @@ internal sealed partial class PartitionSender
         {
             Backlog = _options.ReportBacklog,
         };
-        connection.Send(new ProduceExchange(this, batch, request)
-        {
-            Timeout = _access.Options.RequestTimeout,
-            Trace = ClientTracing.IsOn ? batch.FindTrace() : null,
-        });
+        connection.Send(exchange, isAlone);
     }
 }

@@ -11,35 +11,35 @@ namespace ClusterLog.Client.Producing;
 
 /// <summary>
 /// Records of one partition that travel together, and who wants to hear of them. Filled under the lock of its
-/// <see cref="BatchAccumulator"/>, then owned by its <see cref="PartitionSender"/>.
+/// <see cref="BatchAccumulator"/>, then owned by its <see cref="PartitionSender"/>. Once released it may be opened again.
 /// </summary>
 [SuppressMessage(
     "Design", "CA1001", Justification = "Release ends its life, and must not be called while it is being sent.")]
-internal sealed class ProducerBatch
+internal sealed class ProducerBatch(TimeProvider time)
 {
     private const int HandlersMin = 64;
 
-    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly RecordBatchBuilder _builder;
-    private readonly long _openedUnixMs;
-    private readonly TimeProvider _time;
+    // Stands for all that have been reported.
+    private static readonly TaskCompletionSource Over = new();
+
+    private readonly RecordBatchBuilder _builder = new(capacityBytes: 0);
     private readonly Lock _compressing = new();
+    private TaskCompletionSource? _settled;
+    private long _openedUnixMs;
     private bool _isFinal;
     private ProducerIdentity _identity = ProducerIdentity.None;
     private int _baseSequence = -1;
-    private object?[] _handlers = ArrayPool<object?>.Shared.Rent(HandlersMin);
-    private long[] _enqueuedAt = ArrayPool<long>.Shared.Rent(HandlersMin);
+    private object?[] _handlers = [];
+    private long[] _enqueuedAt = [];
 
-    public ProducerBatch(int capacityBytes, TimeProvider time, long now)
-    {
-        _builder = new RecordBatchBuilder(capacityBytes);
-        _time = time;
-        _openedUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        OpenedAt = now;
-    }
+    /// <summary>How often it has been opened. Under the lock of the accumulator.</summary>
+    public long Life { get; private set; }
 
     /// <summary>The timestamp of its first record.</summary>
-    public long OpenedAt { get; }
+    public long OpenedAt { get; private set; }
+
+    /// <summary>What sends it, in each attempt and each life; null before the first.</summary>
+    public ProduceExchange? Exchange { get; set; }
 
     public int Count => _builder.Count;
 
@@ -74,24 +74,37 @@ internal sealed class ProducerBatch
     /// <summary>Why the last attempt failed.</summary>
     public ClusterLogException? LastError { get; set; }
 
-    /// <summary>What waits in its partition, where the leader has told.</summary>
-    public ReportedBacklog? Backlog { get; set; }
-
-    /// <summary>Where the leader says each record is, as in <see cref="ProduceResponse.Offsets"/>.</summary>
-    public IReadOnlyList<long> Offsets { get; set; } = [];
-
     /// <summary>Whether the handlers have been called.</summary>
     public bool IsReported { get; private set; }
 
-    /// <summary>Completes when the outcome has been reported.</summary>
-    public Task Settled => _settled.Task;
+    /// <summary>Completes when the outcome has been reported. Any thread, under the lock of the accumulator.</summary>
+    public Task WhenSettled()
+    {
+        var made = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var settled = Interlocked.CompareExchange(ref _settled, made, null) ?? made;
+        return settled == Over ? Task.CompletedTask : settled.Task;
+    }
+
+    /// <summary>Begins a life without records: of a batch that is new, or has been released.</summary>
+    public void Open(int capacityBytes, long now)
+    {
+        lock (_compressing)
+        {
+            (Life, _isFinal) = (Life + 1, false);
+        }
+
+        _builder.Renew(capacityBytes);
+        (_handlers, _enqueuedAt) = (ArrayPool<object?>.Shared.Rent(HandlersMin), ArrayPool<long>.Shared.Rent(HandlersMin));
+        (OpenedAt, _openedUnixMs) = (now, time.GetUtcNow().ToUnixTimeMilliseconds());
+        (ReservedBytes, SentAt, Attempts, LastError, IsReported, _settled) = (0, null, 0, null, false, null);
+    }
 
     /// <summary>Adds a record. The handler is null, an action, or a task's source.</summary>
     public void Append(in ProducerRecord record, ReadOnlySpan<WireHeader> headers, object? handler, long now)
     {
         var timestamp = record.Timestamp is { } given
             ? given.ToUnixTimeMilliseconds()
-            : _openedUnixMs + ((now - OpenedAt) * 1000 / _time.TimestampFrequency);
+            : _openedUnixMs + ((now - OpenedAt) * 1000 / time.TimestampFrequency);
         var index = _builder.Count;
         if (index == _handlers.Length)
         {
@@ -108,12 +121,12 @@ internal sealed class ProducerBatch
         _enqueuedAt[index] = now;
     }
 
-    /// <summary>Compresses the records of a closed batch, unless somebody has done so or the batch is over. Any thread.</summary>
-    public void Compress(CompressionType compression)
+    /// <summary>Compresses the records of a closed batch, unless somebody has done so or that life is over. Any thread.</summary>
+    public void Compress(CompressionType compression, long life)
     {
         lock (_compressing)
         {
-            if (!_isFinal)
+            if (!_isFinal && life == Life)
             {
                 _isFinal = true;
                 _builder.Compress(compression);
@@ -161,8 +174,8 @@ internal sealed class ProducerBatch
         return count;
     }
 
-    /// <summary>Reports each record once: with its offset, or with the error. Later calls do nothing.</summary>
-    public void Report(TopicPartition partition, long baseOffset, ClusterLogException? error, Action<Exception> onFault)
+    /// <summary>Reports each record once: with its offset by the answer, or with the error. Later calls do nothing.</summary>
+    public void Report(TopicPartition partition, ProduceResponse? answer, ClusterLogException? error, Action<Exception> onFault)
     {
         if (IsReported)
         {
@@ -170,8 +183,9 @@ internal sealed class ProducerBatch
         }
 
         IsReported = true;
-        var now = _time.GetTimestamp();
-        var backlog = Backlog is { } told ? ToBacklog(told) : null;
+        var now = time.GetTimestamp();
+        var (baseOffset, offsets) = (answer?.BaseOffset ?? -1, answer?.Offsets ?? []);
+        var backlog = answer?.Backlog is { } told ? ToBacklog(told) : null;
         for (var i = 0; i < Count; i++)
         {
             if (_handlers[i] is not { } handler)
@@ -179,11 +193,11 @@ internal sealed class ProducerBatch
                 continue;
             }
 
-            var isKnown = baseOffset >= 0 && error is null;
-            var offset = isKnown ? Offsets.Count > i ? Offsets[i] : baseOffset + i : -1;
+            var isKnown = baseOffset >= 0;
+            var offset = isKnown ? offsets.Count > i ? offsets[i] : baseOffset + i : -1;
             var isDuplicate = isKnown && offset < 0;
             var report = new DeliveryReport(
-                partition, new Offset(isDuplicate ? ~offset : offset), _time.GetElapsedTime(_enqueuedAt[i], now), error)
+                partition, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), error)
             {
                 Backlog = backlog,
                 IsDuplicate = isDuplicate,
@@ -199,7 +213,7 @@ internal sealed class ProducerBatch
             }
         }
 
-        _settled.TrySetResult();
+        Interlocked.Exchange(ref _settled, Over)?.TrySetResult();
     }
 
     /// <summary>Gives the memory back. Nothing may be sending it any more.</summary>

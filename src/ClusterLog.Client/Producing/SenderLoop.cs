@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Producing;
 
 /// <summary>
 /// The one thread of control that sends a producer's batches and takes their answers. It visits a partition when it is
-/// woken for it, or when its time has come.
+/// woken for it, or when its time has come. It runs on the pool, but for batches that are alone (<see cref="OnAppended"/>).
 /// </summary>
 internal sealed class SenderLoop : IAsyncDisposable
 {
@@ -16,12 +17,13 @@ internal sealed class SenderLoop : IAsyncDisposable
     private readonly List<PartitionSender> _senders = [];
     private readonly PriorityQueue<PartitionSender, long> _schedule = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly AsyncSignal _signal = new();
+    private readonly LoopSignal _signal = new();
     private readonly ClusterAccess _access;
     private readonly ITimer _timer;
     private readonly long _expiryInterval;
     private readonly Task _run;
     private Func<bool, ClusterLogException> _endError;
+    private PartitionSender? _alone;
     private long _nextExpiry;
     private int _hasNews;
 
@@ -32,7 +34,7 @@ internal sealed class SenderLoop : IAsyncDisposable
         _expiryInterval = _access.Time.ToTimestamps(deliveryTimeout / 10 < ExpiryIntervalMax ? deliveryTimeout / 10 : ExpiryIntervalMax);
         _nextExpiry = access.Time.GetTimestamp() + _expiryInterval;
         _timer = access.Time.CreateTimer(
-            static state => ((AsyncSignal)state!).Set(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            static state => ((LoopSignal)state!).Give(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         access.Metadata.Changed += OnMetadataChanged;
         _run = Task.Run(RunAsync);
     }
@@ -41,12 +43,30 @@ internal sealed class SenderLoop : IAsyncDisposable
     public void Add(PartitionSender sender) => _added.Enqueue(sender);
 
     /// <summary>Has the partition visited soon. Any thread.</summary>
-    public void Wake(PartitionSender sender)
+    /// <param name="sender">The partition's.</param>
+    /// <param name="handoff">Of the calling loop, if it can spare its thread.</param>
+    public void Wake(PartitionSender sender, Handoff? handoff = null)
     {
         if (sender.TryMarkDirty())
         {
             _dirty.Enqueue(sender);
-            _signal.Set();
+            _signal.Give(handoff);
+        }
+    }
+
+    /// <summary>
+    /// A batch may be due. One that is alone is sent by the caller, where the loop waits: that takes about as long as to wake it. Any thread.
+    /// </summary>
+    public void OnAppended(PartitionSender sender, bool isAlone)
+    {
+        if (isAlone && _signal.TryWake())
+        {
+            _alone = sender;
+            _signal.ExecuteForCaller();
+        }
+        else
+        {
+            Wake(sender);
         }
     }
 
@@ -63,7 +83,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     private void OnMetadataChanged()
     {
         Volatile.Write(ref _hasNews, 1);
-        _signal.Set();
+        _signal.Give();
     }
 
     private async Task RunAsync()
@@ -84,6 +104,8 @@ internal sealed class SenderLoop : IAsyncDisposable
                 new ClusterLogException("The producer has failed.", error) { IsOutcomeUnknown = isOutcomeUnknown };
         }
 
+        // Handlers are called, and it may have failed on a thread of the application.
+        await Handoff.ToPool();
         TakeAdded();
         foreach (var sender in _senders)
         {
@@ -93,27 +115,45 @@ internal sealed class SenderLoop : IAsyncDisposable
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
+        using var stopping = _signal.GiveOn(cancellationToken);
         while (true)
         {
-            TakeAdded();
-            var now = _access.Time.GetTimestamp();
-            while (_dirty.TryDequeue(out var sender))
+            if (_alone is { } sender)
             {
-                Visit(sender, now);
-            }
-
-            VisitWaiting(now);
-            VisitScheduled(now);
-            if (_dirty.IsEmpty)
-            {
-                Arm(now);
-                await _signal.WaitAsync(cancellationToken).ConfigureAwait(false);
+                SendAlone(sender);
             }
             else
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                TakeTurn();
             }
+
+            await _signal.WaitAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>On a thread of the application, within its call: which may hold locks that its handlers take.</summary>
+    private void SendAlone(PartitionSender sender)
+    {
+        _alone = null;
+        if (!sender.TrySendAlone(_access.Time.GetTimestamp()))
+        {
+            Wake(sender);
+        }
+    }
+
+    private void TakeTurn()
+    {
+        TakeAdded();
+        var now = _access.Time.GetTimestamp();
+        while (_dirty.TryDequeue(out var sender))
+        {
+            Visit(sender, now);
+        }
+
+        VisitWaiting(now);
+        VisitScheduled(now);
+        Arm(now);
     }
 
     private void TakeAdded()

@@ -11,7 +11,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
 {
     private const int CapacityMin = 256;
 
-    private byte[] _buffer;
+    private byte[] _buffer = [];
     private int _written = RecordBatchHeader.Size;
 
     // Behind the delivery block, which grows with the records and is written when the batch is built.
@@ -23,10 +23,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
     private int _plainBytes;
 
     /// <summary>Makes a builder whose buffer has room for so many bytes before it first grows.</summary>
-    public RecordBatchBuilder(int capacityBytes = 16 * 1024)
-    {
-        _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(capacityBytes, CapacityMin));
-    }
+    public RecordBatchBuilder(int capacityBytes = 16 * 1024) => Renew(capacityBytes);
 
     /// <summary>The number of records so far.</summary>
     public int Count { get; private set; }
@@ -189,7 +186,14 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
         Count = 0;
     }
 
-    /// <summary>Gives the buffer back; neither the builder nor what it built may be used afterwards.</summary>
+    /// <summary>Makes it as a new one is, also once it has been disposed.</summary>
+    public void Renew(int capacityBytes)
+    {
+        Dispose();
+        _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(capacityBytes, CapacityMin));
+    }
+
+    /// <summary>Gives the buffer back; what it built may not be used afterwards, nor the builder until it is renewed.</summary>
     public void Dispose()
     {
         var buffer = _buffer;

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
@@ -57,11 +58,41 @@ public sealed class GarbageTests
         Assert.InRange(spent, 1, ReplicatedProduceBytesMax);
     }
 
+    [Theory(Timeout = HangsAfterMs)]
+    [InlineData(100)]
+    [InlineData(64 << 10)]
+    public async Task Produce_ByTheClientLibrary_AllocatesNothingBesideTheBroker(int bytes)
+    {
+        await using var cluster = await TestCluster.StartAsync(
+            1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
+        await using var client = cluster.CreateClient();
+        await using var producer = client.CreateProducer(new ProducerOptions { Linger = TimeSpan.Zero });
+        using var delivered = new AutoResetEvent(initialState: false);
+        var (record, cancelled) = (new ProducerRecord("t", new byte[bytes]), Cancelled);
+        Action<DeliveryReport> onDelivery = _ => delivered.Set();
+        await producer.ProduceAsync(record, cancelled);
+
+        var (spent, requests) = Measure(
+            request =>
+            {
+                _ = producer.EnqueueAsync(record, onDelivery, cancelled).AsTask();
+                delivered.WaitOne();
+            },
+            ProduceBytesMax);
+
+        Assert.InRange(spent, 1, ProduceBytesMax);
+        Assert.Equal(requests + 1, producer.GetStatistics().RecordsAcknowledged);
+    }
+
+    private static (long BytesPerRequest, int Requests) Measure(BlockingConnection connection, Func<int, byte[]> requestAt, long bytesMax) =>
+        Measure(request => connection.Ask(requestAt(request)), bytesMax);
+
     /// <summary>
     /// What most requests allocate in the cheapest round, up to one that is cheap enough, and how many requests that took: in the others a
     /// pool has grown, as it does while the disk is slow. The median, since a broker does other things meanwhile, by the clock.
     /// </summary>
-    private static (long BytesPerRequest, int Requests) Measure(BlockingConnection connection, Func<int, byte[]> requestAt, long bytesMax)
+    private static (long BytesPerRequest, int Requests) Measure(Action<int> ask, long bytesMax)
     {
         var (least, requests) = (long.MaxValue, 0);
         var spent = new long[RequestsPerRound];
@@ -70,7 +101,7 @@ public sealed class GarbageTests
             for (var i = 0; i < RequestsPerRound; i++)
             {
                 var before = GC.GetTotalAllocatedBytes(precise: true);
-                connection.Ask(requestAt(requests + i));
+                ask(requests + i);
                 spent[i] = GC.GetTotalAllocatedBytes(precise: true) - before;
             }
 
