@@ -4,6 +4,7 @@ copy but the kernel's. Files are in the temporary folder, which TMPDIR names.
 
 Usage: bare.py
 """
+import contextlib
 import itertools
 import mmap
 import multiprocessing
@@ -173,7 +174,7 @@ def consume():
 
 
 def paced(*steps, rate=1000, count=RECORDS):
-    """For each of the steps of a record: milliseconds until it is done, by percentile, from when the record was due, as the load generators
+    """For each of the steps of a record: the seconds until it is done, for each record, from when the record was due, as the load generators
     count. All that have come due during a stall go together, at the cost of one."""
     started, done, taken = time.monotonic(), 0, [[] for _ in steps]
     while done < count:
@@ -184,8 +185,13 @@ def paced(*steps, rate=1000, count=RECORDS):
             since_start = time.monotonic() - started
             times.extend(since_start - record / rate for record in due)
         done = due.stop
+    return taken
+
+
+def percentiles(seconds):
+    """In milliseconds."""
     shares = {"p50": 0.5, "p99": 0.99, "p99.9": 0.999}
-    return [{name: 1000 * sorted(times)[int(count * share)] for name, share in shares.items()} for times in taken]
+    return {name: 1000 * sorted(seconds)[int(len(seconds) * share)] for name, share in shares.items()}
 
 
 def latency(count=RECORDS):
@@ -193,17 +199,22 @@ def latency(count=RECORDS):
     leader, piece = connect(lead, PAGE_BYTES), memory(PAGE_BYTES)
     [found] = paced(lambda: (leader.sendall(piece), leader.recv(1)), count=count)
     hang_up(leader)
-    return found
+    return percentiles(found)
 
 
-def latency_with_consumer():
-    """The same, and until a consumer has it, who need not even ask."""
+@contextlib.contextmanager
+def steps_to_consumer():
+    """The steps of a page: it is replicated, and a consumer has it, who need not even ask."""
     consumer, far = both_ends()
     with consumer, far:
         leader, piece = connect(lead, PAGE_BYTES, SYNCED, far), memory(PAGE_BYTES)
-        found = paced(lambda: (leader.sendall(piece), leader.recv(1)), lambda: consumer.recv_into(piece, PAGE_BYTES, socket.MSG_WAITALL))
+        yield lambda: (leader.sendall(piece), leader.recv(1)), lambda: consumer.recv_into(piece, PAGE_BYTES, socket.MSG_WAITALL)
         hang_up(leader)
-    return dict(zip(("acknowledged", "consumed"), found))
+
+
+def latency_with_consumer():
+    with steps_to_consumer() as steps:
+        return dict(zip(("acknowledged", "consumed"), map(percentiles, paced(*steps))))
 
 
 def latencies():

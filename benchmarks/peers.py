@@ -61,12 +61,20 @@ def no_services():
         policy.unlink()
 
 
+def load_command(workload, kind, ports, *arguments, **options):
+    named = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+    return ["dotnet", str(LOAD), workload, kind, ",".join(map(str, ports)), *arguments, *named]
+
+
 class Peer:
-    """Three processes, from `with` to its end. Ports are taken from PORT_BASE on, `port(server, 0)` for clients."""
+    """Three processes, from `with` to its end. Ports are taken from `first_port` on, `port(server, 0)` for clients."""
 
     # The names that the load generator has for it, and what an acknowledgement of each stands for.
     kinds = {}
     options = ()
+
+    def __init__(self, first_port=PORT_BASE):
+        self.first_port = first_port
 
     def __enter__(self):
         # Behind those of the three comes that of Erlang's directory of nodes.
@@ -95,9 +103,8 @@ class Peer:
         self.clean_up()
         shutil.rmtree(self.folder)
 
-    @staticmethod
-    def port(server, use=0):
-        return PORT_BASE + 10 * server + use
+    def port(self, server, use=0):
+        return self.first_port + 10 * server + use
 
     def environment(self, server, folder):
         return {}
@@ -114,9 +121,7 @@ class Peer:
 
     def measure(self, kind, workload, **options):
         """Runs one workload of the load generator, and returns its figures."""
-        command = ["dotnet", str(LOAD), workload, kind, ",".join(map(str, self.ports(kind))), *self.options]
-        for name, value in options.items():
-            command += [f"--{name.replace('_', '-')}", str(value)]
+        command = load_command(workload, kind, self.ports(kind), *self.options, **options)
         for _ in range(ATTEMPTS):
             done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
             if done.returncode == 0:

@@ -3,12 +3,13 @@ using System.Globalization;
 using ClusterLog.Peers;
 using ClusterLog.Peers.Load;
 using ClusterLog.Peers.Nats;
+using ClusterLog.Peers.Own;
 using ClusterLog.Peers.RabbitMq;
 using ClusterLog.Peers.Redis;
 
-var workload = new Argument<string>("workload") { Description = "What to measure" }.AcceptOnlyFromAmong("produce", "latency", "consume");
+var workload = new Argument<string>("workload") { Description = "What to measure" }.AcceptOnlyFromAmong("produce", "latency", "turns", "consume");
 var system = new Argument<string>("peer") { Description = "What listens there" }
-    .AcceptOnlyFromAmong("nats", "redis", "rabbitmq-quorum", "rabbitmq-stream");
+    .AcceptOnlyFromAmong("nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "clusterlog");
 var ports = new Argument<string>("ports") { Description = "Its ports on this machine, with commas" };
 var partitions = new Option<int>("--partitions") { Description = "Streams or queues", DefaultValueFactory = _ => 12 };
 var size = new Option<int>("--record-size") { Description = "Bytes of each value", DefaultValueFactory = _ => 1024 };
@@ -34,6 +35,7 @@ command.SetAction(async (parse, _) =>
         "nats" => new NatsPeer(numbers, numbers.Length),
         "rabbitmq-quorum" => new QuorumQueuePeer(numbers, parse.GetValue(ackEvery), parse.GetValue(prefetch)),
         "rabbitmq-stream" => new StreamPeer(numbers),
+        "clusterlog" => new ClusterLogPeer(numbers),
         _ => new RedisPeer(numbers[0], parse.GetValue(replicas)),
     };
     var load = new PeerLoad(
@@ -44,6 +46,12 @@ command.SetAction(async (parse, _) =>
         parse.GetValue(rate),
         parse.GetValue(window),
         parse.GetValue(batch));
+    if (parse.GetRequiredValue(workload) == "turns")
+    {
+        await Workloads.TurnsAsync(peer, load, TimeProvider.System);
+        return;
+    }
+
     Console.WriteLine(await (parse.GetRequiredValue(workload) switch
     {
         "produce" => Workloads.ProduceAsync(peer, load, TimeProvider.System),

@@ -2,11 +2,9 @@ using ClusterLog.Cli.Measurement;
 
 namespace ClusterLog.Peers.Load;
 
-/// <summary>The three things that are measured, with the same meaning as in `clusterlog bench`.</summary>
+/// <summary>What is measured, with the same meaning as in `clusterlog bench`.</summary>
 internal static class Workloads
 {
-    private static readonly TimeSpan ArrivalMax = TimeSpan.FromSeconds(30);
-
     /// <summary>Sends into new partitions, and leaves them as they are then, for <see cref="ConsumeAsync"/>.</summary>
     public static async Task<PeerJson> ProduceAsync(IPeer peer, PeerLoad load, TimeProvider time)
     {
@@ -22,23 +20,33 @@ internal static class Workloads
     /// <summary>Sends at an even rate into new partitions while they are read.</summary>
     public static async Task<PeerJson> LatencyAsync(IPeer peer, PeerLoad load, TimeProvider time)
     {
-        peer.Create(load.Partitions);
-        var run = time.GetTimestamp();
-        var consumed = new LatencyHistogram();
-        peer.Subscribe(load.Partitions, value =>
+        var paced = await PacedLoad.WarmUpAsync(peer, load, time);
+        return await paced.MeasureAsync(paced.SendAsync);
+    }
+
+    /// <summary>
+    /// The same by turns, until the input ends: says when it is ready, and sends for the load's duration for each line with something in it.
+    /// An empty line has it tell the figures since the last.
+    /// </summary>
+    public static async Task TurnsAsync(IPeer peer, PeerLoad load, TimeProvider time)
+    {
+        var paced = await PacedLoad.WarmUpAsync(peer, load, time);
+        for (var line = ReadCommand(); line is not null; line = ReadCommand())
         {
-            if (StampedValues.TryRead(value, run, out var intendedStart))
+            Console.WriteLine(await paced.MeasureAsync(async () =>
             {
-                consumed.Record(time.GetElapsedTime(intendedStart));
-            }
-        });
-        var flight = new Flight(load.Window, time);
-        var producing = new Producing(load, peer.OpenPublisher(load.Partitions, flight, load.BatchBytes), flight, time);
-        await producing.RunAsync(~run, load.WarmUp);
-        flight.Restart();
-        var span = await MeasuredSpan.OfAsync(time, () => flight.Latencies.Count, () => producing.RunAsync(run, load.Duration));
-        await WaitForAsync(() => consumed.Count >= flight.Latencies.Count, time);
-        return PeerJson.From(flight.Latencies.Count, load.RecordBytes, span, flight.Latencies, consumed);
+                for (; line is { Length: > 0 }; line = ReadCommand())
+                {
+                    await paced.SendAsync();
+                }
+            }));
+        }
+
+        static string? ReadCommand()
+        {
+            Console.WriteLine("ready");
+            return Console.ReadLine();
+        }
     }
 
     /// <summary>Reads so many records from the start of the partitions. To connect is not measured, unless records come meanwhile.</summary>
@@ -72,19 +80,5 @@ internal static class Workloads
             await done.Task;
         });
         return PeerJson.From(records, load.RecordBytes, span);
-    }
-
-    private static async Task WaitForAsync(Func<bool> condition, TimeProvider time)
-    {
-        var started = time.GetTimestamp();
-        while (!condition())
-        {
-            if (time.GetElapsedTime(started) > ArrivalMax)
-            {
-                throw new TimeoutException($"Acknowledged records did not reach the consumer within {ArrivalMax.TotalSeconds} s.");
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(10), time);
-        }
     }
 }

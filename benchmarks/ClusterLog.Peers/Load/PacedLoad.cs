@@ -1,0 +1,60 @@
+using ClusterLog.Cli.Measurement;
+
+namespace ClusterLog.Peers.Load;
+
+/// <summary>Records at an even rate into new partitions that are read meanwhile, and how long each takes.</summary>
+internal sealed class PacedLoad
+{
+    private static readonly TimeSpan ArrivalMax = TimeSpan.FromSeconds(30);
+
+    private readonly PeerLoad _load;
+    private readonly TimeProvider _time;
+    private readonly Flight _flight;
+    private readonly Producing _producing;
+    private readonly long _run;
+    private LatencyHistogram _consumed = new();
+
+    private PacedLoad(IPeer peer, PeerLoad load, TimeProvider time)
+    {
+        (_load, _time, _run, _flight) = (load, time, time.GetTimestamp(), new Flight(load.Window, time));
+        peer.Create(load.Partitions);
+        peer.Subscribe(load.Partitions, value =>
+        {
+            if (StampedValues.TryRead(value, _run, out var intendedStart))
+            {
+                _consumed.Record(time.GetElapsedTime(intendedStart));
+            }
+        });
+        _producing = new Producing(load, peer.OpenPublisher(load.Partitions, _flight, load.BatchBytes), _flight, time);
+    }
+
+    /// <summary>Connects, and sends what does not count.</summary>
+    public static async Task<PacedLoad> WarmUpAsync(IPeer peer, PeerLoad load, TimeProvider time)
+    {
+        var paced = new PacedLoad(peer, load, time);
+        await paced._producing.RunAsync(~paced._run, load.WarmUp);
+        return paced;
+    }
+
+    /// <summary>Sends for the load's duration, and waits for the acknowledgements.</summary>
+    public Task SendAsync() => _producing.RunAsync(_run, _load.Duration);
+
+    /// <summary>The figures of what the work sends, once all of that has been read.</summary>
+    public async Task<PeerJson> MeasureAsync(Func<Task> work)
+    {
+        _flight.Restart();
+        _consumed = new();
+        var span = await MeasuredSpan.OfAsync(_time, () => _flight.Latencies.Count, work);
+        for (var started = _time.GetTimestamp(); _consumed.Count < _flight.Latencies.Count;)
+        {
+            if (_time.GetElapsedTime(started) > ArrivalMax)
+            {
+                throw new TimeoutException($"Acknowledged records did not reach the consumer within {ArrivalMax.TotalSeconds} s.");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(10), _time);
+        }
+
+        return PeerJson.From(_flight.Latencies.Count, _load.RecordBytes, span, _flight.Latencies, _consumed);
+    }
+}
