@@ -42,6 +42,7 @@ public class SimulationTests
         { 273531693956393, "records of a queue that were due, and were no more when the clock was set back, were forgotten" },
         { 8, "workers of a queue that goes by keys or filters slept through the first records that it ever had" },
         { 87034136655698, "an entry that a misdirected write had put in the place of another was served, and that one left out" },
+        { 64131354693893, "a write that was misdirected and torn at once damaged the last block without a trace (in these faults only)" },
     };
 
     [Fact]

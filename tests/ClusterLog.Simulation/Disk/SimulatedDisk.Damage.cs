@@ -79,9 +79,11 @@ internal sealed partial class SimulatedDisk
         return false;
     }
 
+    private static bool IsWal(string path) => path.EndsWith(".wal", StringComparison.Ordinal);
+
     private void Remember(string path, SimulatedInode inode, long position, int length)
     {
-        if (!path.EndsWith(".wal", StringComparison.Ordinal))
+        if (!IsWal(path))
         {
             return;
         }
@@ -93,7 +95,7 @@ internal sealed partial class SimulatedDisk
         }
     }
 
-    private long DrawPlace(SimulatedInode inode, long position, int length)
+    private long DrawPlace(string path, SimulatedInode inode, long position, int length)
     {
         const int Unit = SimulatedInode.PageBytes;
         if (!_misdirectsNextWrite || inode.Length < Unit + position + length)
@@ -102,6 +104,13 @@ internal sealed partial class SimulatedDisk
         }
 
         (_misdirectsNextWrite, HasMisdirected) = (false, true);
-        return position >= 2 * Unit ? position - Unit : position + Unit;
+        var place = position >= 2 * Unit ? position - Unit : position + Unit;
+        if (IsWal(path))
+        {
+            // Torn too, it could damage the last block and leave no head of its own: see WalWritesSpared.
+            inode.UntornPage = (int)(place / Unit);
+        }
+
+        return place;
     }
 }

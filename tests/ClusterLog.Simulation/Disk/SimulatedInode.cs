@@ -25,6 +25,9 @@ internal sealed class SimulatedInode
 
     public int Length { get; private set; }
 
+    /// <summary>A page that the next loss of power keeps or drops as a whole.</summary>
+    public int? UntornPage { get; set; }
+
     public bool HasUnsynced => _dirty.Count > 0 || _storedLength != Length;
 
     public int Read(long position, Span<byte> buffer)
@@ -153,6 +156,7 @@ internal sealed class SimulatedInode
             switch (losesAll ? 2 : random.Next(3))
             {
                 case 0:
+                case 1 when page == UntornPage:
                     Store(page);
                     break;
                 case 1:
@@ -165,6 +169,7 @@ internal sealed class SimulatedInode
         }
 
         _dirty.Clear();
+        UntornPage = null;
         DropLost();
         Length = losesAll || random.Next(2) == 0 ? _storedLength : Length;
         _storedLength = Length;
