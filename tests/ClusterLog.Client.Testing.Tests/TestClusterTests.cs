@@ -29,13 +29,14 @@ public sealed class TestClusterTests
     {
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["orders"] }, Cancelled);
         await using var client = cluster.CreateClient();
-        await using var producer = client.CreateProducer(new ProducerOptions { DeliveryTimeout = TimeSpan.FromMilliseconds(300) });
+        await using var producer = client.CreateProducer();
+        await using var impatient = client.CreateProducer(new ProducerOptions { DeliveryTimeout = TimeSpan.FromMilliseconds(300) });
         await producer.ProduceAsync(new ProducerRecord("orders", "apples"u8.ToArray()), Cancelled);
 
         await cluster.StopBrokerAsync();
         await cluster.StopBrokerAsync();
         var error = await Assert.ThrowsAsync<ClusterLogException>(
-            () => producer.ProduceAsync(new ProducerRecord("orders", "pears"u8.ToArray()), Cancelled));
+            () => impatient.ProduceAsync(new ProducerRecord("orders", "pears"u8.ToArray()), Cancelled));
         Assert.True(error.IsTransient);
 
         await cluster.StartBrokerAsync(cancellationToken: Cancelled);
