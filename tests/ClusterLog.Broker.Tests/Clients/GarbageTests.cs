@@ -27,8 +27,7 @@ public sealed class GarbageTests
     [InlineData(64 << 10)]
     public async Task ProduceAndFetch_OfAnySize_AllocateNoCopy(int bytes)
     {
-        await using var cluster = await TestCluster.StartAsync(
-            1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
+        await using var cluster = await StartSmallBrokerAsync();
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
         await cluster.LeaderOfAsync("t", 0, Cancelled);
         using var connection = new BlockingConnection(cluster[1].ClientEndPoint);
@@ -63,8 +62,7 @@ public sealed class GarbageTests
     [InlineData(64 << 10)]
     public async Task Produce_ByTheClientLibrary_AllocatesNothingBesideTheBroker(int bytes)
     {
-        await using var cluster = await TestCluster.StartAsync(
-            1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
+        await using var cluster = await StartSmallBrokerAsync();
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
         await using var client = cluster.CreateClient();
         await using var producer = client.CreateProducer(new ProducerOptions { Linger = TimeSpan.Zero });
@@ -84,6 +82,10 @@ public sealed class GarbageTests
         Assert.InRange(spent, 1, ProduceBytesMax);
         Assert.Equal(requests + 1, producer.GetStatistics().RecordsAcknowledged);
     }
+
+    /// <summary>One broker, whose memory of payloads is soon used again.</summary>
+    private static Task<TestCluster> StartSmallBrokerAsync() =>
+        TestCluster.StartAsync(1, Cancelled, options => options.Storage.TailBytesMax = 1 << 20, payloadBlockBytes: 1 << 20);
 
     private static (long BytesPerRequest, int Requests) Measure(BlockingConnection connection, Func<int, byte[]> requestAt, long bytesMax) =>
         Measure(request => connection.Ask(requestAt(request)), bytesMax);
