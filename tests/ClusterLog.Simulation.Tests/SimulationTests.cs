@@ -43,7 +43,7 @@ public class SimulationTests
         { 8, "workers of a queue that goes by keys or filters slept through the first records that it ever had" },
         { 87034136655698, "an entry that a misdirected write had put in the place of another was served, and that one left out" },
         { 64131354693893, "a write that was misdirected and torn at once damaged the last block without a trace (in these faults only)" },
-        { 193964692147649, "a repeated duplicate passed for new, since its id had been deleted and stored again (allowed, and documented)" },
+        { 193964692147649, "a repeated duplicate passed for new, since its id had been deleted and stored again" },
     };
 
     [Fact]

@@ -97,13 +97,16 @@ internal sealed partial class MessageIdIndex
     /// <param name="ids">One for each record; the default for none.</param>
     /// <param name="archived">As for <see cref="Judge"/>.</param>
     /// <param name="baseOffset">The offset that the batch had, or would have had, the first time.</param>
-    public long[]? Recall(ReadOnlySpan<KeyDigest> ids, ReadOnlySpan<MessageIdPlace?> archived, long baseOffset)
+    /// <param name="skippedCount">How many of its records were not stored then.</param>
+    public long[]? Recall(ReadOnlySpan<KeyDigest> ids, ReadOnlySpan<MessageIdPlace?> archived, long baseOffset, int skippedCount)
     {
         if (WindowMs == 0)
         {
-            return [];
+            return skippedCount == 0 ? [] : null;
         }
 
+        // An id that was forgotten meanwhile may stand right behind the batch now, as another's record.
+        var end = baseOffset + ids.Length - skippedCount;
         var (next, offsets) = (baseOffset, new long[ids.Length]);
         for (var i = 0; i < ids.Length; i++)
         {
@@ -113,7 +116,7 @@ internal sealed partial class MessageIdIndex
                 return null;
             }
 
-            offsets[i] = offset == next ? next++ : ~offset;
+            offsets[i] = offset == next && next < end ? next++ : ~offset;
         }
 
         return next == baseOffset + ids.Length ? [] : offsets;

@@ -50,7 +50,7 @@ internal sealed class Deduplication
 
         if (known is not null && known.Epoch == epoch && known.Find(batch.BaseSequence, batch.RecordCount) is { } appended)
         {
-            return SequenceCheck.Duplicate(appended.BaseOffset);
+            return SequenceCheck.Duplicate(appended);
         }
 
         var next = last is null ? known!.NextSequence : ProducerSequence.Add(last.Header.BaseSequence, last.Header.RecordCount);

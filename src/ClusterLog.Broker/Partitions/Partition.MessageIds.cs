@@ -54,9 +54,9 @@ internal sealed partial class Partition
     }
 
     /// <summary>A batch comes again, whose records are perhaps not where they would be without the ids of others.</summary>
-    private void Recall(ProduceWork work, KeyDigest[] ids)
+    private void Recall(ProduceWork work, KeyDigest[] ids, int skippedCount)
     {
-        if (work.BaseOffset >= 0 && MessageIds.Recall(ids, work.Archived, work.BaseOffset) is { } offsets)
+        if (work.BaseOffset >= 0 && MessageIds.Recall(ids, work.Archived, work.BaseOffset, skippedCount) is { } offsets)
         {
             work.Offsets = offsets;
         }
@@ -68,7 +68,7 @@ internal sealed partial class Partition
 
     private void ApplyDuplicates(DuplicatesCommand duplicates)
     {
-        _producers.Append(duplicates.ProducerId, duplicates.Epoch, duplicates.Batch);
+        _producers.Append(duplicates.ProducerId, duplicates.Epoch, duplicates.Batch with { SkippedCount = duplicates.Batch.RecordCount });
         _deduplication.OnCommitted(duplicates.ProducerId);
     }
 

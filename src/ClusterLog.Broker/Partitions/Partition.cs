@@ -130,7 +130,7 @@ internal sealed partial class Partition : IPartitionMachine
             work.IsDuplicate = true;
             if (work.MessageIds is { } ids)
             {
-                Recall(work, ids);
+                Recall(work, ids, check.SkippedCount);
             }
 
             work.Complete();
@@ -266,7 +266,7 @@ internal sealed partial class Partition : IPartitionMachine
             _producers.Append(
                 header.ProducerId,
                 header.ProducerEpoch,
-                new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset));
+                new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset, producedCount - header.OffsetCount));
             _deduplication.OnCommitted(header.ProducerId);
         }
     }

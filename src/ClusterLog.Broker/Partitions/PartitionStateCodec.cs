@@ -11,7 +11,8 @@ namespace ClusterLog.Broker.Partitions;
 /// producer whose last batch lies furthest back comes first, of each producer the oldest batch, so that equal states
 /// have equal bytes. Fields are appended at the end; a reader skips those that it does not know.
 /// <code>
-/// [highWatermark, startOffset, checksum, sizeBytes, [[producerId, epoch, [[baseSequence, recordCount, baseOffset] ...]] ...],
+/// [highWatermark, startOffset, checksum, sizeBytes, [[producerId, epoch, [[baseSequence, recordCount, baseOffset, skippedCount] ...]] ...],
+///                                                           skippedCount is absent where it is 0
 ///  effectiveHorizon, pendingHorizon, pendingHorizonAt,      these three or none of them, which means 0
 ///  assignedAt,                                              absent where it is 0, unless more follows
 ///  durabilityAt, durability,                                these two or none of them, where the first is 0 and no more follows
@@ -38,6 +39,7 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithFreed = 15;
     private const int ProducerFieldCount = 3;
     private const int BatchFieldCount = 3;
+    private const int BatchFieldCountWithSkipped = 4;
 
     public static ReadOnlyMemory<byte> Encode(in PartitionState state)
     {
@@ -141,10 +143,14 @@ internal static partial class PartitionStateCodec
         for (var i = 0; i < producer.BatchCount; i++)
         {
             var batch = producer.Batch(i);
-            writer.WriteArrayHeader(BatchFieldCount);
+            writer.WriteArrayHeader(batch.SkippedCount > 0 ? BatchFieldCountWithSkipped : BatchFieldCount);
             writer.Write(batch.BaseSequence);
             writer.Write(batch.RecordCount);
             writer.Write(batch.BaseOffset);
+            if (batch.SkippedCount > 0)
+            {
+                writer.Write(batch.SkippedCount);
+            }
         }
     }
 
@@ -222,10 +228,10 @@ internal static partial class PartitionStateCodec
         {
             var count = reader.ReadArrayHeader();
             StateFields.Require(ref reader, count, BatchFieldCount, "a batch");
-            var batch = new AppendedBatch(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64());
-            StateFields.SkipRest(ref reader, count, BatchFieldCount);
+            var batch = new AppendedBatch(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), count > BatchFieldCount ? reader.ReadInt32() : 0);
+            StateFields.SkipRest(ref reader, count, Math.Min(count, BatchFieldCountWithSkipped));
             if (reader.Ok && (batch.BaseSequence < 0 || batch.RecordCount < 1 || batch.BaseOffset < 0
-                || batch.BaseOffset > state.HighWatermark))
+                || batch.BaseOffset > state.HighWatermark || batch.SkippedCount < 0 || batch.SkippedCount > batch.RecordCount))
             {
                 // Of a batch less may be stored than was sent, or nothing: then it stands where it would have been.
                 reader.Fail($"a batch of producer {id} up to offset {state.HighWatermark}", batch.ToString());

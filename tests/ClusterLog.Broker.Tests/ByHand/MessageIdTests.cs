@@ -85,6 +85,28 @@ public class MessageIdTests : IDisposable
         Assert.Equal(["1", "2", "3"], Values());
     }
 
+    [Theory]
+    [InlineData(new[] { "a" }, new[] { ~1L })]
+    [InlineData(new[] { "b", "a" }, new[] { 1, ~2L })]
+    public void RepeatedBatch_DoesNotTakeAnothersRecordForItsOwn_WhereAnIdWasForgottenAndStoredRightBehindIt(string[] ids, long[] expected)
+    {
+        (string, string)[] records = [.. ids.Select(id => (id, "mine"))];
+        Produce(7, 0, ("a", "1"));
+        _cluster.Tick((WindowSeconds * 10) - 1);
+        Produce(8, 0, records);
+        _cluster.Tick();
+        Assert.Equal((ids.Length, false), Produce(9, 0, ("a", "2")));
+        Assert.Equal(expected, _cluster.Produce(_leader, _info, Batch(8, 0, CompressionType.None, records)).Offsets);
+    }
+
+    [Fact]
+    public void RepeatedBatch_OfWhichSomeWereSkipped_IsToldNoOffset_OnceIdsAreNotKept()
+    {
+        Produce(7, 0, ("a", "1"), ("a", "no"), ("b", "2"));
+        _cluster[_leader].Partition(_info).Follow(_info with { Config = TopicConfig.Default with { DeduplicationMs = 0 } });
+        Assert.Equal((-1, true), Produce(7, 0, ("a", "1"), ("a", "no"), ("b", "2")));
+    }
+
     [Fact]
     public void Id_IsRememberedForTheWindow_AndNoLonger()
     {

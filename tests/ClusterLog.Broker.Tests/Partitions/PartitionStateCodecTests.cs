@@ -250,7 +250,7 @@ public sealed class PartitionStateCodecTests
     private static AppendedBatch RandomBatch(Random random, long highWatermark)
     {
         var count = random.Next(1, 1000);
-        return new AppendedBatch(random.Next(), count, random.NextInt64(highWatermark - count));
+        return new AppendedBatch(random.Next(), count, random.NextInt64(highWatermark - count), random.Next(2) * random.Next(count + 1));
     }
 
     private static byte[] Sealed(byte[] body)

@@ -13,7 +13,6 @@ namespace ClusterLog.Simulation.Invariants;
 internal sealed class IdentifiedRecords(GroupId group)
 {
     private readonly Dictionary<string, long> _offsets = [];
-    private readonly HashSet<long> _storedAgain = [];
     private long _start;
 
     /// <summary>An entry is committed.</summary>
@@ -40,28 +39,8 @@ internal sealed class IdentifiedRecords(GroupId group)
                     nameof(Invariant.OneRecordPerId), $"group {group} has id {id} at offset {first}, and stores it again at {offset}");
             }
 
-            if (id.Length > 0 && _offsets.ContainsKey(id))
-            {
-                _storedAgain.Add(offset);
-            }
-
             _offsets[id] = offset;
         }
-    }
-
-    /// <summary>
-    /// What a producer is told, with the one thing mended that a leader cannot know (docs/queues.md, "Message ids"): a duplicate whose original
-    /// was deleted, and whose id another has stored again right behind the batch, passes for new when the batch is repeated.
-    /// </summary>
-    /// <param name="baseOffset">That of the batch.</param>
-    /// <param name="offsets">Of each record; empty where they follow from the first.</param>
-    /// <param name="sent">What it has sent.</param>
-    /// <param name="find">Finds the committed entry that holds an offset.</param>
-    public IReadOnlyList<long> MarkStoredAgain(long baseOffset, IReadOnlyList<long> offsets, ProducerBatch sent, Func<long, LogEntry?> find)
-    {
-        long[] told = offsets.Count > 0 ? [.. offsets] : [.. Enumerable.Range(0, sent.RecordCount).Select(i => baseOffset + i)];
-        long[] marked = [.. told.Select(offset => _storedAgain.Contains(offset) && !IsOf(sent, find(offset)!) ? ~offset : offset)];
-        return marked.SequenceEqual(told) ? offsets : marked;
     }
 
     /// <summary>A producer is told where its records are, of which some are others with the same ids.</summary>
@@ -85,9 +64,6 @@ internal sealed class IdentifiedRecords(GroupId group)
             }
         }
     }
-
-    private static bool IsOf(ProducerBatch sent, LogEntry entry) => RecordBatchHeader.TryRead(entry.Payload.Span, out var stored)
-        && (stored.ProducerId, stored.ProducerEpoch, stored.BaseSequence) == (sent.Header.ProducerId, sent.Header.ProducerEpoch, sent.Header.BaseSequence);
 
     private static Dictionary<long, WorkloadRecord> Read(LogEntry entry)
     {

@@ -10,10 +10,6 @@ namespace ClusterLog.Simulation.Invariants;
 /// <content>What clients were told.</content>
 internal sealed partial class InvariantChecker
 {
-    /// <summary>See <see cref="IdentifiedRecords.MarkStoredAgain"/>.</summary>
-    public IReadOnlyList<long> MarkStoredAgain(GroupId group, long baseOffset, IReadOnlyList<long> offsets, ProducerBatch batch) =>
-        GroupOf(group).Identified.MarkStoredAgain(baseOffset, offsets, batch, GroupOf(group).FindOffset);
-
     /// <summary>A producer hears where the records of its batch are, of which some were there before by their message ids.</summary>
     public void Acknowledged(GroupId group, IReadOnlyList<long> offsets, ProducerBatch batch) =>
         GroupOf(group).Identified.Acknowledged(offsets, batch, GroupOf(group).FindOffset);

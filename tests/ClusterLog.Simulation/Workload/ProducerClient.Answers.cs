@@ -10,11 +10,6 @@ internal sealed partial class ProducerClient
 {
     public void OnSucceeded(ProduceAttempt attempt, long baseOffset, IReadOnlyList<long> offsets)
     {
-        if (Plan.Acks == Acks.All && baseOffset >= 0)
-        {
-            offsets = _workload.Checker.MarkStoredAgain(attempt.Group!.Value, baseOffset, offsets, attempt.Batch);
-        }
-
         if (Plan.Acks == Acks.All && offsets.Count > 0)
         {
             _workload.Checker.Acknowledged(attempt.Group!.Value, offsets, attempt.Batch);
