@@ -164,11 +164,12 @@ class Nats(Peer):
 class Redis(Peer):
     kinds = {"redis": "the master and one replica, synced each second"}
     options = ("--wait-for", "1")
+    fsync = "everysec"
 
     def command(self, server, folder):
         follows = ("--replicaof", "127.0.0.1", str(self.port(0))) if server else ()
         return ["redis-server", "--bind", "127.0.0.1", "--port", str(self.port(server)), "--dir", str(folder), "--save", "",
-                "--appendonly", "yes", "--appendfsync", "everysec", "--repl-diskless-sync-delay", "0",
+                "--appendonly", "yes", "--appendfsync", self.fsync, "--repl-diskless-sync-delay", "0",
                 "--client-output-buffer-limit", "replica 0 0 0", *follows]
 
     def is_ready(self):
@@ -177,6 +178,12 @@ class Redis(Peer):
         with socket.create_connection(("127.0.0.1", self.port(0))) as connection:
             connection.sendall(b"INFO replication\r\n")
             return connection.recv(65536).count(b"state=online") == 2
+
+
+class SyncedRedis(Redis):
+    """Each server syncs what it has taken in before it answers anybody."""
+
+    fsync = "always"
 
 
 class RabbitMq(Peer):

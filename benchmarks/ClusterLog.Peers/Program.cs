@@ -9,7 +9,7 @@ using ClusterLog.Peers.Redis;
 
 var workload = new Argument<string>("workload") { Description = "What to measure" }.AcceptOnlyFromAmong("produce", "latency", "turns", "consume");
 var system = new Argument<string>("peer") { Description = "What listens there" }
-    .AcceptOnlyFromAmong("nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "clusterlog");
+    .AcceptOnlyFromAmong("nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "clusterlog", "clusterlog-memory");
 var ports = new Argument<string>("ports") { Description = "Its ports on this machine, with commas" };
 var partitions = new Option<int>("--partitions") { Description = "Streams or queues", DefaultValueFactory = _ => 12 };
 var size = new Option<int>("--record-size") { Description = "Bytes of each value", DefaultValueFactory = _ => 1024 };
@@ -35,7 +35,8 @@ command.SetAction(async (parse, _) =>
         "nats" => new NatsPeer(numbers, numbers.Length),
         "rabbitmq-quorum" => new QuorumQueuePeer(numbers, parse.GetValue(ackEvery), parse.GetValue(prefetch)),
         "rabbitmq-stream" => new StreamPeer(numbers),
-        "clusterlog" => new ClusterLogPeer(numbers),
+        "clusterlog" => new ClusterLogPeer(numbers, "disk"),
+        "clusterlog-memory" => new ClusterLogPeer(numbers, "memory"),
         _ => new RedisPeer(numbers[0], parse.GetValue(replicas)),
     };
     var load = new PeerLoad(
