@@ -42,6 +42,7 @@ internal sealed class ClientConnection
             ? new SocketWriter(socket)
             : transport.Transport.Output;
         Replies = new ReplyWriter(output, Window, services.Time);
+        ProduceShare = new(services.ProduceWindow);
         SpareRequests = new(limits.RequestsInFlightPerConnectionMax);
         _connectedAt = services.Time.GetTimestamp();
         _lastFrameAt = _connectedAt;
@@ -52,6 +53,9 @@ internal sealed class ClientConnection
     public RequestWindow Window { get; }
 
     public ReplyWriter Replies { get; }
+
+    /// <summary>Its batches among those of all connections.</summary>
+    public ProduceWindow.Share ProduceShare { get; }
 
     /// <summary>Requests of this connection whose replies have been written.</summary>
     public Spares<ClientRequest> SpareRequests { get; }
@@ -171,6 +175,7 @@ internal sealed class ClientConnection
             }
 
             await Services.Throttle.WaitAsync(takenBytes, ref unthrottledBytes);
+            await ProduceShare.WaitForTurnAsync();
         }
     }
 

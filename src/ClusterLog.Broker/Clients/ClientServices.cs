@@ -39,6 +39,9 @@ internal sealed class ClientServices
     /// <summary>Slows down the reading of connections that bring much.</summary>
     public required ReadThrottle Throttle { get; init; }
 
+    /// <summary>Has producers take turns once enough batches are under way.</summary>
+    public required ProduceWindow ProduceWindow { get; init; }
+
     /// <summary>Where batches come in.</summary>
     public required PayloadMemory Payloads { get; init; }
 

@@ -22,6 +22,7 @@ internal sealed class ProduceReply(ClientRequest request) : Reply(request), IPro
 
     private ProduceResponse _response;
     private int _bytes;
+    private ProduceWindow.Entry _inWindow;
     private TopicTraffic? _traffic;
 
     public int RecordCount { get; set; }
@@ -31,12 +32,15 @@ internal sealed class ProduceReply(ClientRequest request) : Reply(request), IPro
     /// <summary>Forgets what it has answered before.</summary>
     /// <param name="bytes">Of the batch that waits from now on.</param>
     /// <param name="traffic">Where what was acknowledged is counted.</param>
-    public void Begin(int bytes, TopicTraffic traffic) =>
+    public void Begin(int bytes, TopicTraffic traffic)
+    {
         (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false));
+        _inWindow = Request.Connection.ProduceShare.Enter(bytes);
+    }
 
     public void Succeed(long baseOffset, bool isDuplicate)
     {
-        Services.BytesWaiting.Give(_bytes);
+        EndWait();
         Services.Metrics.Produced(RecordCount, _bytes);
         _traffic!.Produced(RecordCount, _bytes);
         if (isDuplicate)
@@ -48,7 +52,11 @@ internal sealed class ProduceReply(ClientRequest request) : Reply(request), IPro
         Request.SucceedWith(this);
     }
 
-    public void Hold() => Request.Shelve();
+    public void Hold()
+    {
+        Request.Connection.ProduceShare.Leave(ref _inWindow);
+        Request.Shelve();
+    }
 
     public void Tell(ReportedBacklog backlog) => _response = _response with { Backlog = backlog };
 
@@ -60,18 +68,24 @@ internal sealed class ProduceReply(ClientRequest request) : Reply(request), IPro
 
     public void Fail(ErrorCode code, string message)
     {
-        Services.BytesWaiting.Give(_bytes);
+        EndWait();
         Request.Fail(code, message, RetryAfterMs(code));
     }
 
     public void Redirect(string message, ReplicaId leader, Term term)
     {
-        Services.BytesWaiting.Give(_bytes);
+        EndWait();
         Request.Fail(ErrorCode.NotLeader, message, leader: Services.HintOf(leader, term));
     }
 
     public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
         ResponseFrame.Write(output, scratch, Request.CorrelationId, _response);
+
+    private void EndWait()
+    {
+        Services.BytesWaiting.Give(_bytes);
+        Request.Connection.ProduceShare.Leave(ref _inWindow);
+    }
 
     private static int RetryAfterMs(ErrorCode code) => code switch
     {

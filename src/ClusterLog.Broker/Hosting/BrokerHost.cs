@@ -60,6 +60,9 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// <summary>Bytes of frames half received and of replies that clients have not taken.</summary>
     public long ClientBytesBuffered => _parts.Clients.BytesBuffered.Taken;
 
+    /// <summary>What its produce window counts now.</summary>
+    public long BytesInProduceWindow => _parts.Clients.ProduceWindow.Bytes;
+
     /// <summary>Bytes of committed entries that are in the WAL and not in segments yet.</summary>
     public long SegmentQueueBytes => _parts.Storage.Sum(static figures => figures.SegmentQueueBytes);
 

@@ -17,8 +17,8 @@ namespace ClusterLog.Broker.Hosting;
 /// <summary>The three listeners of a broker, in one Kestrel: clients and peers in our protocol, HTTP beside them.</summary>
 internal sealed class BrokerListeners : IAsyncDisposable
 {
-    /// <summary>What may wait in a connection's transport each way: a whole append request, a good part of a fetch.</summary>
-    private const int SocketBufferBytes = 1 << 20;
+    /// <summary>What is read of a connection that waits, beyond what it has looked at: the rest stays with the system and the sender.</summary>
+    private const int ReadAheadBytes = 2 * SocketBlockBytes;
 
     /// <summary>What one call to a socket reads or writes; more would be held by each client that sends half a frame.</summary>
     private const int SocketBlockBytes = 32 << 10;
@@ -62,8 +62,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(static sockets =>
         {
-            sockets.MaxReadBufferSize = SocketBufferBytes;
-            sockets.MaxWriteBufferSize = SocketBufferBytes;
+            sockets.MaxReadBufferSize = ReadAheadBytes;
             sockets.UnsafePreferInlineScheduling = true;
         });
 

@@ -28,6 +28,7 @@ internal static partial class BrokerOptionsValidator
         OptionRule.Number(
             "Limits.RequestsInFlightPerConnectionMax", o => o.Limits.RequestsInFlightPerConnectionMax, 1, 65_536),
         AtLeastAFrame("Limits.ConnectionBytesInFlightMax", o => o.Limits.ConnectionBytesInFlightMax, GiB),
+        OptionRule.Bytes("Limits.ProduceWindowBytes", o => o.Limits.ProduceWindowBytes, 64 * KiB, 64 * GiB),
         AtLeastAFrame("Limits.BytesWaitingMax", o => o.Limits.BytesWaitingMax, 64 * GiB),
         AtLeastAFrame("Limits.BytesBufferedMax", o => o.Limits.BytesBufferedMax, 64 * GiB),
         AtLeastAFrame("Limits.ReplyBytesBufferedMax", o => o.Limits.ReplyBytesBufferedMax, GiB),

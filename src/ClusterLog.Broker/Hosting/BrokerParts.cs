@@ -184,10 +184,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         var events = new PeerEvents();
         var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId);
         var throttle = new ReadThrottle(
-            () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time)
-        {
-            BytesPerPause = ReadThrottle.PeerBytesPerPause,
-        };
+            () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
         Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);
         Keys = NewKeyIndex(loggers);
         MessageIds = NewMessageIdArchive(logger);
@@ -263,6 +260,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Storage = Storage,
             Throttle = new ReadThrottle(
                 () => WritePressure.SlowsClients(Storage), ReadThrottle.ClientPauseMax, () => Metrics.ReadPaused("client"), Time),
+            ProduceWindow = new ProduceWindow(Options.Limits.ProduceWindowBytes, () => Metrics.ProducerWaits(), Time),
             Payloads = Payloads,
             Metrics = Metrics,
             BytesWaiting = new ByteBudget(Options.Limits.BytesWaitingMax),

@@ -42,6 +42,12 @@ internal sealed class LimitOptions
     public int ConnectionBytesInFlightMax { get; set; } = 32 << 20;
 
     /// <summary>
+    /// Bytes of batches that were accepted lately and are not answered, beyond which connections that bring much wait their turn; default 8 MiB;
+    /// 64 KiB to 64 GiB. In the time of one commit a broker takes about so much, and a batch from each connection.
+    /// </summary>
+    public long ProduceWindowBytes { get; set; } = 8L << 20;
+
+    /// <summary>
     /// Most bytes of produce requests accepted and not answered, of the whole broker; default 256 MiB;
     /// <see cref="FrameBytesMax"/> to 64 GiB. Full: TooManyRequests, to be tried again. A quarter of them may be of requests
     /// that are held until their partitions have room (overflow=hold); further ones are refused with QueueFull.

@@ -13,8 +13,8 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     /// <summary>A read of less never waits: it has heartbeats, answers or single records, and there was no more.</summary>
     public const int BytesMin = 16 << 10;
 
-    /// <summary>A peer is read so far from one wait to the next: its heartbeats are behind all that its socket holds.</summary>
-    public const int PeerBytesPerPause = 256 << 10;
+    /// <summary>A connection is read so far from one wait to the next: its heartbeats are behind all that its socket holds.</summary>
+    public const int BytesPerPause = 256 << 10;
 
     /// <summary>How often a connection that waits looks again.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(2);
@@ -23,10 +23,7 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     public static readonly TimeSpan PeerPauseMax = TimeSpan.FromMilliseconds(20);
 
     /// <summary>For a client, of which there may be many.</summary>
-    public static readonly TimeSpan ClientPauseMax = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>How far a connection is read at least from one wait to the next.</summary>
-    public int BytesPerPause { get; init; }
+    public static readonly TimeSpan ClientPauseMax = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Completes when a connection may read on. Never fails.</summary>
     /// <param name="takenBytes">What it has taken in with its last read.</param>

@@ -30,6 +30,7 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _connectionsAccepted;
     private readonly Counter<long> _connectionsClosed;
     private readonly Counter<long> _readsPaused;
+    private readonly Counter<long> _produceWaits;
     private readonly Counter<long> _elections;
     private readonly Counter<long> _leaderChanges;
     private readonly Counter<long> _rebalances;
@@ -62,6 +63,7 @@ internal sealed partial class BrokerMetrics : IDisposable
             "Connections that the broker closed for a reason, by reason.");
         _readsPaused = Counter(
             "reads.paused", "{read}", "Times that a connection waited before it was read on, since the disks were behind, by listener.");
+        _produceWaits = Counter("produce.waits", "{wait}", "Times that a connection waited for its turn, since the produce window was full.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
@@ -126,6 +128,9 @@ internal sealed partial class BrokerMetrics : IDisposable
 
     /// <param name="listener">"client" or "peer".</param>
     public void ReadPaused(string listener) => _readsPaused.Add(1, new KeyValuePair<string, object?>("listener", listener));
+
+    /// <summary>A connection has more than its share of a full produce window.</summary>
+    public void ProducerWaits() => _produceWaits.Add(1);
 
     /// <summary>A replica asks for votes, in one term after another.</summary>
     public void Campaigned() => _elections.Add(1);

@@ -36,6 +36,7 @@ public sealed class ReplyWriterTests
                 Peers = null!,
                 Storage = null!,
                 Throttle = null!,
+                ProduceWindow = null!,
                 Payloads = null!,
                 Metrics = null!,
                 BytesWaiting = null!,

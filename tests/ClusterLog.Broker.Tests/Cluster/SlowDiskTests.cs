@@ -8,17 +8,19 @@ namespace ClusterLog.Broker.Tests.Cluster;
 public sealed class SlowDiskTests
 {
     private const int Partitions = 24;
-    private const int Records = 2 * Partitions;
+    private const long Wide = 1L << 30;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(1, "client")]
-    [InlineData(3, "peer")]
-    public async Task Broker_WhoseDiskStandsStill_PausesThoseWhoBringMuch(int brokers, string listener)
+    [InlineData(1, "reads_paused_total{listener=\"client\"}", Wide, 2 * Partitions)]
+    [InlineData(3, "reads_paused_total{listener=\"peer\"}", Wide, 2 * Partitions)]
+    [InlineData(1, "produce_waits_total", 64 << 10, 2)] // too little for a disk to be behind
+    public async Task Broker_WhoseDiskStandsStill_PausesThoseWhoBringMuch(int brokers, string series, long windowBytes, int records)
     {
         using var moves = new ManualResetEventSlim(initialState: true);
-        await using var cluster = await TestCluster.StartAsync(brokers, Cancelled, diskLayer: disk => OfFirstBroker(disk, moves));
+        await using var cluster = await TestCluster.StartAsync(
+            brokers, Cancelled, options => options.Limits.ProduceWindowBytes = windowBytes, diskLayer: disk => OfFirstBroker(disk, moves));
         await using var client = cluster.CreateClient();
         await client.Admin.CreateTopicAsync("t", Partitions, brokers, cancellationToken: Cancelled);
 
@@ -30,10 +32,10 @@ public sealed class SlowDiskTests
         await Task.WhenAll(producers.Select(static producer => ProduceAsync(producer, Partitions, bytes: 1)));
 
         moves.Reset();
-        var producing = Task.WhenAll(producers.Select(static producer => ProduceAsync(producer, Records, bytes: 750_000)));
+        var producing = Task.WhenAll(producers.Select(producer => ProduceAsync(producer, records, bytes: 750_000)));
         try
         {
-            await WaitUntilPausedAsync(cluster[1], listener);
+            await WaitUntilPausedAsync(cluster[1], $"clusterlog_broker_{series}");
         }
         finally
         {
@@ -41,7 +43,8 @@ public sealed class SlowDiskTests
         }
 
         await producing;
-        Assert.All(producers, static producer => Assert.Equal(Partitions + Records, producer.GetStatistics().RecordsAcknowledged));
+        Assert.All(producers, producer => Assert.Equal(Partitions + records, producer.GetStatistics().RecordsAcknowledged));
+        Assert.Equal(0, cluster[1].BytesInProduceWindow);
     }
 
     private static IStorageDisk OfFirstBroker(IStorageDisk disk, ManualResetEventSlim moves) =>
@@ -60,13 +63,14 @@ public sealed class SlowDiskTests
         await producer.FlushAsync(Cancelled);
     }
 
-    private static async Task WaitUntilPausedAsync(BrokerHost broker, string listener)
+    private static async Task WaitUntilPausedAsync(BrokerHost broker, string series)
     {
         using var http = new HttpClient { BaseAddress = new Uri($"http://{broker.HttpEndPoint}") };
-        var series = $"clusterlog_broker_reads_paused_total{{listener=\"{listener}\"}}";
-        while (!(await http.GetStringAsync("/metrics", Cancelled)).Contains(series, StringComparison.Ordinal))
+        while (!(await http.GetStringAsync("/metrics", Cancelled)).Split('\n').Any(Counts))
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancelled);
         }
+
+        bool Counts(string line) => line.StartsWith(series, StringComparison.Ordinal) && line != $"{series} 0";
     }
 }

@@ -24,13 +24,12 @@ public sealed class ReadThrottleTests
     }
 
     [Fact]
-    public void Wait_OfAPeer_ComesOnceForSoManyBytes_AndASmallReadDoesNotUseItUp()
+    public void Wait_ComesOnceForSoManyBytes_AndASmallReadDoesNotUseItUp()
     {
         const int Large = ReadThrottle.BytesMin;
-        var throttle = new ReadThrottle(static () => true, ReadThrottle.Step, static () => { }, _time) { BytesPerPause = (2 * Large) + 1 };
-        int[] reads = [Large, Large, 1, Large, Large];
+        int[] reads = [Large, ReadThrottle.BytesPerPause - Large - 1, 1, Large, Large];
 
-        Assert.Equal([false, false, false, true, false], reads.Select(bytes => !throttle.WaitAsync(bytes, ref _unthrottled).IsCompleted).ToArray());
+        Assert.Equal([false, false, false, true, false], reads.Select(bytes => !_throttle.WaitAsync(bytes, ref _unthrottled).IsCompleted).ToArray());
     }
 
     [Theory]
@@ -38,7 +37,7 @@ public sealed class ReadThrottleTests
     [InlineData(int.MaxValue, StepsMax)]
     public async Task Wait_WithDisksThatAreBehind_LastsUntilTheyAreNotOrItsLimit(int stepsBehind, int expected)
     {
-        var (wait, steps) = (_throttle.WaitAsync(ReadThrottle.BytesMin, ref _unthrottled), 0);
+        var (wait, steps) = (_throttle.WaitAsync(ReadThrottle.BytesPerPause, ref _unthrottled), 0);
         while (!wait.IsCompleted)
         {
             if (_time.TimerCount > 0)

@@ -1,0 +1,83 @@
+namespace ClusterLog.Broker.Clients;
+
+/// <summary>
+/// The bytes of batches that a broker has accepted lately and not yet answered. More than a few of them make nothing faster, and take memory on each
+/// replica: so while the window is full, a connection that has more than its share in it is not read on (ADR 0035). Batches that have waited
+/// for long count no more: they wait for something other than their turn, such as a majority that is gone. Thread safe.
+/// </summary>
+/// <param name="bytesMax">With more it is full.</param>
+/// <param name="onWaiting">Told when a connection begins to wait.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvider time)
+{
+    /// <summary>What a connection may always have under way, and one batch beyond. Less than a batch of the usual size, so that it is one.</summary>
+    public const int ShareBytes = 192 << 10;
+
+    /// <summary>A batch counts for the rest of the period in which it has come, and for the next one.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
+
+    private readonly RecentBytes _all = new();
+    private readonly long _bytesMax = bytesMax;
+    private readonly Action _onWaiting = onWaiting;
+    private readonly TimeProvider _time = time;
+    private readonly long _startedAt = time.GetTimestamp();
+
+    /// <summary>What counts now.</summary>
+    public long Bytes => _all.In(Now);
+
+    private long Now => _time.GetElapsedTime(_startedAt).Ticks / Period.Ticks;
+
+    /// <summary>A batch in the window; the default for none.</summary>
+    public readonly record struct Entry(long Period, int Bytes);
+
+    /// <summary>One connection's part of a window.</summary>
+    public sealed class Share(ProduceWindow window)
+    {
+        private readonly RecentBytes _own = new();
+        private TaskCompletionSource? _left;
+
+        private bool MustWait => _own.In(window.Now) > ShareBytes && window.Bytes > window._bytesMax;
+
+        /// <summary>A batch is accepted, whether or not there is room.</summary>
+        public Entry Enter(int bytes)
+        {
+            var entry = new Entry(window.Now, bytes);
+            Add(entry.Period, bytes);
+            return entry;
+        }
+
+        /// <summary>It is answered, or will not be for long. Once more does nothing.</summary>
+        public void Leave(ref Entry entry)
+        {
+            Add(entry.Period, -entry.Bytes);
+            entry = default;
+            Interlocked.Exchange(ref _left, null)?.SetResult();
+        }
+
+        /// <summary>Completes when the connection may be read on: after a little over two periods at the latest. For its one reader; never fails.</summary>
+        public Task WaitForTurnAsync() => MustWait ? WaitAsync() : Task.CompletedTask;
+
+        private async Task WaitAsync()
+        {
+            window._onWaiting();
+            while (true)
+            {
+                // Before it looks, so that no answer is missed.
+                var left = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                Interlocked.Exchange(ref _left, left);
+                if (!MustWait)
+                {
+                    return;
+                }
+
+                await left.Task.WaitAsync(Period / 4, window._time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        private void Add(long period, long bytes)
+        {
+            _own.Add(period, bytes);
+            window._all.Add(period, bytes);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using ClusterLog.Broker.Clients;
+using ClusterLog.Testing;
+
+namespace ClusterLog.Broker.Tests.Clients;
+
+public sealed class ProduceWindowTests
+{
+    private const int Batch = ProduceWindow.ShareBytes + 1;
+    private const int HangsAfterMs = 60_000;
+
+    private readonly ManualTimeProvider _time = new();
+    private readonly ProduceWindow _window;
+    private readonly ProduceWindow.Share _mine;
+    private readonly ProduceWindow.Share _other;
+
+    public ProduceWindowTests()
+    {
+        _window = new ProduceWindow(4 * Batch, static () => { }, _time);
+        (_mine, _other) = (new(_window), new(_window));
+    }
+
+    [Theory]
+    [InlineData(4 * Batch, 0, false)]
+    [InlineData(Batch - 1, 100 * Batch, false)]
+    [InlineData(Batch, (3 * Batch) + 1, true)]
+    public void Connection_Waits_OnlyWithMoreThanItsShareOfAFullWindow(int mine, int others, bool waits)
+    {
+        _mine.Enter(mine);
+        _other.Enter(others);
+        Assert.Equal(waits, !_mine.WaitForTurnAsync().IsCompleted);
+    }
+
+    [Theory(Timeout = HangsAfterMs)]
+    [InlineData(0, 100 * Batch)] // it is within its share then
+    [InlineData(4 * Batch, 0)] // the window has room then
+    public async Task Wait_EndsWithAnAnswer(int moreOfMine, int others)
+    {
+        var entry = _mine.Enter(Batch);
+        _mine.Enter(moreOfMine);
+        _other.Enter(others);
+        _time.Advance(ProduceWindow.Period);
+        var wait = _mine.WaitForTurnAsync();
+        Assert.False(wait.IsCompleted);
+        _mine.Leave(ref entry);
+        await wait;
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Wait_ForABatchThatIsStuck_Ends_ThoughOthersKeepTheWindowFull()
+    {
+        _mine.Enter(Batch);
+        _time.Advance(ProduceWindow.Period);
+        _other.Enter(100 * Batch);
+        var wait = _mine.WaitForTurnAsync();
+        Assert.False(wait.IsCompleted);
+        _time.Advance(ProduceWindow.Period);
+        await wait;
+        Assert.Equal(100 * Batch, _window.Bytes);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Batch_MakesRoomOnce_WheneverItLeaves(int periods)
+    {
+        var entry = _mine.Enter(Batch);
+        _time.Advance(periods * ProduceWindow.Period);
+        _other.Enter(1);
+        Assert.Equal(periods < 2 ? Batch + 1 : 1, _window.Bytes);
+        _mine.Leave(ref entry);
+        _mine.Leave(ref entry);
+        Assert.Equal(1, _window.Bytes);
+    }
+}
