@@ -169,13 +169,15 @@ internal sealed class ClientConnection
 
             var (takenBytes, partialBytes) = (read.Buffer.Length - buffer.Length, buffer.Length);
             input.AdvanceTo(buffer.Start, buffer.End);
+
+            // Between frames, before the time of the next one counts.
+            await (takenBytes > 0 ? ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;
             }
 
             await Services.Throttle.WaitAsync(takenBytes, ref unthrottledBytes);
-            await ProduceShare.WaitForTurnAsync();
         }
     }
 

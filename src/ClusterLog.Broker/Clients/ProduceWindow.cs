@@ -16,6 +16,12 @@ internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvide
     /// <summary>A batch counts for the rest of the period in which it has come, and for the next one.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// A batch that has waited for so many periods, or twice as many, is stuck. Its connection waits no more: a wait for each batch that follows it
+    /// there would keep its heartbeats back for too long.
+    /// </summary>
+    public const int StuckPeriods = 10;
+
     private readonly RecentBytes _all = new();
     private readonly long _bytesMax = bytesMax;
     private readonly Action _onWaiting = onWaiting;
@@ -34,9 +40,14 @@ internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvide
     public sealed class Share(ProduceWindow window)
     {
         private readonly RecentBytes _own = new();
+        private readonly RecentBytes _notStuck = new();
+        private long _unanswered;
         private TaskCompletionSource? _left;
 
-        private bool MustWait => _own.In(window.Now) > ShareBytes && window.Bytes > window._bytesMax;
+        private bool MustWait => _own.In(window.Now) > ShareBytes && window.Bytes > window._bytesMax && !HasStuckBatch;
+
+        // In this order: only the reader adds, so an answer in between cannot make it true.
+        private bool HasStuckBatch => _notStuck.In(window.Now / StuckPeriods) < Interlocked.Read(ref _unanswered);
 
         /// <summary>A batch is accepted, whether or not there is room.</summary>
         public Entry Enter(int bytes)
@@ -76,6 +87,8 @@ internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvide
 
         private void Add(long period, long bytes)
         {
+            Interlocked.Add(ref _unanswered, bytes);
+            _notStuck.Add(period / StuckPeriods, bytes);
             _own.Add(period, bytes);
             window._all.Add(period, bytes);
         }

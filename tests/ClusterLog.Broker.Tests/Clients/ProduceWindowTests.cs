@@ -58,6 +58,17 @@ public sealed class ProduceWindowTests
         Assert.Equal(100 * Batch, _window.Bytes);
     }
 
+    [Fact]
+    public void Connection_WithABatchThatIsStuckForLong_WaitsNoMore_UntilThatIsAnswered()
+    {
+        var stuck = _mine.Enter(1);
+        _time.Advance(2 * ProduceWindow.StuckPeriods * ProduceWindow.Period);
+        _mine.Enter(100 * Batch);
+        Assert.True(_mine.WaitForTurnAsync().IsCompleted);
+        _mine.Leave(ref stuck);
+        Assert.False(_mine.WaitForTurnAsync().IsCompleted);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

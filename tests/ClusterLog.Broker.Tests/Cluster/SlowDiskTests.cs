@@ -8,6 +8,7 @@ namespace ClusterLog.Broker.Tests.Cluster;
 public sealed class SlowDiskTests
 {
     private const int Partitions = 24;
+    private const int RecordBytes = 750_000;
     private const long Wide = 1L << 30;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -32,10 +33,11 @@ public sealed class SlowDiskTests
         await Task.WhenAll(producers.Select(static producer => ProduceAsync(producer, Partitions, bytes: 1)));
 
         moves.Reset();
-        var producing = Task.WhenAll(producers.Select(producer => ProduceAsync(producer, records, bytes: 750_000)));
+        var producing = Task.WhenAll(producers.Select(producer => ProduceAsync(producer, records, RecordBytes)));
         try
         {
             await WaitUntilPausedAsync(cluster[1], $"clusterlog_broker_{series}");
+            Assert.InRange(cluster[1].BytesInProduceWindow, 0, windowBytes + (producers.Length * RecordBytes));
         }
         finally
         {

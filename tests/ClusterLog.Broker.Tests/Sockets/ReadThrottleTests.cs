@@ -19,7 +19,7 @@ public sealed class ReadThrottleTests
     [InlineData(false, 1 << 20)]
     public void Wait_AfterASmallReadOrWithDisksThatKeepUp_IsOverAtOnce(bool isBehind, int bytes)
     {
-        _isBehind = isBehind;
+        (_isBehind, _unthrottled) = (isBehind, ReadThrottle.BytesPerPause);
         Assert.True(_throttle.WaitAsync(bytes, ref _unthrottled).IsCompletedSuccessfully);
     }
 
