@@ -44,7 +44,10 @@ internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvide
         private long _unanswered;
         private TaskCompletionSource? _left;
 
-        private bool MustWait => _own.In(window.Now) > ShareBytes && window.Bytes > window._bytesMax && !HasStuckBatch;
+        // Its own bytes fill the window only beyond a window's worth: a producer that is alone needs more under way than each of many.
+        private bool MustWait => _own.In(window.Now) is > ShareBytes and var own
+            && window.Bytes - Math.Min(own, window._bytesMax) > window._bytesMax
+            && !HasStuckBatch;
 
         // In this order: only the reader adds, so an answer in between cannot make it true.
         private bool HasStuckBatch => _notStuck.In(window.Now / StuckPeriods) < Interlocked.Read(ref _unanswered);

@@ -20,9 +20,11 @@ public sealed class ProduceWindowTests
     }
 
     [Theory]
-    [InlineData(4 * Batch, 0, false)]
+    [InlineData(8 * Batch, 0, false)]
+    [InlineData((8 * Batch) + 1, 0, true)]
     [InlineData(Batch - 1, 100 * Batch, false)]
-    [InlineData(Batch, (3 * Batch) + 1, true)]
+    [InlineData(Batch, 4 * Batch, false)]
+    [InlineData(Batch, (4 * Batch) + 1, true)]
     public void Connection_Waits_OnlyWithMoreThanItsShareOfAFullWindow(int mine, int others, bool waits)
     {
         _mine.Enter(mine);
@@ -32,7 +34,7 @@ public sealed class ProduceWindowTests
 
     [Theory(Timeout = HangsAfterMs)]
     [InlineData(0, 100 * Batch)] // it is within its share then
-    [InlineData(4 * Batch, 0)] // the window has room then
+    [InlineData(8 * Batch, 0)] // the window has room then
     public async Task Wait_EndsWithAnAnswer(int moreOfMine, int others)
     {
         var entry = _mine.Enter(Batch);
