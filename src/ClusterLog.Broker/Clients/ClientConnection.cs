@@ -55,7 +55,7 @@ internal sealed class ClientConnection
     public ReplyWriter Replies { get; }
 
     /// <summary>Its batches among those of all connections.</summary>
-    public ProduceWindow.Share ProduceShare { get; }
+    public ProduceShare ProduceShare { get; }
 
     /// <summary>Requests of this connection whose replies have been written.</summary>
     public Spares<ClientRequest> SpareRequests { get; }

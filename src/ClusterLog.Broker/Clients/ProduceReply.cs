@@ -22,7 +22,7 @@ internal sealed class ProduceReply(ClientRequest request) : Reply(request), IPro
 
     private ProduceResponse _response;
     private int _bytes;
-    private ProduceWindow.Entry _inWindow;
+    private ProduceShare.Entry _inWindow;
     private TopicTraffic? _traffic;
 
     public int RecordCount { get; set; }

@@ -1,17 +1,19 @@
 using ClusterLog.Broker.Clients;
+using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
 public sealed class ProduceWindowTests
 {
-    private const int Batch = ProduceWindow.ShareBytes + 1;
+    private const int Batch = ProduceShare.OwnBytes + 1;
     private const int HangsAfterMs = 60_000;
 
     private readonly ManualTimeProvider _time = new();
     private readonly ProduceWindow _window;
-    private readonly ProduceWindow.Share _mine;
-    private readonly ProduceWindow.Share _other;
+    private readonly ProduceShare _mine;
+    private readonly ProduceShare _other;
 
     public ProduceWindowTests()
     {
@@ -64,7 +66,7 @@ public sealed class ProduceWindowTests
     public void Connection_WithABatchThatIsStuckForLong_WaitsNoMore_UntilThatIsAnswered()
     {
         var stuck = _mine.Enter(1);
-        _time.Advance(2 * ProduceWindow.StuckPeriods * ProduceWindow.Period);
+        _time.Advance(2 * ProduceShare.StuckPeriods * ProduceWindow.Period);
         _mine.Enter(100 * Batch);
         Assert.True(_mine.WaitForTurnAsync().IsCompleted);
         _mine.Leave(ref stuck);
@@ -85,5 +87,23 @@ public sealed class ProduceWindowTests
         _mine.Leave(ref entry);
         _mine.Leave(ref entry);
         Assert.Equal(1, _window.Bytes);
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Batch_ThatIsHeldForAFullTopic_LeavesTheWindow()
+    {
+        var cancelled = TestContext.Current.CancellationToken;
+        await using var cluster = await TestCluster.StartAsync(1, cancelled, static options => options.Shards = 1);
+        await using var client = await cluster.OpenRawAsync(1, cancelled);
+        await client.AskAsync<CreateTopicRequest, CreateTopicResponse>(
+            new("t", Partitions: 2, Replicas: 1, HangsAfterMs) { Config = [new("depth.records", "1"), new("overflow", "hold")] });
+        await cluster.LeaderOfAsync("t", 0, cancelled);
+        await cluster.LeaderOfAsync("t", 1, cancelled);
+        await client.ProduceAsync("t", 0, RawFrames.Batch("fills it"));
+
+        // The one shard has seen the first of them when it answers the second.
+        await client.SendAsync(100, RawFrames.Produce("t", 0, RawFrames.Batch("is held")));
+        await client.ProduceAsync("t", 1, RawFrames.Batch("passes"));
+        Assert.Equal(0, cluster[1].BytesInProduceWindow);
     }
 }
