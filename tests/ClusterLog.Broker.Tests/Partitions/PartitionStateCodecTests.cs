@@ -25,6 +25,16 @@ public sealed class PartitionStateCodecTests
         AssertSame(Golden(), PartitionStateCodec.Decode(bytes));
     }
 
+    [Fact]
+    public void Encode_OfABatchWithSkippedRecords_GivesItAFourthField()
+    {
+        var state = Golden();
+        state.Producers.Append(300, 0, new AppendedBatch(2, 9, 300, SkippedCount: 9));
+        var bytes = PartitionStateCodec.Encode(state);
+        Assert.Contains("93" + "0101cd012b" + "94" + "0209cd012c" + "09", Convert.ToHexStringLower(bytes.Span), StringComparison.Ordinal);
+        AssertSame(state, PartitionStateCodec.Decode(bytes));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
