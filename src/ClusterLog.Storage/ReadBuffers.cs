@@ -1,20 +1,20 @@
-using System.Buffers;
+using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Storage;
 
 /// <summary>
 /// The memory of what was read for one answer: pooled buffers of reads from segments, and shares of what is in memory.
-/// Whoever gives it to a read owns the payloads that come back: they live until it is disposed, or for as long as the process
-/// where nobody does that. One thread at a time.
+/// Whoever gives it to a read owns the payloads that come back: they live until it is disposed, which he must do, since
+/// the pool counts them as used so long. One thread at a time.
 /// </summary>
-internal sealed class ReadBuffers : IDisposable
+internal sealed class ReadBuffers(ReadMemory pool) : IDisposable
 {
     private readonly List<byte[]> _rented = [];
     private readonly List<IDisposable> _kept = [];
 
     public byte[] Rent(int bytes)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(bytes);
+        var buffer = pool.Rent(bytes);
         _rented.Add(buffer);
         return buffer;
     }
@@ -34,7 +34,7 @@ internal sealed class ReadBuffers : IDisposable
         _kept.Clear();
         foreach (var buffer in _rented)
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            pool.Return(buffer);
         }
 
         _rented.Clear();

@@ -75,7 +75,7 @@ public sealed class ReadingTests
             Entries.AssertSame(entries.Skip(at).Take(found.Count), found);
 
             var offset = random.NextInt64(entries[^1].NextOffset);
-            using var buffers = new ReadBuffers();
+            using var buffers = new ReadBuffers(new());
             found.Clear();
             if (!log.TryReadFrom(offset, end, 1, found))
             {

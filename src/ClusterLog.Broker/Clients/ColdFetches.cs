@@ -1,17 +1,31 @@
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Clients;
 
 /// <summary>Reads of segments for clients, on pool threads, a few at a time; the others wait in line.</summary>
-internal sealed class ColdFetches(ShardSet shards) : IDisposable
+internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposable
 {
     /// <summary>Most reads under way at a time: enough to keep a disk busy, too few to occupy the pool.</summary>
     public const int ReadsMax = 8;
 
+    /// <summary>While answers hold more than this of what was read, further ones are shorter.</summary>
+    public const long CrowdedBytes = 16 << 20;
+
     private readonly SemaphoreSlim _places = new(ReadsMax);
+
+    /// <summary>Whether answers that are being made or sent hold much of what was read.</summary>
+    public bool IsCrowded => pool.UsedBytes > CrowdedBytes;
+
+    /// <summary>Reads for work queues.</summary>
+    public LeaseReader Leases => field ??= new(shards, pool, ReadAsync);
+
+    /// <inheritdoc cref="LeaseReader.NewBuffers"/>
+    public ReadBuffers NewBuffers() => new(pool);
 
     /// <summary>Reads, and stops the partition's replica here if what it reads is damaged.</summary>
     /// <exception cref="BrokerException">StorageFailed: the log here is damaged; another replica will lead.</exception>

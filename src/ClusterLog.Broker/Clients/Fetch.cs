@@ -22,6 +22,9 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     /// <summary>About what one without places takes.</summary>
     private const int EmptyBytes = 1 << 10;
 
+    /// <summary>While many read from disk, an answer with so much reads no further partition: each of them costs one read's memory.</summary>
+    private const int CrowdedAnswerBytes = 512 << 10;
+
     private readonly ClientServices _services;
     private readonly SizedSpares<Fetch> _spares;
     private readonly FetchWaiter _waiter;
@@ -29,7 +32,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     private readonly HashSet<(string, int)> _seen = [];
     private readonly List<FetchPlace> _places = [];
     private readonly FetchAnswer _answer = new();
-    private readonly ReadBuffers _coldMemory = new();
+    private readonly ReadBuffers _coldMemory;
     private ClientRequest? _request;
     private Step _step;
     private int _minBytes;
@@ -42,6 +45,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     {
         _services = services;
         _spares = spares;
+        _coldMemory = services.ColdFetches.NewBuffers();
         _waiter = new FetchWaiter(services.Time);
     }
 
@@ -82,6 +86,8 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         }
         catch (Exception exception)
         {
+            // No read is under way, and shards never touch these.
+            _coldMemory.Dispose();
             _waiter.End();
             request.FailWith(exception);
         }
@@ -183,6 +189,11 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         while (_answer.Count < _wanted.Count)
         {
             var place = _places[_answer.Count];
+            if (place.IsCold && _answer.Bytes >= CrowdedAnswerBytes && _services.ColdFetches.IsCrowded)
+            {
+                _answer.Close();
+            }
+
             if (place.IsCold && _answer.BytesLeft > 0)
             {
                 // The request's place in its connection's window stands for the task.

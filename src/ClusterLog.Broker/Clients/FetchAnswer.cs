@@ -52,6 +52,9 @@ internal sealed class FetchAnswer : Reply
         HasError |= partition.Error != ErrorCode.None;
     }
 
+    /// <summary>It is full: further partitions get no batches.</summary>
+    public void Close() => _bytesLeft = 0;
+
     /// <summary>It goes out: counts its records and its errors.</summary>
     public void Report(ClientServices services)
     {

@@ -2,7 +2,6 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
-using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -12,7 +11,7 @@ internal sealed class PeekHandler(ClientServices services)
     /// <summary>The most records of one answer; who asks for more gets these.</summary>
     private const int RecordsMax = 1_000;
 
-    private readonly LeaseReader _reader = new(services.Shards, services.ColdFetches.ReadAsync);
+    private readonly LeaseReader _reader = services.ColdFetches.Leases;
 
     public async Task HandleAsync(ClientRequest request, PeekRequest body)
     {
@@ -29,7 +28,7 @@ internal sealed class PeekHandler(ClientServices services)
         request.Weigh(bytesMax);
         var runs = await LookAsync(request, found, body.State, Math.Min(body.MaxRecords, RecordsMax));
         var leases = runs.OrderBy(static run => run.First).Select(static run => new QueueLease(run.First, (int)run.Count, 0, 0, 0));
-        var memory = new ReadBuffers();
+        var memory = _reader.NewBuffers();
         var isHeld = false;
         try
         {

@@ -5,7 +5,6 @@ using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -26,7 +25,7 @@ internal sealed class ReceiveHandler(ClientServices services)
 
     private static readonly ReceiveResponse Nothing = new(string.Empty, -1, 0, [], []);
 
-    private readonly LeaseReader _reader = new(services.Shards, services.ColdFetches.ReadAsync);
+    private readonly LeaseReader _reader = services.ColdFetches.Leases;
 
     public async Task HandleAsync(ClientRequest request, ReceiveRequest body)
     {
@@ -173,7 +172,7 @@ internal sealed class ReceiveHandler(ClientServices services)
     private async Task<bool> TryGiveAsync(
         ClientRequest request, ReceiveRequest body, SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
     {
-        var memory = new ReadBuffers();
+        var memory = _reader.NewBuffers();
         var (isGiven, unread) = (false, leases);
         try
         {

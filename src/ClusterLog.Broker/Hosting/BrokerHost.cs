@@ -60,6 +60,9 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// <summary>Bytes of frames half received and of replies that clients have not taken.</summary>
     public long ClientBytesBuffered => _parts.Clients.BytesBuffered.Taken;
 
+    /// <summary>What segments are read into.</summary>
+    public ReadMemory ReadMemory => _parts.Reads;
+
     /// <summary>What its produce window counts now.</summary>
     public long BytesInProduceWindow => _parts.Clients.ProduceWindow.Bytes;
 

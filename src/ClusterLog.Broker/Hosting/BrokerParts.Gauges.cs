@@ -32,14 +32,6 @@ internal sealed partial class BrokerParts
         }
     }
 
-    private MemoryGauge[] ReadMemory() =>
-    [
-        new("payloads", Payloads.UsedBytes),
-        new("payloads_free", Payloads.FreeBytes),
-        new("clients", Clients.BytesBuffered.Taken),
-        new("peers", Mesh.Status.Sum(static peer => peer.OutboundBytes)),
-    ];
-
     private BrokerGauges ReadGauges()
     {
         var replicas = Health.Replicas;
@@ -68,7 +60,7 @@ internal sealed partial class BrokerParts
             SegmentWrites = Storage.Sum(static figures => figures.SegmentWrites),
             SegmentSyncSeconds = Storage.Engines.Sum(static engine => engine.Counters.SegmentSyncSeconds),
             TailBytes = Storage.Sum(static figures => figures.TailBytes),
-            Memory = ReadMemory(),
+            Memory = GaugeMemory(),
             PayloadBytesLost = Payloads.LostBytes,
             ScrubbedBytes = Storage.Sum(static figures => figures.ScrubbedBytes),
             DamageFound = Storage.Sum(static figures => figures.DamageFound),

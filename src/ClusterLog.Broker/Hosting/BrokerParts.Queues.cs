@@ -49,7 +49,7 @@ internal sealed partial class BrokerParts
 
     private void OnDueSoon(GroupId group, LogIndex subscription) => Clients.ReadAhead.OnDueSoon(group, subscription);
 
-    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, new LeaseReader(Shards, coldFetches.ReadAsync), Time);
+    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
 
     private MessageIdArchive NewMessageIdArchive(ILogger logger) => new(
         Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger);
@@ -57,7 +57,7 @@ internal sealed partial class BrokerParts
     /// <summary>Once clients are there, and before peers may ask.</summary>
     private void CreateQueues(ILoggerFactory loggers)
     {
-        var reader = new LeaseReader(Shards, Clients.ColdFetches.ReadAsync);
+        var reader = Clients.ColdFetches.Leases;
         var home = Storage.Engines[0];
         var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger<Timetables>());
         timetables.Start();

@@ -22,9 +22,6 @@ namespace ClusterLog.Broker.Hosting;
 /// </summary>
 internal sealed partial class BrokerParts : IAsyncDisposable
 {
-    /// <summary>Memory for payloads that was not needed for so long goes back to the system.</summary>
-    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(1);
-
     private readonly ServiceProvider _meters = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly CancellationTokenSource _stopping = new();
     private Task _registering = Task.CompletedTask;
@@ -111,7 +108,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Moves.Start();
             parts.Keeper.Start();
             parts.Finder.Start();
-            parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Payloads.Trim(), null, TrimInterval, TrimInterval);
+            parts._trimming = Beat.Of(time).CreateTimer(_ => parts.TrimMemory(), null, TrimInterval, TrimInterval);
             parts._registering = Task.Run(() => parts.JoinAsync(loggers), CancellationToken.None);
             return parts;
         }
@@ -247,7 +244,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     private void CreateClients(ILogger logger)
     {
-        var coldFetches = new ColdFetches(Shards);
+        var coldFetches = new ColdFetches(Shards, Reads);
         Clients = new ClientServices
         {
             Options = Options,

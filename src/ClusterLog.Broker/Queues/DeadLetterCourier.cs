@@ -7,7 +7,6 @@ using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Queues;
@@ -139,7 +138,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
 
     private async Task<Memory<byte>?> BuildAsync(DeadRecord dead)
     {
-        using var memory = new ReadBuffers();
+        using var memory = _reader.NewBuffers();
         var offset = dead.Run.First;
         var read = await _reader.ReadAsync(dead.Partition, [new QueueLease(offset, 1, 0, 0, 0)], 1, memory);
         return read.Batches.Count > 0 ? Build(dead, read.Batches[0].First, _time.GetUtcNow().ToUnixTimeMilliseconds()) : null;

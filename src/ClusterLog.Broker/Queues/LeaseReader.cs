@@ -5,20 +5,25 @@ using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Queues;
 
 /// <summary>Reads the records of leases, as a fetch does: from memory, or from segments off the shard. Safe to use from any thread.</summary>
 /// <param name="shards">The way to the partitions.</param>
+/// <param name="pool">What segments are read into.</param>
 /// <param name="readCold">Runs a read from disk.</param>
 internal sealed class LeaseReader(
-    IShards shards, Func<PartitionInfo, Func<IReadOnlyList<LogEntry>>, Task<IReadOnlyList<LogEntry>>> readCold)
+    IShards shards, ReadMemory pool, Func<PartitionInfo, Func<IReadOnlyList<LogEntry>>, Task<IReadOnlyList<LogEntry>>> readCold)
 {
     /// <summary>
     /// What is read at a time for each record that follows the one before. Where they are scattered, each read would else bring
     /// as much as there is room for, and nearly all of it for nothing.
     /// </summary>
     private const int BytesPerRecord = 1 << 10;
+
+    /// <summary>To be given to reads, and disposed when what they have brought is not needed any more.</summary>
+    public ReadBuffers NewBuffers() => new(pool);
 
     /// <summary>Reads as many of the leased records as have room, and at least the first.</summary>
     /// <param name="partition">It must be led here.</param>
@@ -39,7 +44,7 @@ internal sealed class LeaseReader(
             }
 
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
-            var part = new ReadBuffers();
+            var part = NewBuffers();
             memory.Keep(part);
             var (start, entries) = await ReadFromAsync(partition, offset, bytes, part);
 

@@ -28,20 +28,14 @@ internal sealed class PayloadMemory
     // The one that came back first is used first: should anyone still read it, that is seen the sooner by poison.
     private readonly Queue<PayloadBlock> _free = new();
 
-    // Those beyond what is kept, until they are trimmed. The collector must not have them before: it would keep their pages.
-    private readonly List<PayloadBlock> _surplus = [];
-
-    // Those of which the system has the pages back: used again until the collector has them.
-    private readonly List<WeakReference<PayloadBlock>> _released = [];
+    // Those beyond what is kept.
+    private readonly SurplusBlocks<PayloadBlock> _surplus = new(static block => block.ReleasePages());
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
     private PayloadBlock? _open;
     private long _openedAt;
     private int _filled;
-
-    // So many of the first surplus blocks were not needed since the last trim.
-    private int _unneeded;
     private long _blocksInUse;
     private long _blocksLost;
 
@@ -108,32 +102,9 @@ internal sealed class PayloadMemory
         return GC.AllocateUninitializedArray<byte>(bytes);
     }
 
-    /// <summary>
-    /// Gives the system the pages of surplus blocks that were not needed since the last call. The collector would do so only at a full
-    /// collection, which a broker that makes little garbage hardly ever has. To be called now and then.
-    /// </summary>
+    /// <summary>Gives the system the pages of surplus blocks that were not needed since the last call. To be called now and then.</summary>
     /// <returns>Their bytes.</returns>
-    public long Trim()
-    {
-        List<PayloadBlock> blocks;
-        lock (_gate)
-        {
-            blocks = _surplus[.._unneeded];
-            _surplus.RemoveRange(0, _unneeded);
-            _unneeded = _surplus.Count;
-        }
-
-        foreach (var block in blocks)
-        {
-            block.ReleasePages();
-            lock (_gate)
-            {
-                _released.Add(new(block));
-            }
-        }
-
-        return (long)blocks.Count * BlockBytes;
-    }
+    public long Trim() => (long)_surplus.Trim() * BlockBytes;
 
     /// <summary>All slices of a block have ended, and no more are cut from it. Whoever calls has it for himself.</summary>
     internal void Return(PayloadBlock block)
@@ -176,7 +147,7 @@ internal sealed class PayloadMemory
                 return false;
             }
 
-            block = TakeReleased() ?? new PayloadBlock(this);
+            block = _surplus.TakeReleased() ?? new PayloadBlock(this);
         }
         else if (_poisons && block.Bytes.AsSpan().IndexOfAnyExcept(Poison) is >= 0 and var position)
         {
@@ -195,27 +166,5 @@ internal sealed class PayloadMemory
         return true;
     }
 
-    private PayloadBlock? TakeFree()
-    {
-        if (!_free.TryDequeue(out var block) && _surplus.Count > 0)
-        {
-            block = _surplus[^1];
-            _surplus.RemoveAt(_surplus.Count - 1);
-            _unneeded = Math.Min(_unneeded, _surplus.Count);
-        }
-
-        return block;
-    }
-
-    private PayloadBlock? TakeReleased()
-    {
-        PayloadBlock? block = null;
-        while (block is null && _released.Count > 0)
-        {
-            _released[^1].TryGetTarget(out block);
-            _released.RemoveAt(_released.Count - 1);
-        }
-
-        return block;
-    }
+    private PayloadBlock? TakeFree() => _free.TryDequeue(out var block) ? block : _surplus.TakeResident();
 }

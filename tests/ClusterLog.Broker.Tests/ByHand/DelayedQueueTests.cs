@@ -6,7 +6,6 @@ using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Tests.Clients;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 
@@ -33,7 +32,7 @@ public sealed class DelayedQueueTests : IDisposable
         }
 
         _cluster.TickUntil(() => _cluster.AwaitLeader(_info.Group).Id == 1);
-        _reader = new LeaseReader(Leader, static (_, read) => Task.FromResult(read()));
+        _reader = new LeaseReader(Leader, new(), static (_, read) => Task.FromResult(read()));
     }
 
     private HandBroker Leader => _cluster[1];
@@ -188,7 +187,7 @@ public sealed class DelayedQueueTests : IDisposable
     /// <summary>Reads the records of leases, which must be the right ones, and tells how often the log was asked for that.</summary>
     private int FetchesFor(List<QueueLease> leases, BatchExcerpts? ahead)
     {
-        using var memory = new ReadBuffers();
+        using var memory = _reader.NewBuffers();
         var before = Leader.Fetches;
         Task<LeaseRead> reading = null!;
         _post.Begin(() => reading = _reader.ReadAsync(_info, leases, 1 << 20, memory, ahead));

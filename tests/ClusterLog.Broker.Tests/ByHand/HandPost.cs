@@ -28,7 +28,7 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
     public LetterBox Open(HandBroker broker)
     {
         var box = _boxes[broker.Id] = new LetterBox(broker, () => metadata, static _ => null, 1 << 20, cluster.Time);
-        var reader = new LeaseReader(broker, static (_, read) => Task.FromResult(read()));
+        var reader = new LeaseReader(broker, new(), static (_, read) => Task.FromResult(read()));
         var timetables = new Timetables(broker.Storage.Disk, () => HasRoom, NullLogger.Instance);
         timetables.Start();
         var sorter = new QueueSorter(broker, reader, timetables, cluster.Time, NullLogger.Instance);

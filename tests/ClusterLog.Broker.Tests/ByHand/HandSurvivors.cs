@@ -8,7 +8,6 @@ using ClusterLog.Broker.Tests.Clients;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Segments;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -116,10 +115,10 @@ internal sealed class HandSurvivors : IDisposable
 
         QueueLease[] each =
             [.. leases.SelectMany(lease => Offsets(lease.First, lease.First + lease.Count).Select(at => lease with { First = at, Count = 1 }))];
-        var reader = new LeaseReader(Cluster[Leader], static (_, read) => Task.FromResult(read()));
+        var reader = new LeaseReader(Cluster[Leader], new(), static (_, read) => Task.FromResult(read()));
         Run(async () =>
         {
-            using var memory = new ReadBuffers();
+            using var memory = reader.NewBuffers();
             var read = await reader.ReadAsync(Info, leases, 1 << 20, memory);
             var values = RawFrames.Records(read.Batches).ToDictionary(record => record.Offset, record => record.Value);
             Assert.All(each, lease => Assert.Equal(ValueAt(lease.First), values[lease.First]));

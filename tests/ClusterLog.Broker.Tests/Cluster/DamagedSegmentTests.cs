@@ -43,6 +43,7 @@ public sealed class DamagedSegmentTests
         // The broker goes on, and its replica has everything again: with another broker gone it makes the majority.
         await WaitUntilRepairedAsync((ShardSet)cluster[leader].Shards);
         Assert.False(cluster[leader].Failure.IsCompleted);
+        Assert.Equal(0, cluster[leader].ReadMemory.UsedBytes);
         var other = cluster.Ids.First(id => id != leader);
         await cluster.StopBrokerAsync(other, abruptly: true);
         Assert.Equal(Enumerable.Range(0, 100).Select(i => $"value {i:D4}"), await ReadAsync(client));

@@ -86,7 +86,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Repairer = new ReplicaRepairer(MetadataService, Directories.DirectoryId, Time, loggers);
         Reports = new AssignmentReports(Metadata, MetadataService, Time, loggers);
         var keeper = NewHorizonKeeper(loggers);
-        Leases = new LeaseReader(this, ReadColdAsync);
+        Leases = new LeaseReader(this, new(), ReadColdAsync);
         (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Time));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);

@@ -8,7 +8,6 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
 
 namespace ClusterLog.Simulation.Workload;
 
@@ -113,7 +112,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
     private async Task<bool> TryGiveAsync(
         BrokerLife life, ClientCall call, PartitionInfo partition, SubscriptionInfo subscription, IReadOnlyList<QueueLease> leases)
     {
-        var memory = new ReadBuffers();
+        var memory = life.Leases.NewBuffers();
         var unread = leases;
         try
         {

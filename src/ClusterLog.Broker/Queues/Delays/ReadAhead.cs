@@ -3,7 +3,6 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues.Sorting;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Queues.Delays;
 
@@ -102,7 +101,7 @@ internal sealed class ReadAhead : IAsyncDisposable
     /// <summary>The excerpt of the batch of one of the records; null where that is deleted, or cannot be read here.</summary>
     private async Task<BatchExcerpt?> TryCutAsync(PartitionInfo partition, List<SortedRecord> records, int next)
     {
-        using var memory = new ReadBuffers();
+        using var memory = _reader.NewBuffers();
         var offset = records[next].Offset;
         try
         {

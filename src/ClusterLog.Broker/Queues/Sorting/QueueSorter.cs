@@ -3,7 +3,6 @@ using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Queues.Sorting;
@@ -122,7 +121,7 @@ internal sealed class QueueSorter : IAsyncDisposable
 
     private async Task<SortRead> ReadAsync(SortTask task, bool isRetry)
     {
-        using var memory = new ReadBuffers();
+        using var memory = _reader.NewBuffers();
         using var sorter = new RecordSorter(task);
         if (sorter.FindPlain(recordsMin: 1 + (_readBytes / SmallRecordBytes)) is { } plain)
         {
