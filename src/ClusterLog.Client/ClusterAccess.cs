@@ -44,18 +44,18 @@ internal sealed class ClusterAccess : IAsyncDisposable
 
     /// <summary>Asks one broker once.</summary>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(
-        BrokerAddress broker, TRequest request, CancellationToken cancellationToken)
+        BrokerAddress broker, TRequest request, CancellationToken cancellationToken, Lane lane = Lane.Main)
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
-        var connection = await Connections.GetAsync(broker).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await Connections.GetAsync(broker, lane).WaitAsync(cancellationToken).ConfigureAwait(false);
         return await connection.SendAsync<TRequest, TResponse>(request, Options.RequestTimeout, cancellationToken)
             .ConfigureAwait(false);
     }
 
     /// <summary>Asks one broker after another until one does not fail with a transient error; each once.</summary>
     public async Task<TResponse> CallAnyOnceAsync<TRequest, TResponse>(
-        TRequest request, CancellationToken cancellationToken)
+        TRequest request, CancellationToken cancellationToken, Lane lane = Lane.Main)
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
@@ -64,7 +64,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
         {
             try
             {
-                return await CallAsync<TRequest, TResponse>(broker, request, cancellationToken).ConfigureAwait(false);
+                return await CallAsync<TRequest, TResponse>(broker, request, cancellationToken, lane).ConfigureAwait(false);
             }
             catch (ClusterLogException error) when (error.IsTransient && !error.IsOutcomeUnknown)
             {

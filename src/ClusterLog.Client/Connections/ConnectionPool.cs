@@ -2,11 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Connections;
 
-/// <summary>One connection per broker, made when it is first needed and again after it broke. Thread safe.</summary>
+/// <summary>One connection per broker and <see cref="Lane"/>, made when it is first needed and again after it broke. Thread safe.</summary>
 internal sealed class ConnectionPool : IAsyncDisposable
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<BrokerAddress, Task<BrokerConnection>> _connections = [];
+    private readonly Dictionary<(BrokerAddress, Lane), Task<BrokerConnection>> _connections = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly ClusterLogClientOptions _options;
     private readonly ILogger _logger;
@@ -23,7 +23,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     /// The connection to the broker: the one that is open, or is being made, or a new one. Fails with a transient error
     /// if the broker cannot be reached. All who ask at the same time share the attempt.
     /// </summary>
-    public Task<BrokerConnection> GetAsync(BrokerAddress address)
+    public Task<BrokerConnection> GetAsync(BrokerAddress address, Lane lane = Lane.Main)
     {
         lock (_gate)
         {
@@ -32,14 +32,14 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 return Task.FromException<BrokerConnection>(new ObjectDisposedException(nameof(ClusterLogClient)));
             }
 
-            _connections.TryGetValue(address, out var current);
+            _connections.TryGetValue((address, lane), out var current);
             if (current is not null && IsUsable(current))
             {
                 return current;
             }
 
             var next = ReplaceAsync(address, current);
-            _connections[address] = next;
+            _connections[(address, lane)] = next;
             return next;
         }
     }
@@ -52,12 +52,12 @@ internal sealed class ConnectionPool : IAsyncDisposable
         ? _options.RequestTimeout
         : _options.FirstContactTimeout ?? _options.RequestTimeout;
 
-    /// <summary>Whether a connection to the broker is open now.</summary>
+    /// <summary>Whether the main connection to the broker is open now.</summary>
     public bool IsConnected(BrokerAddress address)
     {
         lock (_gate)
         {
-            return _connections.TryGetValue(address, out var connection)
+            return _connections.TryGetValue((address, Lane.Main), out var connection)
                 && connection.IsCompletedSuccessfully && !connection.Result.IsClosed;
         }
     }

@@ -50,7 +50,7 @@ internal sealed class CoordinatorLookup
             var leader = await FindAsync(cancellationToken).ConfigureAwait(false);
             try
             {
-                var connection = await _access.Connections.GetAsync(leader.Address).WaitAsync(cancellationToken)
+                var connection = await _access.Connections.GetAsync(leader.Address, Lane.Groups).WaitAsync(cancellationToken)
                     .ConfigureAwait(false);
                 return await connection.SendAsync<TRequest, TResponse>(request, timeout, cancellationToken)
                     .ConfigureAwait(false);
@@ -77,7 +77,7 @@ internal sealed class CoordinatorLookup
         }
 
         var found = await _access.CallAnyOnceAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-            new FindCoordinatorRequest(Group, _access.BrokerTimeoutMs), cancellationToken).ConfigureAwait(false);
+            new FindCoordinatorRequest(Group, _access.BrokerTimeoutMs), cancellationToken, Lane.Groups).ConfigureAwait(false);
         var leader = new PartitionLeader(found.LeaderId, found.LeaderTerm, new BrokerAddress(found.Host, found.Port));
         lock (_gate)
         {

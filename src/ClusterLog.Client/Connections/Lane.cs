@@ -1,0 +1,14 @@
+namespace ClusterLog.Client.Connections;
+
+/// <summary>Which of its connections to a broker a client uses for a request.</summary>
+internal enum Lane
+{
+    /// <summary>For records, and all else that has no lane of its own.</summary>
+    Main,
+
+    /// <summary>
+    /// For coordinators of consumer groups. A busy broker reads a producer slowly: behind the batches of its own client a member's
+    /// heartbeats would be late, and it would lose its partitions.
+    /// </summary>
+    Groups,
+}
