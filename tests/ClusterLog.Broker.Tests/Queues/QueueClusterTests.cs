@@ -37,6 +37,13 @@ public sealed class QueueClusterTests
         }
 
         await Task.WhenAll(cluster.Ids.Select(id => cluster.StartBrokerAsync(id, Cancelled)));
+
+        // The partition may have a leader before that knows the subscriptions again.
+        while (!cluster.Running.All(static broker => broker.Metadata.HasCaughtUp))
+        {
+            await Task.Delay(10, Cancelled);
+        }
+
         await using var next = await cluster.OpenLeaderAsync("jobs", 0, Cancelled);
         Assert.Equal(2, (await Next(next)).Offset);
         Assert.Equal(3, (await Next(next)).Offset);
