@@ -9,12 +9,29 @@ public sealed class SyncThreadsTests
     {
         using var threads = new SyncThreads(4);
         using var all = new Barrier(4);
+        var caller = Thread.CurrentThread;
         threads.Run([1, 2, 3, 4], _ =>
         {
-            Assert.False(Thread.CurrentThread.IsThreadPoolThread);
+            Assert.True(Thread.CurrentThread == caller || !Thread.CurrentThread.IsThreadPoolThread);
             Assert.True(all.SignalAndWait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
         });
         Assert.Equal(1, all.CurrentPhaseNumber);
+    }
+
+    [Fact]
+    public void Run_AgainAndAgain_ReturnsWithEachDoneOnce()
+    {
+        using var threads = new SyncThreads(8);
+        for (var round = 0; round < 3_000; round++)
+        {
+            var done = new int[round % 20];
+            threads.Run([.. Enumerable.Range(0, done.Length)], index =>
+            {
+                Thread.Yield();
+                Interlocked.Increment(ref done[index]);
+            });
+            Assert.All(done, static times => Assert.Equal(1, times));
+        }
     }
 
     [Fact]

@@ -3,15 +3,18 @@ using System.Runtime.ExceptionServices;
 namespace ClusterLog.Storage.Disk;
 
 /// <summary>
-/// Has several syncs under way at a time, of which a disk does many in little more time than one. On threads of its own, started when
-/// they are first needed: those of the pool must not wait for a disk. One caller at a time.
+/// Has several syncs under way at a time, of which a disk does many in little more time than one. On the caller's thread and on threads of
+/// its own, started when they are first needed: those of the pool must not wait for a disk. One caller at a time.
 /// </summary>
 /// <param name="atOnceMax">How many at most; with 1 the caller's thread does them all, in order.</param>
 internal sealed class SyncThreads(int atOnceMax) : IDisposable
 {
-    // Its own monitor, since a BlockingCollection has each thread spin before it sleeps. Null ends a thread.
-    private readonly Queue<Task?> _waiting = [];
-    private readonly List<Thread> _threads = [];
+    // Nothing is due by the clock: each wait here ends by a signal.
+    private static readonly TimeSpan LongWait = TimeSpan.FromHours(1);
+
+    private readonly List<StorageThread> _helpers = [];
+    private readonly WakeSignal _allDone = new();
+    private volatile Round? _round;
 
     /// <summary>
     /// Returns when all are done. If any has failed it throws, once none is under way any more: a full disk, which callers wait out,
@@ -25,58 +28,87 @@ internal sealed class SyncThreads(int atOnceMax) : IDisposable
             return;
         }
 
-        while (_threads.Count < Math.Min(items.Count, atOnceMax))
+        var helpers = Math.Min(items.Count, atOnceMax) - 1;
+        StartHelpers(helpers);
+        var round = _round = new Round(items.Count, index => sync(items[index]), _allDone);
+        for (var i = 0; i < helpers; i++)
         {
-            _threads.Add(new Thread(Process) { IsBackground = true, Name = "sync" });
-            _threads[^1].Start();
+            _helpers[i].Signal();
         }
 
-        var syncs = items.ConvertAll(item => new Task(() => sync(item)));
-        syncs.ForEach(Post);
-        try
+        while (round.DoNext())
         {
-            Task.WhenAll(syncs).Wait();
         }
-        catch (AggregateException errors)
+
+        while (!round.IsDone)
         {
-            ExceptionDispatchInfo.Throw(errors.InnerExceptions.OrderBy(static error => error is DiskFullException).First());
+            _allDone.Wait(LongWait);
         }
+
+        _round = null;
+        round.ThrowIfFailed();
     }
 
     public void Dispose()
     {
-        _threads.ForEach(_ => Post(null));
-        _threads.ForEach(static thread => thread.Join());
-        _threads.Clear();
+        _helpers.ForEach(static helper => helper.Stop());
+        _helpers.Clear();
     }
 
-    private void Post(Task? sync)
+    private void StartHelpers(int count)
     {
-        lock (_waiting)
+        while (_helpers.Count < count)
         {
-            _waiting.Enqueue(sync);
-            Monitor.Pulse(_waiting);
+            // A round keeps what its syncs throw, so nothing ends these threads.
+            var helper = new StorageThread("sync", () => _round?.DoNext() ?? false, ExceptionDispatchInfo.Throw, static () => LongWait);
+            helper.Start();
+            _helpers.Add(helper);
         }
     }
 
-    private void Process()
+    /// <summary>The syncs of one call, each done by the thread that comes first. Thread safe.</summary>
+    private sealed class Round(int count, Action<int> sync, WakeSignal allDone)
     {
-        while (Take() is { } sync)
-        {
-            sync.RunSynchronously(TaskScheduler.Default);
-        }
-    }
+        private readonly Exception?[] _errors = new Exception?[count];
+        private int _taken;
+        private int _done;
 
-    private Task? Take()
-    {
-        lock (_waiting)
+        public bool IsDone => Volatile.Read(ref _done) == _errors.Length;
+
+        /// <summary>False when all are taken. Never throws.</summary>
+        public bool DoNext()
         {
-            while (_waiting.Count == 0)
+            var index = Interlocked.Increment(ref _taken) - 1;
+            if (index >= _errors.Length)
             {
-                Monitor.Wait(_waiting);
+                return false;
             }
 
-            return _waiting.Dequeue();
+            try
+            {
+                sync(index);
+            }
+#pragma warning disable CA1031 // It is thrown again on the caller's thread.
+            catch (Exception error)
+#pragma warning restore CA1031
+            {
+                _errors[index] = error;
+            }
+
+            if (Interlocked.Increment(ref _done) == _errors.Length)
+            {
+                allDone.Give();
+            }
+
+            return true;
+        }
+
+        public void ThrowIfFailed()
+        {
+            if (_errors.OfType<Exception>().MinBy(static error => error is DiskFullException) is { } worst)
+            {
+                ExceptionDispatchInfo.Throw(worst);
+            }
         }
     }
 }
