@@ -23,6 +23,24 @@ internal sealed partial class PartitionLog
     public bool IsInMemory => _tail.Count > 0;
 
     /// <summary>
+    /// So many bytes can come into memory, of any log, before <see cref="EvictOld"/> may have something to do here; 0 where it may now.
+    /// Whatever happens to this log meanwhile does not bring that closer.
+    /// </summary>
+    public long BytesUntilOld
+    {
+        get
+        {
+            var now = _engine.Counters.TailArrived;
+            var leaves = (IsInMemory ? _tail.FirstArrival : now) + _engine.Options.TailBytesMax;
+            var goesToSegments = (_tail.Contains(_handedOver.Next) ? _tail.ArrivalAt(_handedOver.Next) : now) + HandOverAge;
+            return Math.Max(0, Math.Min(leaves, goesToSegments) - now);
+        }
+    }
+
+    // Of many busy logs none may have enough for a segment write before all together have filled the memory.
+    private long HandOverAge => Math.Max(_engine.Options.TailBytesMax / 2, BlocksBytes);
+
+    /// <summary>
     /// Lets go of this log's entries that are in segments and older than the budget, while memory is over it; and of those
     /// that are much older than the budget in any case: what came with them is gone, and they would keep whole blocks of
     /// memory for themselves. Entries whose turn to leave comes soon are sent to segments, however few they are.
@@ -32,9 +50,7 @@ internal sealed partial class PartitionLog
         var budget = _engine.Options.TailBytesMax;
         Evict(budget, budget);
         Evict(long.MinValue, (2 * budget) + BlocksBytes);
-
-        // Of many busy logs none may have enough for a segment write before all together have filled the memory.
-        if (_waitingBytes > 0 && _engine.Counters.TailArrived - _tail.ArrivalAt(_handedOver.Next) >= Math.Max(budget / 2, BlocksBytes))
+        if (_waitingBytes > 0 && _engine.Counters.TailArrived - _tail.ArrivalAt(_handedOver.Next) >= HandOverAge)
         {
             HandOver();
         }

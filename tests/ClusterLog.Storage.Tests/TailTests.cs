@@ -61,6 +61,43 @@ public sealed class TailTests
     }
 
     [Fact]
+    public void BytesUntilOld_AsOthersAreWritten_EndsWhenTheOldestEntryLeaves()
+    {
+        var machine = new Machine(5, options => options.TailBytesMax = 16 << 10);
+        var (idle, busy) = (machine.Engine.OpenLog(new GroupId(1)), machine.Engine.OpenLog(new GroupId(2)));
+        var entryBytes = Append(machine, idle, 1, 1)[0].SizeBytes;
+        Assert.Equal(machine.Options.TailBytesMax - entryBytes, idle.BytesUntilOld);
+
+        for (ulong index = 1; idle.IsInMemory; index++)
+        {
+            Append(machine, busy, index, 1);
+            var isOld = idle.BytesUntilOld == 0;
+            idle.EvictOld();
+            Assert.Equal(isOld, !idle.IsInMemory);
+        }
+    }
+
+    [Fact]
+    public void BytesUntilOld_OfAnEntryThatWaitsForItsSegment_EndsWhenItIsSentThere()
+    {
+        var machine = new Machine(6, options => options.TailBytesMax = 80 << 20);
+        var (idle, busy) = (machine.Engine.OpenLog(new GroupId(1)), machine.Engine.OpenLog(new GroupId(2)));
+        idle.Append(Make(idle, 1, 1));
+        idle.CommitTo(idle.LastIndex);
+
+        var large = Entries.Make(1, 1, 0, count: 1, bytes: 1 << 20);
+        for (var index = 1; idle.NeedsMaintenance; index++)
+        {
+            busy.Append([large with { Index = new LogIndex((ulong)index), BaseOffset = index - 1 }]);
+            var isOld = idle.BytesUntilOld == 0;
+            idle.EvictOld();
+            Assert.Equal(isOld, !idle.NeedsMaintenance);
+        }
+
+        Assert.InRange(idle.BytesUntilOld, 39 << 20, 40 << 20);
+    }
+
+    [Fact]
     public void Append_FarOverTheBudget_LetsGoOfWhatIsInSegmentsOnly()
     {
         var machine = new Machine(3, options => options.TailBytesMax = 8 << 10);

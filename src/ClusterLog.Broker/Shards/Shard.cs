@@ -268,7 +268,7 @@ internal sealed partial class Shard
         _replicas.Remove(replica.Group);
         _awake.Sleep(replica);
         Due.Remove(replica);
-        TailHolders.Forget(replica);
+        _tails.Forget(replica);
         _tally.Forget(replica);
     }
 }

@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.Shards;
 /// <summary>
 /// The replicas of a shard whose logs hold entries in memory, in a line: over the budget, each in turn lets go of what is
 /// oldest over the whole broker. So what is read no more makes room for what is written now, whichever partition it is
-/// of, and no partition has to be looked at that holds nothing. The shard's thread only.
+/// of, and no partition has to be looked at that holds nothing, or nothing old. The shard's thread only.
 /// </summary>
 internal sealed class TailHolders
 {
@@ -21,12 +21,15 @@ internal sealed class TailHolders
 
     private const long PauseMillisecondsMax = 50;
 
-    private readonly Queue<Replica> _line = new();
+    // By the step from which on each may hold something old, and then in the order in which they have come.
+    private readonly PriorityQueue<Replica, (long Step, long Ticket)> _line = new();
+    private readonly List<Replica> _visited = [];
 
     // What has left memory in this turn. Until it ends, whatever the shard has read of its logs stays what it is, so that
     // only those off the shard need shares of payloads.
     private readonly List<PayloadSlice> _leaving = [];
     private (long Step, long Pause) _lookedAt;
+    private long _tickets;
 
     /// <summary>A replica has come to the shard.</summary>
     public void Take(Replica replica) => replica.Log.Leaving = _leaving;
@@ -48,12 +51,19 @@ internal sealed class TailHolders
         if (!replica.IsTailHolder && replica.Log.IsInMemory)
         {
             replica.IsTailHolder = true;
-            _line.Enqueue(replica);
+            LineUp(replica);
         }
     }
 
     /// <summary>A replica has left the shard: its log is dropped, or another's from now on.</summary>
-    public static void Forget(Replica replica) => replica.IsTailHolder = false;
+    public void Forget(Replica replica)
+    {
+        if (replica.IsTailHolder)
+        {
+            replica.IsTailHolder = false;
+            _line.Remove(replica, out _, out _);
+        }
+    }
 
     /// <summary>
     /// At the end of a turn: while memory is over the budget, lets go of what is older than the budget. Where that is not
@@ -61,30 +71,46 @@ internal sealed class TailHolders
     /// </summary>
     public void Evict(StorageSet storage, long nowMilliseconds)
     {
-        var now = (StepsOf(storage), nowMilliseconds / PauseMillisecondsMax);
+        var now = (Step: StepsOf(storage), nowMilliseconds / PauseMillisecondsMax);
         if (now == _lookedAt)
         {
             return;
         }
 
         _lookedAt = now;
-        var most = Math.Min(_line.Count, VisitsMax);
-        for (var visits = 0; visits < most && (visits < VisitsMin || WritePressure.IsOverTailBudget(storage)); visits++)
+        for (var visits = 0; visits < VisitsMax && (visits < VisitsMin || WritePressure.IsOverTailBudget(storage)); visits++)
         {
-            var replica = _line.Dequeue();
-            if (!replica.IsTailHolder)
+            if (!_line.TryPeek(out _, out var place) || place.Step > now.Step)
             {
-                continue;
+                break;
             }
 
-            replica.Log.EvictOld();
-            replica.IsTailHolder = replica.Log.IsInMemory;
-            if (replica.IsTailHolder)
-            {
-                _line.Enqueue(replica);
-            }
+            Visit(_line.Dequeue());
+        }
+
+        // Only now, so that none is visited twice.
+        foreach (var replica in _visited)
+        {
+            LineUp(replica);
+        }
+
+        _visited.Clear();
+    }
+
+    private void LineUp(Replica replica) =>
+        _line.Enqueue(replica, (_lookedAt.Step + (replica.Log.BytesUntilOld / StepBytesOf(replica.Log.Storage)), _tickets++));
+
+    private void Visit(Replica replica)
+    {
+        replica.Log.EvictOld();
+        replica.IsTailHolder = replica.Log.IsInMemory;
+        if (replica.IsTailHolder)
+        {
+            _visited.Add(replica);
         }
     }
+
+    private static long StepBytesOf(StorageEngine engine) => Math.Max(1, engine.Options.TailBytesMax / LooksPerBudget);
 
     private static long StepsOf(StorageSet storage)
     {
@@ -92,7 +118,7 @@ internal sealed class TailHolders
         for (var i = 0; i < storage.Engines.Count; i++)
         {
             var engine = storage.Engines[i];
-            steps += engine.Counters.TailArrived / Math.Max(1, engine.Options.TailBytesMax / LooksPerBudget);
+            steps += engine.Counters.TailArrived / StepBytesOf(engine);
         }
 
         return steps;
