@@ -167,7 +167,12 @@ internal sealed class ClientRequest
     /// <param name="leader">Who takes such requests, where another broker does and it is known.</param>
     public void Fail(ErrorCode code, string message, int retryAfterMs = 0, LeaderHint? leader = null)
     {
-        Connection.Services.Metrics.RequestFailed(ApiName, code.ToString());
+        // Each client that leaves has a request that waits for news: nothing has failed then.
+        if (code != ErrorCode.ShuttingDown || !Connection.Closed.IsCancellationRequested)
+        {
+            Connection.Services.Metrics.RequestFailed(ApiName, code.ToString());
+        }
+
         if (Connection.Services.Logger.IsEnabled(LogLevel.Debug))
         {
             Connection.Services.Logger.RequestRefused(ApiName, CorrelationId, Connection.Name, code, message);

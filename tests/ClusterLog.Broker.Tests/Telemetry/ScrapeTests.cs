@@ -95,6 +95,22 @@ public sealed partial class ScrapeTests
         Assert.DoesNotContain(scraped.Keys, static name => name.Contains("topic=\"whole\",partition", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Scrape_AfterAClientHasLeftWithRequestsWaiting_CountsNoError()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
+        await using (var client = cluster.CreateClient())
+        {
+            await using var producer = client.CreateProducer();
+            await producer.ProduceAsync(new ProducerRecord("t"), Cancelled);
+            await client.ConsumeAsync(new ConsumeOptions { Topic = "t" }, Cancelled).Take(1).CountAsync(Cancelled);
+        }
+
+        var scraped = await ScrapeUntilAsync(cluster, static all => all["""connections{listener="client"}"""] == 0);
+        Assert.DoesNotContain(scraped.Keys, static name => name.Contains("ShuttingDown", StringComparison.Ordinal));
+    }
+
     private static async Task ProduceAsync(ClusterLogClient client)
     {
         await using var producer = client.CreateProducer();
