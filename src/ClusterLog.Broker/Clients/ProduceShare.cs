@@ -8,7 +8,7 @@ internal sealed class ProduceShare(ProduceWindow window)
 
     /// <summary>
     /// A batch that has waited for so many periods, or twice as many, is stuck. Its connection waits no more: a wait for each batch that follows it
-    /// there would keep its heartbeats back for too long.
+    /// there would keep what else its client asks back for too long.
     /// </summary>
     public const int StuckPeriods = 10;
 

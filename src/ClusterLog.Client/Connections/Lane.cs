@@ -11,4 +11,7 @@ internal enum Lane
     /// heartbeats would be late, and it would lose its partitions.
     /// </summary>
     Groups,
+
+    /// <summary>For what workers receive and settle. Behind batches their acknowledgements and extensions would be late, and leases would end.</summary>
+    Workers,
 }

@@ -84,7 +84,8 @@ internal sealed partial class LeasePoller
             await _access.CallAsync<SettleRequest, SettleResponse>(
                 broker,
                 new SettleRequest(_subscription, given.Topic, given.Partition, _access.BrokerTimeoutMs, items),
-                _access.Stopping).ConfigureAwait(false);
+                _access.Stopping,
+                Lane.Workers).ConfigureAwait(false);
         }
         catch (Exception error) when (error is ClusterLogException or OperationCanceledException or ObjectDisposedException)
         {

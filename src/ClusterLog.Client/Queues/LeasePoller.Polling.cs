@@ -147,7 +147,7 @@ internal sealed partial class LeasePoller
     {
         try
         {
-            var connection = await _access.Connections.GetAsync(poll.Broker).WaitAsync(_access.Stopping).ConfigureAwait(false);
+            var connection = await _access.Connections.GetAsync(poll.Broker, Lane.Workers).WaitAsync(_access.Stopping).ConfigureAwait(false);
             var answer = await connection.SendAsync<ReceiveRequest, ReceiveResponse>(request, timeout, _access.Stopping)
                 .ConfigureAwait(false);
             poll.Given = answer.Leases.Count > 0 ? answer : null;

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -133,7 +134,8 @@ internal sealed class PartitionSettler(ClusterAccess access, string subscription
             return await access.CallAsync<SettleRequest, SettleResponse>(
                 leader.Address,
                 new SettleRequest(subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items),
-                stopping).ConfigureAwait(false);
+                stopping,
+                Lane.Workers).ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (error.Leader is { } hint)
         {
