@@ -129,13 +129,18 @@ public sealed class RebalancingTests : GroupTest
     public async Task Revoke_RecordTakesTooLong_IsLostAndItsHandlerIsTold()
     {
         await ProduceAsync(6);
-        var lost = new TaskCompletionSource<AssignedPartition>();
+        var isLost = new TaskCompletionSource();
         await using var first = Client.JoinGroup(Options with
         {
             ReleaseTimeout = TimeSpan.FromMilliseconds(100),
             OnLost = (_, partitions, _) =>
             {
-                lost.TrySetResult(Assert.Single(partitions));
+                // On a busy machine those that are idle may not be let go of in so short a time either.
+                if (partitions.Any(static partition => partition.Partition == Id(5)))
+                {
+                    isLost.TrySetResult();
+                }
+
                 return Task.CompletedTask;
             },
         });
@@ -152,9 +157,12 @@ public sealed class RebalancingTests : GroupTest
             },
             cancellationToken: stop.Token);
         await isStuck.Task;
+
+        // The other partitions that are to go have other leaders, which may answer later: the second must find nothing left of them.
+        await Cluster.WaitUntilAsync(() => Group.OffsetOf(Id(3)) == 1 && Group.OffsetOf(Id(4)) == 1);
         await using var second = NewClient().JoinGroup(Options);
         await Cluster.WaitUntilAsync(() => Group.OwnerOf(Id(5)) == Group.Members[^1].Id);
-        Assert.Equal(Id(5), (await lost.Task).Partition);
+        await isLost.Task;
         Assert.Equal(5, Value((await ReadAsync(second, 1))[0]));
         await stop.CancelAsync();
         await handling;
