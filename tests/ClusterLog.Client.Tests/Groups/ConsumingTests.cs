@@ -85,7 +85,7 @@ public sealed class ConsumingTests : GroupTest
         await ProduceAsync(10, partitions: 1);
         await using (var first = Client.JoinGroup(Options with { WhenNotCommitted = policy }))
         {
-            await Cluster.WaitUntilAsync(() => first.Assignment.Count == Partitions && first.Assignment.All(static part => part.HighWatermark is not null));
+            await Cluster.WaitUntilAsync(() => first.Assignment.Count == Partitions && first.Assignment.All(static part => part.Position is not null));
         }
 
         // What comes while nobody is there is not missed by those who began behind the last record.

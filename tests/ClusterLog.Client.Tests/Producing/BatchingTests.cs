@@ -68,7 +68,7 @@ public sealed class BatchingTests : IAsyncDisposable
         var statistics = producer.GetStatistics();
         Assert.Equal(_cluster.ReceivedProduces, statistics.BatchesSent);
         Assert.Equal(100, statistics.RecordsAcknowledged);
-        Assert.Equal(0, statistics.BufferedBytes);
+        ProducerAssert.BufferEmpties(producer);
         Assert.InRange(statistics.BatchBytesAverage, 300, 1000);
     }
 
@@ -166,7 +166,7 @@ public sealed class BatchingTests : IAsyncDisposable
         await Task.WhenAll(calls);
         await producer.FlushAsync(Cancel);
         Assert.Equal(Enumerable.Range(0, 200).Select(i => $"{i:D50}"), _partitions[0].Records.Select(record => record.Value));
-        Assert.Equal(0, producer.GetStatistics().BufferedBytes);
+        ProducerAssert.BufferEmpties(producer);
     }
 
     [Fact]

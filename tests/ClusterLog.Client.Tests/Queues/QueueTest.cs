@@ -59,6 +59,18 @@ public abstract class QueueTest : IAsyncDisposable
         Cluster.SignalChange();
     }
 
+    protected static async Task<List<LeasedRecord>> ReceiveAllAsync(Worker worker, int count)
+    {
+        var records = new List<LeasedRecord>();
+        while (records.Count < count)
+        {
+            // Each broker is asked for its part, and the records may be with one.
+            records.AddRange(await worker.ReceiveAsync(count * Partitions, cancellationToken: Cancelled));
+        }
+
+        return records;
+    }
+
     private protected Task WaitForAckedAsync(int count) => Cluster.WaitUntilAsync(
         () => Enumerable.Range(0, Partitions).Sum(partition => Subscription.Queue(partition).Acked.Count) == count);
 

@@ -78,7 +78,10 @@ public sealed class WorkerFaultTests : QueueTest
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => worker.ReceiveAsync(1, TimeSpan.Zero, Cancelled));
         Assert.True(error.IsTransient);
         Subscription.RefuseReceive = static _ => ErrorCode.None;
-        Assert.Equal(4, (await ReceiveFourAsync(worker)).Count);
+
+        // A request of the first call may still be on its way, and brings a single record.
+        await ProduceAsync(4, partitions: 1);
+        Assert.Equal([0, 1, 2, 3], Values(await ReceiveAllAsync(worker, 4)).Order());
     }
 
     private async Task<IReadOnlyList<LeasedRecord>> ReceiveFourAsync(Worker worker)

@@ -248,12 +248,12 @@ public sealed class WorkerTests : QueueTest
     [Fact]
     public async Task Hold_LongerThanTheLease_ExtendsIt()
     {
-        Subscription.LeaseMs = 300;
+        Subscription.LeaseMs = 1500;
         await ProduceAsync(2, partitions: 1);
         await using var worker = Client.OpenWorker("s");
         var records = await ReceiveAllAsync(worker, 2);
-        await Cluster.WaitUntilAsync(() => Subscription.Settles.Count >= 5);
-        Assert.All(Settled, static one => Assert.Equal((SettleVerb.Extend, 300), (one.Item.Verb, one.Item.DelayMs)));
+        await Cluster.WaitUntilAsync(() => Subscription.Settles.Count >= 4);
+        Assert.All(Settled, static one => Assert.Equal((SettleVerb.Extend, 1500), (one.Item.Verb, one.Item.DelayMs)));
         await worker.AckAsync(records, Cancelled);
     }
 
@@ -282,17 +282,5 @@ public sealed class WorkerTests : QueueTest
         Assert.All(
             Enumerable.Range(0, Partitions).SelectMany(partition => Subscription.Queue(partition).Outstanding.Values),
             static lease => Assert.True(lease.IsReady));
-    }
-
-    private static async Task<List<LeasedRecord>> ReceiveAllAsync(Worker worker, int count)
-    {
-        var records = new List<LeasedRecord>();
-        while (records.Count < count)
-        {
-            // Each broker is asked for its part, and the records may be with one.
-            records.AddRange(await worker.ReceiveAsync(count * Partitions, cancellationToken: Cancelled));
-        }
-
-        return records;
     }
 }

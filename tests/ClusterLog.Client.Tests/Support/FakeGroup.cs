@@ -70,10 +70,11 @@ internal sealed partial class FakeGroup(FakeCluster cluster)
     /// <summary>The member's session has ended, or somebody has taken its place.</summary>
     public void Remove(string memberId)
     {
+        // Also of one whose request to join is still on its way: no session would ever end for it here.
+        _gone.Add(memberId);
         if (Members.Find(known => known.Id == memberId) is { } member)
         {
             Members.Remove(member);
-            _gone.Add(memberId);
             foreach (var share in _shares.Values.Where(share => share.Owner == member))
             {
                 (share.Owner, share.RevokedAt) = (null, 0);
