@@ -25,8 +25,7 @@ internal sealed partial class StorageEngine
     /// <summary>
     /// Whether damage was found in a group since it was opened, so that <see cref="Reopen"/> is due. Any thread.
     /// </summary>
-    public bool IsQuarantined(GroupId group) =>
-        _progress.TryGetValue(group, out var progress) && progress is { IsQuarantined: true, Removed: false };
+    public bool IsQuarantined(GroupId group) => Progress.Find(group) is { IsQuarantined: true, Removed: false };
 
     /// <summary>How many groups have lost their identity and not come back as another yet. Any thread.</summary>
     public int LostIdentities => Lost.Count;
@@ -41,7 +40,7 @@ internal sealed partial class StorageEngine
     /// too.</param>
     public void Quarantine(GroupId group, CorruptLogException damage, uint incarnation = 0)
     {
-        var progress = ProgressOf(group);
+        var progress = Progress.Of(group);
         lock (progress)
         {
             if (progress.Removed || progress.IsQuarantined)
@@ -69,7 +68,7 @@ internal sealed partial class StorageEngine
     /// though it may not look where the damage is. Not called when storage fails or is closed before. Any thread.
     /// </summary>
     public void OnceQuarantineIsDurable(GroupId group, Action durable) =>
-        SegmentWriter.Enqueue(new SegmentWrite(ProgressOf(group), Step: durable));
+        SegmentWriter.Enqueue(new SegmentWrite(Progress.Of(group), Step: durable));
 
     /// <summary>Whether the directory holds entries of a group whose log is not open. Any thread.</summary>
     public bool Holds(GroupId group) => _recovered.TryGetValue(group, out var found) && found.LastIndex > LogIndex.Zero;
@@ -82,7 +81,7 @@ internal sealed partial class StorageEngine
     /// <param name="incarnation">The highest one that the replica has had here.</param>
     public void Discard(GroupId group, uint incarnation)
     {
-        var progress = ProgressOf(group);
+        var progress = Progress.Of(group);
         lock (progress)
         {
             if (progress.Removed)
@@ -115,7 +114,7 @@ internal sealed partial class StorageEngine
     /// </param>
     public void Reopen(GroupId group, Action<PartitionLog> reopened)
     {
-        var progress = ProgressOf(group);
+        var progress = Progress.Of(group);
         if (!progress.IsQuarantined)
         {
             throw new InvalidOperationException($"Group {group}: expected it to be in quarantine before its log is made anew.");

@@ -10,7 +10,7 @@ internal sealed partial class StorageEngine
     /// <summary>
     /// True while the directory remembers that a group was removed: only <see cref="Readmit"/> opens its log again. Any thread.
     /// </summary>
-    public bool IsRemoved(GroupId group) => _progress.TryGetValue(group, out var progress) && progress.Removed;
+    public bool IsRemoved(GroupId group) => Progress.IsRemoved(group);
 
     /// <summary>
     /// Forgets a group: records that in the WAL, behind all of its writes that still count, then deletes its segments in
@@ -19,7 +19,7 @@ internal sealed partial class StorageEngine
     /// </summary>
     public void Remove(GroupId group)
     {
-        var progress = ProgressOf(group);
+        var progress = Progress.Of(group);
         if (progress.Removed)
         {
             // A second record of it could come behind the group's return, and end that.
@@ -44,18 +44,18 @@ internal sealed partial class StorageEngine
     /// </summary>
     public PartitionLog? Readmit(GroupId group)
     {
-        if (ProgressOf(group) is not { Removed: true, FolderDeleted: true })
+        if (Progress.Of(group) is not { Removed: true, FolderDeleted: true })
         {
             return null;
         }
 
-        var progress = _progress[group] = new GroupProgress(group, new SegmentList(group, default), []);
+        var progress = Progress.Renew(group);
         Lane.Readmit(new RecoveredGroup(progress.Segments, []));
         return _logs[group] = new PartitionLog(this, progress, null);
     }
 
     /// <inheritdoc cref="StorageSet.WhenDeleted"/>
-    public void WhenDeleted(GroupId group, Action deleted) => ProgressOf(group).WhenDeleted(deleted);
+    public void WhenDeleted(GroupId group, Action deleted) => Progress.Of(group).WhenDeleted(deleted);
 
     /// <summary>
     /// Lets go of the memory of a group's log, in a directory that has failed; what is on disk stays as it is. The group's
@@ -69,6 +69,9 @@ internal sealed partial class StorageEngine
         }
     }
 
-    private void DeleteFiles(GroupProgress progress) => SegmentWriter.Enqueue(
-        new SegmentWrite(progress, Step: () => Lost.ForgetDurably(progress.Group), IsRemoval: true));
+    private void DeleteFiles(GroupProgress progress)
+    {
+        progress.WhenDeleted(() => Progress.Forget(progress));
+        SegmentWriter.Enqueue(new SegmentWrite(progress, Step: () => Lost.ForgetDurably(progress.Group), IsRemoval: true));
+    }
 }

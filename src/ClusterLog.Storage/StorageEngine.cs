@@ -16,7 +16,6 @@ namespace ClusterLog.Storage;
 /// </summary>
 internal sealed partial class StorageEngine : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<GroupId, GroupProgress> _progress = new();
     private readonly ConcurrentDictionary<GroupId, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<GroupId, RecoveredGroup> _recovered;
     private readonly GroupId[] _recoveredGroups;
@@ -48,18 +47,18 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         _joined = JoinedFile.Load(disk);
         foreach (var (id, group) in recovered.Groups)
         {
-            _progress[id] = new GroupProgress(id, group.Segments, group.Checkpoints) { Incarnation = group.HardState.Incarnation };
+            Progress.Add(new GroupProgress(id, group.Segments, group.Checkpoints) { Incarnation = group.HardState.Incarnation });
         }
 
         Stores = new WalStores(disk, options, time, logger, recovered.Stores);
         Files = new WalFiles(disk, options, time, logger, Stores, recovered.NextEpoch, recovered.Spares);
         Stores.Release = Files.Release;
-        SegmentWriter = new SegmentWriter(disk, options, Counters, Stores, Groups, time, logger);
+        SegmentWriter = new SegmentWriter(disk, options, Counters, Stores, Progress.All, time, logger);
         var aside = new DamagedFolder(disk, options, logger);
         Salvage = new GroupSalvage(disk, aside, logger);
-        Scrubber = new Scrubber(disk, options, Counters, SegmentWriter, aside, () => _progress.Values, time, logger);
+        Scrubber = new Scrubber(disk, options, Counters, SegmentWriter, aside, () => [.. Progress.All], time, logger);
         Counters.AddDamageFound(directory.Found);
-        Lane = new WalLane(disk, options, Files, Stores, Counters, time, logger, ProgressOf, recovered)
+        Lane = new WalLane(disk, options, Files, Stores, Counters, time, logger, Progress.Of, recovered)
         {
             Failed = error => OnFailed(error),
             Lost = Lost,
@@ -70,7 +69,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         SegmentWriter.Advanced = Lane.SegmentsAdvanced;
         foreach (var id in recovered.Removed)
         {
-            var progress = ProgressOf(id);
+            var progress = Progress.Of(id);
             progress.Removed = true;
             Lost.Forget(id);
             DeleteFiles(progress);
@@ -119,6 +118,8 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// <summary>Whether the caller does what the threads of storage else do.</summary>
     internal bool IsByHand => _walThread is null;
 
+    internal ProgressTable Progress { get; } = new();
+
     internal LostIdentities Lost { get; }
 
     internal IStorageDisk Disk { get; }
@@ -156,7 +157,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// quarantine.</exception>
     public PartitionLog OpenLog(GroupId group)
     {
-        var progress = ProgressOf(group);
+        var progress = Progress.Of(group);
         if (progress.Removed)
         {
             throw new InvalidOperationException($"Group {group} was removed; ids are never used twice.");
@@ -197,14 +198,12 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// a group.
     /// </summary>
     public LogCompaction? CompactionOf(GroupId group, IPace pace) =>
-        _progress.TryGetValue(group, out var progress) && !progress.Removed
-            ? new LogCompaction(this, progress, pace)
-            : null;
+        Progress.Find(group) is { Removed: false } progress ? new LogCompaction(this, progress, pace) : null;
 
     /// <summary>
     /// How many times segments of a group were replaced by compacted ones, since storage was opened. Any thread.
     /// </summary>
-    public int ReplacementsOf(GroupId group) => _progress.TryGetValue(group, out var progress) ? progress.Replacements : 0;
+    public int ReplacementsOf(GroupId group) => Progress.Find(group)?.Replacements ?? 0;
 
     /// <summary>Writes what was submitted, tells the rest that it was not, and lets the directory go.</summary>
     public ValueTask DisposeAsync()
@@ -239,17 +238,11 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Files.Close();
         if (Lane.Failure is null or ObjectDisposedException)
         {
-            SegmentWriter.SaveIndexes(_progress.Values);
+            SegmentWriter.SaveIndexes(Progress.All);
         }
 
         Lane.Dispose();
         SegmentWriter.Dispose();
         _lock?.Dispose();
     }
-
-    // Gone through in place, and not as a copy of all: the segment writer may look after each write.
-    private IEnumerable<GroupProgress> Groups => _progress.Select(static item => item.Value);
-
-    private GroupProgress ProgressOf(GroupId group) =>
-        _progress.GetOrAdd(group, id => new GroupProgress(id, new SegmentList(id, default), []));
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Damage;
@@ -32,6 +33,19 @@ public sealed class RemovalTests
         _machine.Engine.WhenDeleted(Group, () => told++);
         Assert.Equal(2, told);
         Assert.NotNull(_machine.Engine.Readmit(Group));
+    }
+
+    [Fact]
+    public void Remove_OnceItsFilesAreGone_KeepsNothingOfItInMemoryButThatItWasRemoved()
+    {
+        var segments = WriteAndWatchSegments();
+        _machine.Engine.Remove(Group);
+        _machine.RunAll();
+        GC.Collect();
+        Assert.False(segments.IsAlive);
+        Assert.True(_machine.Engine.IsRemoved(Group));
+        Assert.Null(_machine.Engine.CompactionOf(Group, NoPace.Instance));
+        Assert.Throws<InvalidOperationException>(() => _machine.Engine.OpenLog(Group));
     }
 
     [Fact]
@@ -74,6 +88,16 @@ public sealed class RemovalTests
         await Assert.ThrowsAsync<SegmentReplacedException>(() => compaction.ReadAsync(0, static _ => true, cancelled));
         Assert.False(await compaction.RewriteAsync(long.MaxValue, static _ => new byte[1], null, cancelled));
         Assert.Null(machine.Engine.Failure);
+    }
+
+    // Apart, so that no local variable of the test holds the log.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference WriteAndWatchSegments()
+    {
+        Write(_machine.Engine.OpenLog(Group), incarnation: 0);
+        var segments = _machine.Engine.Progress.Of(Group).Segments;
+        Assert.NotEmpty(segments.Items);
+        return new WeakReference(segments);
     }
 
     private void Write(PartitionLog log, uint incarnation)
