@@ -21,6 +21,19 @@ public sealed class BenchWorkTests
         Assert.Empty(runner.Cluster.Subscriptions);
     }
 
+    [Theory(Timeout = 60_000)]
+    [InlineData("work")]
+    [InlineData("work --workers 1 --batch 7")]
+    [InlineData("group --members 1")]
+    public async Task Bench_FewerRecordsThanOffsets_EndsWithThoseThatAreThere(string load)
+    {
+        using var runner = WithRecords(50);
+        runner.Cluster.RemovedAtEnd = 3;
+        Assert.Equal(0, await runner.RunAsync($"bench {load} --topic T -o json".Split(' ')));
+        using var json = JsonDocument.Parse(runner.Output);
+        Assert.Equal(50, json.RootElement.GetProperty("records").GetInt64());
+    }
+
     [Fact]
     public async Task Work_WarmUp_DoesNotCount()
     {

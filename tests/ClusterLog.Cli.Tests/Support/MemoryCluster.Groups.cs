@@ -18,6 +18,9 @@ internal sealed partial class MemoryCluster
     /// <summary>Partitions that a member had, and must not commit any more.</summary>
     public HashSet<TopicPartition> Lost { get; } = [];
 
+    /// <summary>Offsets behind the last record of each partition, whose records compaction has removed.</summary>
+    public int RemovedAtEnd { get; set; }
+
     /// <summary>Called by a member that has read a partition to its end.</summary>
     public Func<GroupConsumerOptions, TopicPartition, Task>? PartitionRead { get; set; }
 
@@ -52,7 +55,7 @@ internal sealed partial class MemoryCluster
         cancellationToken.ThrowIfCancellationRequested();
         var lists = Has(topic) ? Topic(topic) : throw Unknown(topic);
         return Task.FromResult<IReadOnlyList<PartitionOffset>>([.. lists.Select((list, i) => new PartitionOffset(
-            new TopicPartition(topic, i), new Offset(position == StartPosition.Latest ? list.Count : 0), null))]);
+            new TopicPartition(topic, i), new Offset(position == StartPosition.Latest ? list.Count + RemovedAtEnd : 0), null))]);
     }
 
     public IGroupMember JoinGroup(GroupConsumerOptions options) => new MemoryMember(this, options);

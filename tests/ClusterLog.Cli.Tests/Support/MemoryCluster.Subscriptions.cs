@@ -39,8 +39,13 @@ internal sealed partial class MemoryCluster
     public Task<IReadOnlyList<SubscriptionDescription>> ListSubscriptionsAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<SubscriptionDescription>>([.. Subscriptions.Values]);
 
-    public Task<SubscriptionDescription> DescribeSubscriptionAsync(string name, CancellationToken cancellationToken) =>
-        Task.FromResult(FindSubscription(name));
+    public Task<SubscriptionDescription> DescribeSubscriptionAsync(string name, CancellationToken cancellationToken)
+    {
+        var found = FindSubscription(name);
+        return Task.FromResult(Acked.Count > 0 && Acked.Count == found.Partitions.Sum(static one => one.HighWatermark.Value)
+            ? found with { Partitions = [.. found.Partitions.Select(static one => one with { LowWatermark = one.HighWatermark })] }
+            : found);
+    }
 
     /// <summary>Where the last subscription went, and how.</summary>
     public (StartPosition To, SeekOptions Options)? Sought { get; private set; }

@@ -29,6 +29,7 @@ internal sealed class MemoryMember(MemoryCluster cluster, GroupConsumerOptions o
                 yield return list[(int)_positions[id]++.Value];
             }
 
+            _positions[id] = new Offset(_positions[id].Value + cluster.RemovedAtEnd);
             await (cluster.PartitionRead?.Invoke(options, id) ?? Task.CompletedTask);
         }
 

@@ -62,29 +62,44 @@ internal sealed class BenchGroupRun
     private async Task<MeasuredSpan> MeasureAsync(
         ICluster[] clusters, BenchGroupProgress progress, ConsumeTally tally, CancellationToken cancellationToken)
     {
+        var goal = await GroupGoal.SetAsync(clusters[0], _group, _topic, cancellationToken);
         using var time = new CancellationTokenSource(_durationMax, _context.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
         var options = new GroupConsumerOptions { Group = _group, Topics = [_topic] };
         var members = clusters.Select(cluster => cluster.JoinGroup(options)).ToArray();
         try
         {
-            return await MeasuredSpan.OfAsync(_context.Time, () => tally.Records, () => progress.IsComplete
-                ? Task.CompletedTask
-                : Task.WhenAll(members.Select((member, i) => Task.Run(
-                    () => ConsumeAsync(member, i, progress, tally, end), CancellationToken.None))));
+            return await MeasuredSpan.OfAsync(_context.Time, () => tally.Records, () => progress.IsComplete ? Task.CompletedTask : ReadAsync());
         }
         finally
         {
             await Task.WhenAll(members.Select(member => Closing.DisposeAsync(member, _context.Time)));
         }
+
+        // The first that ends, be it by a failure, ends all.
+        async Task ReadAsync()
+        {
+            Task[] all =
+            [
+                .. members.Select((member, i) => Task.Run(() => ConsumeAsync(member, i, progress, tally, end.Token), CancellationToken.None)),
+                Lull.UntilNoneIsLeftAsync(
+                    _context.Time,
+                    () => tally.Records,
+                    token => goal.IsReachedAsync([.. members.SelectMany(static member => member.Assignment)], token),
+                    end.Token),
+            ];
+            await Task.WhenAny(all);
+            await end.CancelAsync();
+            await Task.WhenAll(all);
+        }
     }
 
     private async Task ConsumeAsync(
-        IGroupMember member, int number, BenchGroupProgress progress, ConsumeTally tally, CancellationTokenSource end)
+        IGroupMember member, int number, BenchGroupProgress progress, ConsumeTally tally, CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (var record in member.ConsumeAsync(end.Token))
+            await foreach (var record in member.ConsumeAsync(cancellationToken))
             {
                 tally.Count(record);
                 progress.Pass(record);
@@ -96,11 +111,11 @@ internal sealed class BenchGroupRun
 
                 if (progress.IsComplete)
                 {
-                    await end.CancelAsync();
+                    return;
                 }
             }
         }
-        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // The figures until here are the result.
         }

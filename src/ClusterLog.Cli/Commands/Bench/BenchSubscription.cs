@@ -63,6 +63,13 @@ internal sealed class BenchSubscription : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether all records that the topic still has are done.</summary>
+    public async ValueTask<bool> IsDoneAsync(CancellationToken cancellationToken)
+    {
+        var subscription = await _cluster.DescribeSubscriptionAsync(_name, cancellationToken);
+        return subscription.Unanswered.Count == 0 && subscription.Partitions.All(static one => one.LowWatermark >= one.HighWatermark);
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -65,12 +65,13 @@ internal sealed class BenchWorkRun(CommandContext context, BenchWorkRequest requ
         var working = request.Batch is { } batch
             ? subscription.ReceiveAsync(request.Workers, batch, request.Prefetch, Count, ending.Token)
             : subscription.HandleAsync(request.Workers, Count, ending.Token);
+        var lull = Lull.UntilNoneIsLeftAsync(context.Time, () => SoFar().Records, subscription.IsDoneAsync, ending.Token);
         var span = await MeasuredSpan.OfAsync(context.Time, () => SoFar().Records, () => recordsMax == 0
             ? Task.CompletedTask
-            : Task.WhenAny(complete.Task, working, Task.Delay(durationMax, context.Time, ending.Token)));
+            : Task.WhenAny(complete.Task, lull, working, Task.Delay(durationMax, context.Time, ending.Token)));
         var done = SoFar();
         await ending.CancelAsync();
-        await working;
+        await Task.WhenAll(working, lull);
         return (span, done);
     }
 
