@@ -19,6 +19,7 @@ public sealed class BenchWorkTests
         Assert.Equal(records * 10, json.RootElement.GetProperty("bytes").GetInt64());
         Assert.Equal(records, runner.Cluster.Acked.Count);
         Assert.Empty(runner.Cluster.Subscriptions);
+        Assert.Equal("T", Assert.Single(await runner.Cluster.ListTopicsAsync(TestContext.Current.CancellationToken)).Name);
     }
 
     [Theory(Timeout = 60_000)]

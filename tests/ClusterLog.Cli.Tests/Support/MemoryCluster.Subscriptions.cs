@@ -18,6 +18,7 @@ internal sealed partial class MemoryCluster
         var partitions = topic.Contains('*', StringComparison.Ordinal) ? [] : Has(topic) ? Topic(topic) : throw Unknown(topic);
         var subscription = new SubscriptionDescription(name, topic, [.. options.Settings], [.. partitions.Select(
             static (list, i) => new SubscriptionProgress(i, Offset.Zero, Offset.Zero, new Offset(list.Count), 0, 0, 0))]);
+        With($"{name}.dead");
         return Subscriptions.TryAdd(name, subscription)
             ? Task.CompletedTask
             : throw new ClusterLogException(ErrorCode.SubscriptionAlreadyExists, $"Subscription '{name}' exists already.");

@@ -70,16 +70,19 @@ internal sealed class BenchSubscription : IAsyncDisposable
         return subscription.Unanswered.Count == 0 && subscription.Partitions.All(static one => one.LowWatermark >= one.HighWatermark);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Deletes it, and the topic that brokers have made for its dead letters. What fails is a warning.</summary>
     public async ValueTask DisposeAsync()
     {
+        var (left, deadLetters) = ($"subscription {_name}", $"{_name}.dead");
         try
         {
             await _cluster.DeleteSubscriptionAsync(_name, CancellationToken.None);
+            left = $"topic {deadLetters}";
+            await _cluster.DeleteTopicAsync(deadLetters, CancellationToken.None);
         }
         catch (ClusterLogException e)
         {
-            await _context.Console.Error.WriteLineAsync($"warning: The subscription {_name} stays: {e.Message}");
+            await _context.Console.Error.WriteLineAsync($"warning: The {left} stays: {e.Message}");
         }
     }
 }
