@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Client;
@@ -11,10 +12,11 @@ namespace ClusterLog.Cli.Tests.Support;
 /// </summary>
 internal sealed class MemoryMember(MemoryCluster cluster, GroupConsumerOptions options) : IGroupMember
 {
-    private readonly Dictionary<TopicPartition, Offset> _positions = [];
+    // Asked for by another thread than the one that reads.
+    private readonly ConcurrentDictionary<TopicPartition, Offset> _positions = [];
 
     public IReadOnlyList<AssignedPartition> Assignment =>
-        [.. _positions.Select(pair => new AssignedPartition(pair.Key, 1) { Position = pair.Value })];
+        [.. _positions.ToArray().OrderBy(static pair => pair.Key).Select(pair => new AssignedPartition(pair.Key, 1) { Position = pair.Value })];
 
     public async IAsyncEnumerable<ConsumedRecord> ConsumeAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
