@@ -20,6 +20,12 @@ internal sealed class GroupGoal
     {
         var starts = await cluster.ListOffsetsAsync(topic, StartPosition.Earliest, cancellationToken);
         var ends = await cluster.ListOffsetsAsync(topic, StartPosition.Latest, cancellationToken);
+        return Of(cluster, group, starts, ends);
+    }
+
+    /// <summary>The goal is what lies between these offsets of each partition.</summary>
+    public static GroupGoal Of(ICluster cluster, string group, IReadOnlyList<PartitionOffset> starts, IReadOnlyList<PartitionOffset> ends)
+    {
         var first = starts.ToDictionary(static one => one.Partition, static one => one.Offset);
         return new GroupGoal(cluster, group, ends.Where(end => end.Offset > first.GetValueOrDefault(end.Partition))
             .ToDictionary(static end => end.Partition, static end => end.Offset!.Value.Value));

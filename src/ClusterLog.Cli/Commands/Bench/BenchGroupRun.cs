@@ -36,15 +36,16 @@ internal sealed class BenchGroupRun
         {
             var topic = await clusters[0].DescribeTopicAsync(_topic, cancellationToken);
             var setup = await BenchSetup.ReadAsync(clusters[0], topic, cancellationToken);
-            var progress = new BenchGroupProgress(
-                await clusters[0].ListOffsetsAsync(_topic, StartPosition.Earliest, cancellationToken),
-                await clusters[0].ListOffsetsAsync(_topic, StartPosition.Latest, cancellationToken));
+            var starts = await clusters[0].ListOffsetsAsync(_topic, StartPosition.Earliest, cancellationToken);
+            var ends = await clusters[0].ListOffsetsAsync(_topic, StartPosition.Latest, cancellationToken);
+            var progress = new BenchGroupProgress(starts, ends);
+            var goal = GroupGoal.Of(clusters[0], _group, starts, ends);
             await Task.WhenAll(clusters.Select(cluster => cluster.DescribeTopicAsync(_topic, cancellationToken)));
             var tally = new ConsumeTally(_context.Time);
             MeasuredSpan span;
             await using (new ProgressLine(_context.Console, _context.Time, () => BenchText.Rates(tally.Throughput)))
             {
-                span = await MeasureAsync(clusters, progress, tally, cancellationToken);
+                span = await MeasureAsync(clusters, progress, goal, tally, cancellationToken);
             }
 
             await DeleteGroupAsync(clusters[0]);
@@ -60,9 +61,8 @@ internal sealed class BenchGroupRun
 
     /// <summary>Leaving the group is not measured: only the last member's commit depends on it.</summary>
     private async Task<MeasuredSpan> MeasureAsync(
-        ICluster[] clusters, BenchGroupProgress progress, ConsumeTally tally, CancellationToken cancellationToken)
+        ICluster[] clusters, BenchGroupProgress progress, GroupGoal goal, ConsumeTally tally, CancellationToken cancellationToken)
     {
-        var goal = await GroupGoal.SetAsync(clusters[0], _group, _topic, cancellationToken);
         using var time = new CancellationTokenSource(_durationMax, _context.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
         var options = new GroupConsumerOptions { Group = _group, Topics = [_topic] };
