@@ -129,18 +129,14 @@ public sealed class RebalancingTests : GroupTest
     public async Task Revoke_RecordTakesTooLong_IsLostAndItsHandlerIsTold()
     {
         await ProduceAsync(6);
-        var isLost = new TaskCompletionSource();
+        var lost = new TaskCompletionSource<AssignedPartition>();
         await using var first = Client.JoinGroup(Options with
         {
-            ReleaseTimeout = TimeSpan.FromMilliseconds(100),
+            // Long enough for the idle partitions to go in order on a busy machine too.
+            ReleaseTimeout = TimeSpan.FromSeconds(2),
             OnLost = (_, partitions, _) =>
             {
-                // On a busy machine those that are idle may not be let go of in so short a time either.
-                if (partitions.Any(static partition => partition.Partition == Id(5)))
-                {
-                    isLost.TrySetResult();
-                }
-
+                lost.TrySetResult(Assert.Single(partitions));
                 return Task.CompletedTask;
             },
         });
@@ -162,7 +158,7 @@ public sealed class RebalancingTests : GroupTest
         await Cluster.WaitUntilAsync(() => Group.OffsetOf(Id(3)) == 1 && Group.OffsetOf(Id(4)) == 1);
         await using var second = NewClient().JoinGroup(Options);
         await Cluster.WaitUntilAsync(() => Group.OwnerOf(Id(5)) == Group.Members[^1].Id);
-        await isLost.Task;
+        Assert.Equal(Id(5), (await lost.Task).Partition);
         Assert.Equal(5, Value((await ReadAsync(second, 1))[0]));
         await stop.CancelAsync();
         await handling;

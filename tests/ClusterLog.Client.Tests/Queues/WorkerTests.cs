@@ -252,7 +252,7 @@ public sealed class WorkerTests : QueueTest
         await ProduceAsync(2, partitions: 1);
         await using var worker = Client.OpenWorker("s");
         var records = await ReceiveAllAsync(worker, 2);
-        await Cluster.WaitUntilAsync(() => Subscription.Settles.Count >= 4);
+        await Cluster.WaitUntilAsync(() => Subscription.Settles.Count >= 5);
         Assert.All(Settled, static one => Assert.Equal((SettleVerb.Extend, 1500), (one.Item.Verb, one.Item.DelayMs)));
         await worker.AckAsync(records, Cancelled);
     }
