@@ -24,6 +24,7 @@ namespace ClusterLog.Broker.Features;
 ///        cleanup=acked frees records behind those that are not done
 /// 12     records that come again keep their priority (in leases, and in the runs of states)
 /// 13     in.flight.max counts leased records alone (in leases)
+/// 14     unique cluster, topic and producer ids; safeguards in queues, groups and retention
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
@@ -75,8 +76,11 @@ internal static class FeatureLevel
     /// <summary>From here on a lease says how many records may be with workers: a replica that skipped that would lease more.</summary>
     public const int LeasedLimit = 13;
 
+    /// <summary>Enables the replicated state that guards against silent loss: see level 14 in the table above.</summary>
+    public const int Safeguards = 14;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, LeasedLimit);
+    public static FeatureLevels Spoken { get; } = new(First, Safeguards);
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch

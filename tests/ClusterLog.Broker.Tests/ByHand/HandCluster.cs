@@ -42,7 +42,7 @@ internal sealed class HandCluster : IDisposable
     public RaftOptions Raft { get; init; } = new() { QuietGroups = false };
 
     /// <summary>The feature level that shards go by.</summary>
-    public int Level { get; set; } = FeatureLevel.LeasedLimit;
+    public int Level { get; set; } = FeatureLevel.Safeguards;
 
     public int QueueRecordsMax { get; init; } = 100_000;
 

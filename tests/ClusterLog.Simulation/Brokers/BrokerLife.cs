@@ -231,7 +231,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Raft = _world.Settings.ToRaftOptions(),
         Checkpoints = _world.Settings.Checkpoints,
         Horizons = _horizons,
-        FeatureLevel = static () => FeatureLevel.LeasedLimit,
+        FeatureLevel = static () => FeatureLevel.Safeguards,
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
         OnDamaged = OnDamaged,
