@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using ClusterLog.Cli.Parsing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -12,6 +12,8 @@ namespace ClusterLog.Cli.Commands;
 /// </summary>
 internal static class Options
 {
+    private const int DurationDaysMax = 36_500;
+
     /// <summary>Reads a text; false when it is not allowed.</summary>
     internal delegate bool TryParse<T>(string text, out T value);
 
@@ -56,10 +58,10 @@ internal static class Options
     /// <summary>A duration with a unit.</summary>
     public static Option<TimeSpan?> Duration(string name, string description) =>
         Create<TimeSpan?>(
-            name, "DURATION", description, DurationParser.Expected + ", above 0", (string text, out TimeSpan? value) =>
+            name, "DURATION", description, $"{DurationParser.Expected}, above 0 and up to {DurationDaysMax}d", (string text, out TimeSpan? value) =>
         {
             value = DurationParser.TryParse(text, out var duration) ? duration : null;
-            return value > TimeSpan.Zero;
+            return value > TimeSpan.Zero && value <= TimeSpan.FromDays(DurationDaysMax);
         });
 
     /// <summary>A duration of up to so many hours; 0 is one too, and needs no unit.</summary>
@@ -67,19 +69,17 @@ internal static class Options
         Create<TimeSpan?>(
             name, "DURATION", description, $"{DurationParser.Expected}, from 0 to {hoursMax}h", (string text, out TimeSpan? value) =>
         {
-            value = text == "0" ? TimeSpan.Zero : DurationParser.TryParse(text, out var duration) ? duration : null;
+            value = DurationParser.TryParse(text, out var duration) ? duration : null;
             return value <= TimeSpan.FromHours(hoursMax);
         });
 
-    /// <summary>A number of milliseconds, 0 included.</summary>
+    /// <summary>A duration, 0 included; a bare number means milliseconds.</summary>
     public static Option<TimeSpan?> Milliseconds(string name, string description, int max) =>
         Create<TimeSpan?>(
             name, "MS", description, Range("a number of milliseconds", 0, max), (string text, out TimeSpan? value) =>
         {
-            const NumberStyles Styles = NumberStyles.AllowDecimalPoint;
-            var isNumber = double.TryParse(text, Styles, CultureInfo.InvariantCulture, out var number);
-            value = isNumber && number <= max ? TimeSpan.FromMilliseconds(number) : null;
-            return value is not null;
+            value = DurationParser.TryParseMilliseconds(text, out var duration) ? duration : null;
+            return value <= TimeSpan.FromMilliseconds(max);
         });
 
     /// <summary>A text that is not empty.</summary>
