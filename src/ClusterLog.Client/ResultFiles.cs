@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Client.Groups.Results;
 using ClusterLog.Protocol;
+using ClusterLog.Storage.Disk;
+using Microsoft.Win32.SafeHandles;
 
 namespace ClusterLog.Client;
 
@@ -31,9 +33,10 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
 {
     private static readonly TimeSpan LockInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly ConcurrentDictionary<TopicPartition, ResultFile?> _files = new();
+    private readonly ConcurrentDictionary<TopicPartition, ResultFile> _files = new();
     private readonly string _directory;
     private readonly TimeProvider _time;
+    private volatile IOException? _directoryFailure;
 
     /// <summary>Keeps results in a directory, which is made if it is not there.</summary>
     /// <param name="directory">The directory. It gets two files for each partition, such as <c>orders-3.results</c> and
@@ -44,8 +47,11 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         ArgumentException.ThrowIfNullOrEmpty(directory);
         _directory = Path.GetFullPath(directory);
         _time = timeProvider ?? TimeProvider.System;
-        Directory.CreateDirectory(_directory);
+        DiskSync.CreateDirectory(_directory);
     }
+
+    /// <summary>The fsync call; tests replace it to inject failures.</summary>
+    internal Action<SafeFileHandle, string> SyncFile { get; init; } = DiskSync.SyncFile;
 
     /// <summary>
     /// Adds the result of a record to the file of its partition. One for each record: if there is one already, as when a handler is tried
@@ -66,7 +72,7 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
                 $"{record.Partition} was never opened: give these files to its consumer as {nameof(GroupConsumerOptions.ProcessedIds)}.");
         }
 
-        return file is not null && await file.AppendAsync(record.Offset, result, cancellationToken).ConfigureAwait(false);
+        return await file.AppendAsync(record.Offset, result, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Adds the result of a record as a line of text; see <see cref="AppendAsync"/>.</summary>
@@ -81,8 +87,13 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(partition);
         cancellationToken.ThrowIfCancellationRequested();
         var path = Path.Combine(_directory, string.Create(CultureInfo.InvariantCulture, $"{partition.Partition.Topic}-{partition.Partition.Partition}"));
+        if (new FileInfo(path + ".results") is { Exists: true, Length: > 0 } && !File.Exists(path + ".position"))
+        {
+            throw new InvalidDataException($"'{path}.position' is missing. Restore it, or move '{path}.results' away.");
+        }
+
         PositionFile? position;
-        while ((position = PositionFile.TryOpen(path + ".position")) is null || position.Current.Epoch > partition.Epoch)
+        while ((position = PositionFile.TryOpen(path + ".position", SyncFile)) is null || position.Current.Epoch > partition.Epoch)
         {
             // Somebody who had the partition before is still at it; or has it by now, and this consumer is about to hear of that.
             position?.Dispose();
@@ -97,8 +108,20 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
                 + "group or of a topic that was deleted. Delete the files, or choose another directory.");
         }
 
-        _files[partition.Partition] = new ResultFile(position, path + ".results", partition.Epoch);
-        DirectorySync.Sync(_directory);
+        ResultFile? file = null;
+        try
+        {
+            position.Recover();
+            file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile);
+            SyncDirectory();
+            _files[partition.Partition] = file;
+        }
+        catch
+        {
+            file?.Dispose();
+            position.Dispose();
+            throw;
+        }
     }
 
     /// <inheritdoc/>
@@ -112,9 +135,9 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask CloseAsync(TopicPartition partition)
     {
-        if (_files.TryGetValue(partition, out var file) && file is not null)
+        if (_files.TryGetValue(partition, out var file))
         {
-            _files[partition] = null;
+            // The closed file stays in the table, so that a later flush still reports its failure.
             await file.CloseAsync().ConfigureAwait(false);
         }
     }
@@ -125,6 +148,24 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         foreach (var partition in _files.Keys)
         {
             await CloseAsync(partition).ConfigureAwait(false);
+        }
+    }
+
+    private void SyncDirectory()
+    {
+        if (_directoryFailure is { } failure)
+        {
+            throw new IOException($"An earlier fsync of '{_directory}' failed: {failure.Message}", failure);
+        }
+
+        try
+        {
+            DiskSync.SyncDirectory(_directory);
+        }
+        catch (IOException error)
+        {
+            _directoryFailure = error;
+            throw;
         }
     }
 }

@@ -96,7 +96,8 @@ internal sealed class LinuxDisk : IStorageDisk
     {
         if (_mode != WalSyncMode.None)
         {
-            PosixFile.SyncDirectory(Full(path));
+            // ENOSPC is not reported as DiskFullException here: callers retry after that, and a retried fsync proves nothing.
+            DiskSync.SyncDirectory(Full(path));
         }
     }
 
@@ -104,7 +105,7 @@ internal sealed class LinuxDisk : IStorageDisk
     /// <exception cref="DataDirectoryException">Another process holds it.</exception>
     public IDisposable Lock()
     {
-        Directory.CreateDirectory(_root);
+        DiskSync.CreateDirectory(_root);
         var path = Full("LOCK");
         var descriptor = PosixFile.Open(path, PosixFile.ReadWrite | PosixFile.CreateFlag);
         var file = new LinuxFile(path, descriptor, syncs: false);

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace ClusterLog.Storage.Disk;
 
 /// <summary>
-/// The system calls that .NET has no equal of: fdatasync (its flush is fsync), O_DIRECT, O_DSYNC, syncing a directory,
-/// flock. Values are Linux's; two flags differ by processor.
+/// The system calls that .NET has no equal of: fdatasync (its flush is fsync), O_DIRECT, O_DSYNC,
+/// flock. Values are Linux's; one flag differs by processor.
 /// </summary>
 internal static partial class PosixFile
 {
@@ -33,8 +33,6 @@ internal static partial class PosixFile
 
     public static int DirectFlag => IsArm ? 0x10000 : 0x4000;
 
-    private static int DirectoryFlag => IsArm ? 0x4000 : 0x10000;
-
     public static int Open(string path, int flags)
     {
         var descriptor = TryOpen(path, flags, out var error);
@@ -52,19 +50,6 @@ internal static partial class PosixFile
         }
         while (error == Interrupted);
         return descriptor;
-    }
-
-    public static void SyncDirectory(string path)
-    {
-        var descriptor = Open(path, ReadOnly | DirectoryFlag);
-        try
-        {
-            Check(FsyncCall(descriptor), "fsync of directory", path);
-        }
-        finally
-        {
-            _ = CloseCall(descriptor);
-        }
     }
 
     public static void SyncData(int descriptor, string path) => Check(FdatasyncCall(descriptor), "fdatasync", path);
@@ -180,9 +165,6 @@ internal static partial class PosixFile
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     private static partial int CloseCall(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FsyncCall(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int FdatasyncCall(int descriptor);

@@ -18,6 +18,15 @@ public class BannedCallTests
         select $"{call.At}: {call.Rule}");
 
     [Fact]
+    public void Samples_HaveNoUncheckedFsync() => Report.None(
+        "These calls return normally when fsync fails:",
+        from path in Checkout.Files
+        where path.StartsWith("samples/", StringComparison.Ordinal) && path.EndsWith(".cs", StringComparison.Ordinal)
+        from call in BannedCalls.Find(SourceFile.FromText(path, Checkout.Read(path)))
+        where call.Rule == "unchecked-fsync"
+        select call.At);
+
+    [Fact]
     public void AllowedCalls_AllStillOccur() => Report.None(
         $"These lines of {TextList.PathOf(AllowedList)} excuse nothing any more:",
         from row in Allowed
@@ -30,6 +39,9 @@ public class BannedCallTests
     [InlineData("unseeded-random", "var n = Random.Shared.Next();")]
     [InlineData("unseeded-random", "var r = new Random();")]
     [InlineData("unseeded-random", "Random r = new();")]
+    [InlineData("unchecked-fsync", "RandomAccess.FlushToDisk(file);")]
+    [InlineData("unchecked-fsync", "file?.Flush(true);")]
+    [InlineData("unchecked-fsync", "file.Flush(flushToDisk: durable);")]
     [InlineData("sleep", "Thread.Sleep(1);")]
     [InlineData("untimed-delay", "await Task.Delay(10);")]
     [InlineData("untimed-delay", "await Task.Delay(10, token);")]
@@ -54,6 +66,7 @@ public class BannedCallTests
     [InlineData("await Task.Delay(delay, _context.Time, _stopping.Token);")]
     [InlineData("using var t = new PeriodicTimer(period, _services.Time);")]
     [InlineData("var x = votes.Result;")]
+    [InlineData("file.Flush();")]
     [InlineData("Monitor.Wait(gate);")]
     [InlineData("try { } catch { file.Dispose(); throw; }")]
     [InlineData("try { } catch (IOException) { }")]

@@ -51,6 +51,14 @@ internal static partial class BannedCalls
 
     private static IEnumerable<string> OfCall(InvocationExpressionSyntax call)
     {
+        // .NET ignores the result of fsync; DiskSync checks it.
+        var method = call.Expression.GetLastToken().Text;
+        if (method == "FlushToDisk" || (method == "Flush" && call.ArgumentList.Arguments is [var flag]
+            && (flag.Expression.IsKind(SyntaxKind.TrueLiteralExpression) || flag.NameColon?.Name.Identifier.Text == "flushToDisk")))
+        {
+            yield return "unchecked-fsync";
+        }
+
         if (call.Expression is not MemberAccessExpressionSyntax access)
         {
             yield break;

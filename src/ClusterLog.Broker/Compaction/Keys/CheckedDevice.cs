@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Globalization;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Storage.Disk;
 using FASTER.core;
 using Microsoft.Win32.SafeHandles;
 
@@ -118,7 +119,7 @@ internal sealed unsafe class CheckedDevice : StorageDeviceBase
         Span<byte> number = stackalloc byte[sizeof(uint)];
         foreach (var (id, segment) in _segments.OrderBy(pair => pair.Key))
         {
-            RandomAccess.FlushToDisk(segment.File);
+            DiskSync.SyncFile(segment.File, PathOf(id));
             var checks = segment.Checks;
             foreach (var value in checks.Prepend((uint)checks.Length).Prepend((uint)id))
             {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Broker.Compaction.Keys;
 
@@ -48,7 +49,8 @@ internal sealed class StoreManifest(string folder)
         using (var file = File.Create(_path + ".tmp"))
         {
             file.Write(bytes);
-            file.Flush(flushToDisk: true);
+            file.Flush();
+            DiskSync.SyncFile(file.SafeFileHandle, file.Name);
         }
 
         File.Move(_path + ".tmp", _path, overwrite: true);

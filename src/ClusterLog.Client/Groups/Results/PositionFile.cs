@@ -1,3 +1,4 @@
+using ClusterLog.Storage.Disk;
 using Microsoft.Win32.SafeHandles;
 
 namespace ClusterLog.Client.Groups.Results;
@@ -15,10 +16,12 @@ internal sealed class PositionFile : IDisposable
     private static readonly int[] SharingViolations = [11, 35, unchecked((int)0x80070020)];
 
     private readonly SafeFileHandle _file;
+    private readonly string _path;
+    private readonly Action<SafeFileHandle, string> _sync;
 
-    private PositionFile(SafeFileHandle file)
+    private PositionFile(SafeFileHandle file, string path, Action<SafeFileHandle, string> sync)
     {
-        _file = file;
+        (_file, _path, _sync) = (file, path, sync);
         Current = Enumerable.Range(0, 2).Select(Read).OfType<ResultPosition>().MaxBy(static position => position.Number) ?? ResultPosition.None;
     }
 
@@ -26,15 +29,31 @@ internal sealed class PositionFile : IDisposable
     public ResultPosition Current { get; private set; }
 
     /// <summary>Opens the file, or makes it; null while another process, or another consumer of this one, has it open.</summary>
-    public static PositionFile? TryOpen(string path)
+    public static PositionFile? TryOpen(string path, Action<SafeFileHandle, string>? sync = null)
     {
         try
         {
-            return new PositionFile(File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            return new PositionFile(File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None), path, sync ?? DiskSync.SyncFile);
         }
         catch (IOException error) when (SharingViolations.Contains(error.HResult))
         {
             return null;
+        }
+    }
+
+    /// <summary>Rewrites the position that was read: after a crash or a failed fsync it may exist only in the page cache.</summary>
+    /// <exception cref="InvalidDataException">The file was truncated, so a newer position may be missing.</exception>
+    public void Recover()
+    {
+        var length = RandomAccess.GetLength(_file);
+        if (length is > 0 and < PlaceBytes || (Current.Number > 0 && length < PlaceBytes + ResultPosition.HeaderBytes))
+        {
+            throw new InvalidDataException($"'{_path}' was truncated to {length} bytes. Restore it, or move it and its results away.");
+        }
+
+        if (Current.Number > 0)
+        {
+            Write(Current);
         }
     }
 
@@ -48,7 +67,7 @@ internal sealed class PositionFile : IDisposable
         }
 
         RandomAccess.Write(_file, bytes, position.Number % 2 * PlaceBytes);
-        RandomAccess.FlushToDisk(_file);
+        _sync(_file, _path);
         Current = position;
     }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using Microsoft.Win32.SafeHandles;
 
 namespace ClusterLog.Client.Groups.Results;
 
@@ -17,18 +18,20 @@ internal sealed class ResultFile : IDisposable
     private readonly PositionFile _position;
     private readonly FileStream _results;
     private readonly long _epoch;
+    private readonly Action<SafeFileHandle, string> _sync;
     private Exception? _failure;
     private bool _isClosed;
 
-    public ResultFile(PositionFile position, string path, long epoch)
+    public ResultFile(PositionFile position, string path, long epoch, Action<SafeFileHandle, string> sync)
     {
-        (_position, _epoch) = (position, epoch);
+        (_position, _epoch, _sync) = (position, epoch, sync);
         _results = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, BufferBytes);
-        if (_results.Length < position.Current.Length)
+        var length = _results.Length;
+        if (length < position.Current.Length)
         {
             _results.Dispose();
             throw new InvalidDataException(
-                $"'{path}' had {position.Current.Length} bytes of results, and has {_results.Length}: somebody else has changed it.");
+                $"'{path}' had {position.Current.Length} bytes of results, and has {length}: somebody else has changed it.");
         }
 
         _results.SetLength(position.Current.Length);
@@ -44,7 +47,7 @@ internal sealed class ResultFile : IDisposable
     {
         lock (_known)
         {
-            return offset.Value < _position.Current.Next || _processed.Contains(offset.Value);
+            return !_isClosed && (offset.Value < _position.Current.Next || _processed.Contains(offset.Value));
         }
     }
 
@@ -54,6 +57,8 @@ internal sealed class ResultFile : IDisposable
         await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            // A retried append must not report that its result is already there.
+            ThrowIfFailed();
             if (_isClosed || !TryAdd(offset.Value))
             {
                 return false;
@@ -75,6 +80,7 @@ internal sealed class ResultFile : IDisposable
         await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            ThrowIfFailed();
             if (_isClosed)
             {
                 return;
@@ -82,7 +88,8 @@ internal sealed class ResultFile : IDisposable
 
             Do(() =>
             {
-                _results.Flush(flushToDisk: true);
+                _results.Flush();
+                _sync(_results.SafeFileHandle, _results.Name);
                 lock (_known)
                 {
                     _processed.RemoveBefore(next.Value);
@@ -109,8 +116,10 @@ internal sealed class ResultFile : IDisposable
 
     public void Dispose()
     {
-        _results.Dispose();
-        _position.Dispose();
+        using (_position)
+        {
+            _results.Dispose();
+        }
     }
 
     private bool TryAdd(long offset)
@@ -121,13 +130,16 @@ internal sealed class ResultFile : IDisposable
         }
     }
 
-    private void Do(Action write)
+    private void ThrowIfFailed()
     {
         if (_failure is not null)
         {
             throw new IOException($"'{_results.Name}' takes no more results, since one could not be written: {_failure.Message}", _failure);
         }
+    }
 
+    private void Do(Action write)
+    {
         try
         {
             write();
