@@ -5,9 +5,9 @@ namespace ClusterLog.Broker.Clients;
 /// <summary>Gives a producer an id that no other ever gets.</summary>
 internal sealed class InitProducerHandler(ClientServices services)
 {
-    public async Task HandleAsync(ClientRequest request, InitProducerRequest body)
+    public void Handle(ClientRequest request, InitProducerRequest body)
     {
-        var id = await services.MetadataService.InitProducerIdAsync(request.Connection.Closed);
+        var id = services.MetadataService.NextProducerId();
         services.Logger.ProducerStarted(id.Value, body.ProducerName);
         request.Succeed(new InitProducerResponse(id.Value, ProducerEpoch: 0));
     }

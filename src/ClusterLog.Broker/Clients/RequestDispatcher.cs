@@ -141,7 +141,7 @@ internal sealed partial class RequestDispatcher
                 Run(request, body, (asked, _) => _status.HandleAsync(asked));
                 break;
             case ApiKey.InitProducer when Read<InitProducerRequest>(ref reader, request, out var body):
-                Run(request, body, _producers.HandleAsync);
+                _producers.Handle(request, body);
                 break;
             case ApiKey.Get when Read<GetRequest>(ref reader, request, out var body):
                 Run(request, body, _keys.HandleAsync);

@@ -13,8 +13,6 @@ namespace ClusterLog.Broker.Hosting;
 /// <content>Which cluster the broker is in, and who else is.</content>
 internal sealed partial class BrokerParts
 {
-    private const int JoiningRandom = 1000;
-
     private IReadOnlyList<int> _founders = [];
     private IReadOnlyList<PeerAddress> _first = [];
     private readonly Lock _followLock = new();
@@ -30,7 +28,7 @@ internal sealed partial class BrokerParts
     /// <summary>Ties what the peers say to whom it concerns, strangers at the door among them.</summary>
     private void Attach(PeerEvents events, PeerOptions peers, ILogger logger)
     {
-        Keeper = new MetadataKeeper(peers, Metadata, MetadataService, Mesh, NewRandom(JoiningRandom), Time, logger);
+        Keeper = new MetadataKeeper(peers, Metadata, MetadataService, Mesh, new IdRandom(), Time, logger);
         Finder = new MemberFinder(
             Options.BrokerId, Metadata, Mesh, () => Mesh.Membership.Members.Keys, LearnMembers, Time, logger);
         RecallMembers();

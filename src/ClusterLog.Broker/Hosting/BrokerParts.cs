@@ -153,7 +153,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Storage);
         Clients?.ColdFetches.Dispose();
         await DisposeAsync(Watches);
-        MetadataService?.Dispose();
         Exporter?.Dispose();
         Metrics?.Dispose();
         await _meters.DisposeAsync();
@@ -189,7 +188,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Storage.OnDamageFound((group, damage) => Shards.Post(group, new DamageWork(group, damage)));
         Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger<MetadataState>()), Time);
         MetadataService = new MetadataService(
-            Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, NewRandom(2), loggers.CreateLogger<MetadataService>());
+            Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger<MetadataService>());
         Groups = NewGroupServices();
         Health = new HealthMonitor(Shards, Storage, Time);
         Compactor = NewCompactor(loggers);

@@ -21,9 +21,6 @@ internal sealed record MetadataOptions
     /// <summary>Replicas of a topic whose creator asks for 0, where there are as many brokers. 3.</summary>
     public int ReplicasDefault { get; init; } = 3;
 
-    /// <summary>Producer ids that are taken at a time; those left at a restart are lost. 1,000.</summary>
-    public int ProducerIdBlock { get; init; } = 1_000;
-
     /// <summary>The wait before a change is tried again, when no leader is known or it refused. 50 ms.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
@@ -32,9 +29,6 @@ internal sealed record MetadataOptions
 
     /// <summary>How often a broker looks whether all leaders of a new topic are known to it. 10 ms.</summary>
     public TimeSpan LeaderPollInterval { get; init; } = TimeSpan.FromMilliseconds(10);
-
-    /// <summary>How long a producer id is asked for. 10 s.</summary>
-    public TimeSpan ProducerIdTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a broker tries to register before it says so in its log, and tries again. 10 s.</summary>
     public TimeSpan RegisterTimeout { get; init; } = TimeSpan.FromSeconds(10);

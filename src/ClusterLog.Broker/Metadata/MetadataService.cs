@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.Metadata;
 /// The changes of metadata that a broker offers to its clients and needs itself, wherever the metadata's leader is.
 /// Safe for use by many threads.
 /// </summary>
-internal sealed partial class MetadataService : IDisposable
+internal sealed partial class MetadataService
 {
     private readonly MetadataOptions _options;
     private readonly IMetadataGroup _group;
@@ -19,9 +19,9 @@ internal sealed partial class MetadataService : IDisposable
     private readonly Lock _randomLock = new();
     private readonly Random _random;
     private readonly MetadataProposer _proposer;
-    private readonly ProducerIdBlock _producerIds;
+    private readonly ProducerIdSource _producerIds;
 
-    /// <param name="random">Draws the ids of creations; seeded differently on every broker and at every start.</param>
+    /// <param name="random">Draws the ids of creations and producers; seeded differently on every broker and at every start.</param>
     public MetadataService(
         MetadataOptions options,
         IMetadataGroup group,
@@ -38,7 +38,7 @@ internal sealed partial class MetadataService : IDisposable
         _random = random;
         _logger = logger;
         _proposer = new MetadataProposer(options, group, peers, time, logger);
-        _producerIds = new ProducerIdBlock(options, _proposer);
+        _producerIds = new ProducerIdSource(random);
     }
 
     /// <summary>
@@ -114,10 +114,8 @@ internal sealed partial class MetadataService : IDisposable
             : throw new BrokerException(ErrorCode.UnknownTopic, $"Topic '{name}' was altered, and then deleted.");
     }
 
-    /// <summary>A producer id that nobody else has or gets; ids are taken in blocks, so this is mostly local.</summary>
-    /// <exception cref="BrokerException">What <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
-    public Task<ProducerId> InitProducerIdAsync(CancellationToken cancellationToken) =>
-        _producerIds.NextAsync(cancellationToken);
+    /// <summary>A new producer id. Needs no quorum.</summary>
+    public ProducerId NextProducerId() => _producerIds.Next();
 
     /// <summary>Makes this broker's addresses known to the cluster; tries until that is done or cancelled.</summary>
     public async Task RegisterBrokerAsync(BrokerInfo broker, CancellationToken cancellationToken)
@@ -204,8 +202,6 @@ internal sealed partial class MetadataService : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _producerIds.Dispose();
-
     private static void ThrowUnlessOk(MetadataResult result)
     {
         if (!result.IsOk)

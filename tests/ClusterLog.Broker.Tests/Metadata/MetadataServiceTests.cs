@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Metadata;
 
-public sealed class MetadataServiceTests : IDisposable
+public sealed class MetadataServiceTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
@@ -17,8 +17,6 @@ public sealed class MetadataServiceTests : IDisposable
     private readonly List<MetadataService> _services = [];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _services.ForEach(service => service.Dispose());
 
     [Fact]
     public async Task CreateTopic_OnTheLeader_PlacesByTheSnapshotAndAnswersWithTheTopic()
@@ -196,15 +194,14 @@ public sealed class MetadataServiceTests : IDisposable
     }
 
     [Fact]
-    public async Task InitProducerId_ManyAtOnceOnTwoBrokers_AreDifferentAndTakenInBlocks()
+    public async Task NextProducerId_OnTwoBrokersWithTheSameMetadataAndNoLeader_IsUniqueAndExactInADouble()
     {
-        Lead(3);
         var services = new[] { Service(), Service() };
         var ids = await Task.WhenAll(Enumerable.Range(0, 2400)
-            .Select(i => Task.Run(() => services[i % 2].InitProducerIdAsync(Token))));
+            .Select(i => Task.Run(() => services[i % 2].NextProducerId(), Token)));
         Assert.Equal(2400, ids.Distinct().Count());
-        Assert.All(ids, id => Assert.True(id.Value > 0));
-        Assert.Equal(4, _group.Proposals);
+        Assert.All(ids, id => Assert.InRange(id.Value, 1L << 52, (1L << 53) - 1));
+        Assert.Equal(0, _group.Proposals);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Metadata;
 
-public sealed class SubscriptionServiceTests : IDisposable
+public sealed class SubscriptionServiceTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
     private static readonly SubscriptionSettings Settings = new() { DeadLetterTopic = "mails.dead" };
@@ -30,8 +30,6 @@ public sealed class SubscriptionServiceTests : IDisposable
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _service.Dispose();
 
     [Fact]
     public async Task Create_WhileTheClusterIsAboutToRise_WaitsForThat()

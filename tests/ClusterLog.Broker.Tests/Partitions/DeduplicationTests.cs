@@ -29,6 +29,15 @@ public sealed class DeduplicationTests
     public void Check_OfAnUnknownProducer_AppendsOnlyFromZeroOn(int sequence, ErrorCode expected) =>
         Assert.Equal(expected, Check(5, 0, sequence, 1).Code);
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(1_500_000_000)]
+    public void Check_ProducerAheadOfARestoredPartition_IsRefused(int sequence)
+    {
+        Append(5, 0, 0, 2);
+        Assert.Equal(ErrorCode.OutOfOrderSequence, Check(5, 0, sequence, 1).Code);
+    }
+
     [Fact]
     public void Check_OfAPendingBatch_IsADuplicateThatWaitsWithTheFirst()
     {

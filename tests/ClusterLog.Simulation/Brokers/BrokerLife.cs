@@ -66,7 +66,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Mesh = new SimulatedMesh(broker, this);
         Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger<MetadataState>()), Time);
         MetadataService = new MetadataService(
-            new MetadataOptions { BrokerCount = _world.Settings.Brokers, ProducerIdBlock = 10 },
+            new MetadataOptions { BrokerCount = _world.Settings.Brokers },
             new SimulatedMetadata(Metadata),
             Leaders,
             Mesh,

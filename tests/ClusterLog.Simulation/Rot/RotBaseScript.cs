@@ -48,7 +48,7 @@ internal sealed class RotBaseScript(RotBase made, MemoryDisk[] disks) : RotScrip
         {
             for (var count = 0; count < 2; count++)
             {
-                var id = await World.Broker(1).Life!.MetadataService.InitProducerIdAsync(CancellationToken.None);
+                var id = World.Broker(1).Life!.MetadataService.NextProducerId();
                 _producers.Add(new RotProducer(partition, id.Value, World.Seed));
             }
 

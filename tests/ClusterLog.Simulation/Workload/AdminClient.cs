@@ -52,10 +52,19 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
 
     /// <summary>Asks a broker for a producer id; whoever gets one is the only one who has it.</summary>
     public void RequestProducerId(int broker, Action<long> onGiven, Action onFailed) =>
+        Call(broker, (life, answer) =>
+        {
+            var id = life.MetadataService.NextProducerId().Value;
+            answer(() => TakeId(id, onGiven));
+            return Task.CompletedTask;
+        }, onFailed);
+
+    /// <summary>Commits a harmless command, to show that the metadata accepts changes.</summary>
+    public void ProbeMetadata(int broker, Action onChanged, Action onFailed) =>
         Call(broker, async (life, answer) =>
         {
-            var id = (await life.MetadataService.InitProducerIdAsync(CancellationToken.None)).Value;
-            answer(() => TakeId(id, onGiven));
+            await life.MetadataService.ChangeAsync(new AllocateProducerIdsCommand(1), CancellationToken.None);
+            answer(onChanged);
         }, onFailed);
 
     private void TakeId(long id, Action<long> onGiven)

@@ -89,7 +89,7 @@ internal sealed partial class ClusterWorkload
         {
             _isMetadataAsked = true;
             var broker = 1 + (int)(world.Step % world.Brokers.Count);
-            Admin.RequestProducerId(broker, _ => _isMetadataChanged = true, () => _isMetadataAsked = false);
+            Admin.ProbeMetadata(broker, () => _isMetadataChanged = true, () => _isMetadataAsked = false);
         }
     }
 
