@@ -7,7 +7,7 @@ namespace ClusterLog.MessagePack;
 internal ref partial struct MessagePackWriter
 {
     /// <summary>Writes bytes.</summary>
-    public void WriteBinary(ReadOnlySpan<byte> value)
+    public void WriteBinary(scoped ReadOnlySpan<byte> value)
     {
         WriteBinaryHeader(value.Length);
         WriteRaw(value);
@@ -42,7 +42,7 @@ internal ref partial struct MessagePackWriter
     }
 
     /// <summary>Writes bytes as they are: the payload of a header, or values that were encoded before.</summary>
-    public void WriteRaw(ReadOnlySpan<byte> bytes)
+    public void WriteRaw(scoped ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length <= _span.Length - _used)
         {

@@ -164,4 +164,10 @@ public enum ErrorCode : short
 
     /// <summary>As many records wait in the partition, or for one of its subscriptions, as may. Nothing was stored.</summary>
     QueueFull = 54,
+
+    /// <summary>The broker knows the topic under another id. Either the client's metadata or the broker's is out of date.</summary>
+    TopicIdMismatch = 55,
+
+    /// <summary>The topic was deleted, or its cluster rebuilt, and another topic has its name now.</summary>
+    TopicRecreated = 56,
 }

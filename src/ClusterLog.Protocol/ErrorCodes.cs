@@ -61,6 +61,8 @@ public static class ErrorCodes
             [ErrorCode.TooManySubscriptions] = (false, "the topic has as many subscriptions as it may have"),
             [ErrorCode.LeaseLost] = (false, "the record was leased anew, or is settled"),
             [ErrorCode.QueueFull] = (true, "as many records wait as may wait"),
+            [ErrorCode.TopicIdMismatch] = (true, "the broker knows the topic under another id"),
+            [ErrorCode.TopicRecreated] = (false, "the topic was deleted and created again"),
         }.ToFrozenDictionary();
 
     /// <summary>

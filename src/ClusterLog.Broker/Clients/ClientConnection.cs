@@ -74,6 +74,9 @@ internal sealed class ClientConnection
         null => string.Empty,
     };
 
+    /// <summary>Whether responses carry cluster and topic ids.</summary>
+    public bool WantsIds { get; set; }
+
     /// <summary>What the client has called itself.</summary>
     public string ClientName { get; set; } = string.Empty;
 

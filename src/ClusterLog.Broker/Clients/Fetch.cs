@@ -169,7 +169,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         for (var i = 0; i < _wanted.Count; i++)
         {
             var wanted = _wanted[i];
-            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition), _bytesMax, _minBytes, wait);
+            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait);
         }
 
         Answered();

@@ -47,7 +47,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         (_wanted, _partition) = (wanted, partition);
         if (partition is null)
         {
-            var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition);
+            var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
             _read = PartitionRead.Failed(code, message);
             answered();
             return;

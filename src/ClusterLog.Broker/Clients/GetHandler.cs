@@ -65,9 +65,9 @@ internal sealed class GetHandler(ClientServices services)
 
     private PartitionInfo Find(GetRequest body)
     {
-        if (services.Metadata.Snapshot.FindPartition(body.Topic, body.Partition) is not { } partition)
+        if (services.Metadata.Snapshot.FindPartition(body.Topic, body.Partition, body.TopicId) is not { } partition)
         {
-            var (code, message) = services.Metadata.UnknownPartition(body.Topic, body.Partition);
+            var (code, message) = services.Metadata.UnknownPartition(body.Topic, body.Partition, body.TopicId);
             throw new BrokerException(code, message);
         }
 

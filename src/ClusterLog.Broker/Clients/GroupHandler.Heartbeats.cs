@@ -22,7 +22,7 @@ internal sealed partial class GroupHandler
 
     public async Task HeartbeatAsync(ClientRequest request, GroupHeartbeatRequest body)
     {
-        var heartbeat = ToHeartbeat(request.Connection, body);
+        var heartbeat = ToHeartbeat(request.Connection, body) with { WantsIds = request.Connection.WantsIds };
         while (true)
         {
             var answer = await AskAsync(new HeartbeatWork(Find(body.Group), heartbeat with

@@ -89,7 +89,11 @@ internal sealed partial class GroupHandler(ClientServices services)
     }
 
     public async Task DescribeAsync(ClientRequest request, DescribeGroupRequest body) => request.Succeed(
-        await AskAsync(new DescribeGroupWork(Find(body.Group), body.Group) { DeadlineMilliseconds = Deadline(body.TimeoutMs) }));
+        await AskAsync(new DescribeGroupWork(Find(body.Group), body.Group)
+        {
+            DeadlineMilliseconds = Deadline(body.TimeoutMs),
+            WantsIds = request.Connection.WantsIds,
+        }));
 
     public async Task DeleteAsync(ClientRequest request, DeleteGroupRequest body)
     {

@@ -10,6 +10,7 @@ internal sealed class HandshakeHandler(ClientServices services)
     {
         request.Connection.HasShakenHands = true;
         request.Connection.ClientName = body.ClientName;
+        request.Connection.WantsIds = body.WantsIds;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
         request.Succeed(new HandshakeResponse(

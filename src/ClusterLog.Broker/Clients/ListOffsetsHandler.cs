@@ -27,9 +27,9 @@ internal sealed class ListOffsetsHandler(ClientServices services)
 
     private async Task<ListedOffset> FindAsync(ListOffsetsPartition wanted)
     {
-        if (services.Metadata.Snapshot.FindPartition(wanted.Topic, wanted.Partition) is not { } partition)
+        if (services.Metadata.Snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId) is not { } partition)
         {
-            return Answer(wanted, services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition).Code, NoneFound, NoneFound);
+            return Answer(wanted, services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId).Code, NoneFound, NoneFound);
         }
 
         if (wanted.Timestamp == Latest)

@@ -34,14 +34,14 @@ internal sealed class MetadataHandler(ClientServices services)
                 return;
             }
 
-            request.Succeed(Describe(snapshot, snapshot.Brokers.Values, topics.Select(topic => Describe(topic, topic.Partitions))));
+            request.Succeed(Describe(snapshot, snapshot.Brokers.Values, topics.Select(topic => Describe(request, topic, topic.Partitions))));
             return;
         }
 
         // Each name once, however often it is asked for: a short request must not make a huge answer.
         var names = body.Topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot);
         request.Succeed(Describe(snapshot, snapshot.Brokers.Values, names.Select(name =>
-            snapshot.Topics.TryGetValue(name, out var topic) ? Describe(topic, topic.Partitions) : Missing(name))));
+            snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name))));
     }
 
     /// <summary>Answers once there is something that the client does not know, or its time is up.</summary>
@@ -64,8 +64,12 @@ internal sealed class MetadataHandler(ClientServices services)
             changes.HasBrokers ? changes.Snapshot.Brokers.Values : [],
             changes.Topics.Select(change =>
                 change.Info is { } topic
-                    ? Describe(topic, change.Partitions) with { CreatedAt = (long)topic.CreatedAt.Value }
-                    : Missing(change.Name)))));
+                    ? Describe(request, topic, change.Partitions) with { CreatedAt = (long)topic.CreatedAt.Value }
+                    : Missing(change.Name))))
+        {
+            ClusterUniqueId = changes.Snapshot.ClusterId,
+            UptimeMs = request.Connection.WantsIds ? 1 + (long)services.Time.GetElapsedTime(services.StartedAt).TotalMilliseconds : 0,
+        });
     }
 
     private string NotCaughtUp => $"Broker {services.Options.BrokerId} has just started and does not know the topics yet.";
@@ -107,13 +111,16 @@ internal sealed class MetadataHandler(ClientServices services)
         .Select(static topic => topic.Name)
         .Order(StringComparer.Ordinal);
 
-    private MetadataTopic Describe(TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
+    private MetadataTopic Describe(ClientRequest request, TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
         new(topic.Name, ErrorCode.None, topic.ReplicaCount, [.. partitions.Select(partition =>
         {
             var (leader, term) = services.Leaders.LeaderOf(partition.Group);
             return new MetadataPartition(
                 partition.Partition, leader.Value, term.Value, [.. partition.Replicas.Select(replica => replica.Value)]);
-        })]);
+        })])
+        {
+            TopicId = request.Connection.WantsIds ? topic.Id : Guid.Empty,
+        };
 
     private static MetadataTopic Missing(string name) => new(name, ErrorCode.UnknownTopic, 0, []);
 }

@@ -53,7 +53,7 @@ internal sealed class MoveHandler(ClientServices services)
         if (body.Replicas != 0)
         {
             await services.MetadataService.ChangeAsync(
-                new SetReplicaCountCommand(body.Name, body.Replicas),
+                new SetReplicaCountCommand(body.Name, body.Replicas) { Guard = TopicGuard.Of(body.Name, body.TopicId) },
                 $"Topic '{body.Name}' is to have {body.Replicas} replicas of each partition",
                 timeout,
                 request.Connection.Closed);
@@ -62,7 +62,7 @@ internal sealed class MoveHandler(ClientServices services)
         if (body.Partitions != 0)
         {
             await services.MetadataService.ChangeAsync(
-                new AddPartitionsCommand(body.Name, body.Partitions, []),
+                new AddPartitionsCommand(body.Name, body.Partitions, []) { Guard = TopicGuard.Of(body.Name, body.TopicId) },
                 $"Topic '{body.Name}' has {body.Partitions} partitions",
                 timeout,
                 request.Connection.Closed);

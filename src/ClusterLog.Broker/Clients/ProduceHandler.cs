@@ -119,9 +119,9 @@ internal sealed class ProduceHandler(ClientServices services)
 
     private PartitionInfo? FindPartition(ClientRequest request, ProduceRequest body)
     {
-        if (services.Metadata.Snapshot.FindPartition(body.Topic, body.Partition) is not { } partition)
+        if (services.Metadata.Snapshot.FindPartition(body.Topic, body.Partition, body.TopicId) is not { } partition)
         {
-            var (code, message) = services.Metadata.UnknownPartition(body.Topic, body.Partition);
+            var (code, message) = services.Metadata.UnknownPartition(body.Topic, body.Partition, body.TopicId);
             request.Fail(code, message);
             return null;
         }

@@ -212,7 +212,10 @@ internal sealed class ReceiveHandler(ClientServices services)
             partition.Partition,
             LeaseMs(body, subscription),
             read.Batches,
-            [.. read.Leases.Select(asked.ToClient)]));
+            [.. read.Leases.Select(asked.ToClient)])
+        {
+            TopicId = request.Connection.WantsIds ? asked.TopicId : Guid.Empty,
+        });
     }
 
     /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Clients;
@@ -11,6 +12,13 @@ internal sealed class SettleHandler(ClientServices services)
     public async Task HandleAsync(ClientRequest request, SettleRequest body)
     {
         var found = SubscribedPartition.Find(services, body.Subscription, body.Topic, body.Partition);
+        if (body.TopicId != Guid.Empty && body.TopicId != found.TopicId)
+        {
+            // A rebuilt cluster hands out the same tokens again, for other records.
+            request.Succeed(new SettleResponse([.. body.Items.Select(static _ => ErrorCode.LeaseLost)]));
+            return;
+        }
+
         var (partition, subscription) = found;
         var work = new SettleWork(partition, subscription, found.FromClient(body.Items), services.RandomOf(partition.Group))
         {

@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.Clients;
 /// <summary>A partition, and the subscription whose queue there a request is about.</summary>
 internal readonly record struct SubscribedPartition(PartitionInfo Partition, SubscriptionInfo Subscription)
 {
+    /// <summary>The id of the topic that the partition belongs to.</summary>
+    public Guid TopicId { get; private init; }
+
     /// <summary>
     /// What the tokens of clients are above the indexes of their entries. Workers may outlive a topic, and one that is
     /// made anew has the same offsets and indexes again, but other groups. Tokens stay below 2^53, for languages that have only doubles.
@@ -25,7 +28,8 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         ClientServices services, string subscription, string topic, int partition, out SubscribedPartition found)
     {
         found = default;
-        if (services.Metadata.Snapshot.FindPartition(topic, partition) is not { } info)
+        var snapshot = services.Metadata.Snapshot;
+        if (snapshot.FindPartition(topic, partition) is not { } info)
         {
             var (code, message) = services.Metadata.UnknownPartition(topic, partition);
             return new BrokerException(code, message);
@@ -33,7 +37,7 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
 
         if (info.FindServed(subscription) is { } known)
         {
-            found = new SubscribedPartition(info, known);
+            found = new SubscribedPartition(info, known) { TopicId = snapshot.Topics[topic].Id };
             return Refuse(services, info);
         }
 

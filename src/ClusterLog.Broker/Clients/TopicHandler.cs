@@ -27,13 +27,13 @@ internal sealed class TopicHandler(ClientServices services)
         var change = TopicConfigText.ParseChange(body.Config);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
         var config = await services.MetadataService.AlterTopicAsync(
-            body.Name, change, Timeout(body.TimeoutMs), request.Connection.Closed);
+            body.Name, change, Timeout(body.TimeoutMs), request.Connection.Closed, body.TopicId);
         request.Succeed(new AlterTopicResponse(TopicConfigText.Format(config)));
     }
 
     public async Task DeleteAsync(ClientRequest request, DeleteTopicRequest body)
     {
-        await services.MetadataService.DeleteTopicAsync(body.Name, Timeout(body.TimeoutMs), request.Connection.Closed);
+        await services.MetadataService.DeleteTopicAsync(body.Name, Timeout(body.TimeoutMs), request.Connection.Closed, body.TopicId);
         request.Succeed(new DeleteTopicResponse());
     }
 
@@ -49,6 +49,7 @@ internal sealed class TopicHandler(ClientServices services)
         request.Succeed(new DescribeTopicResponse(topic.Name, topic.ReplicaCount, partitions)
         {
             Config = TopicConfigText.Format(topic.Config),
+            TopicId = request.Connection.WantsIds ? topic.Id : Guid.Empty,
         });
     }
 

@@ -42,6 +42,7 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsets
         }
 
         return !snapshot.Topics.TryGetValue(asked.Topic, out var topic) || topic.IsInternal ? (ErrorCode.UnknownTopic, 0)
+            : !topic.Matches(asked.TopicId) ? (ErrorCode.TopicIdMismatch, 0)
             : (uint)asked.Partition >= (uint)topic.Partitions.Length ? (ErrorCode.UnknownPartition, 0)
             : (ErrorCode.None, (long)topic.CreatedAt.Value);
     }

@@ -11,6 +11,9 @@ namespace ClusterLog.Broker.Groups;
 /// </summary>
 internal sealed class DescribeGroupWork(PartitionInfo coordinator, string group) : GroupWork<DescribeGroupResponse>(coordinator)
 {
+    /// <summary>Whether offsets carry topic ids.</summary>
+    public bool WantsIds { get; init; }
+
     public override void ServeBy(GroupCoordinator machine) =>
         machine.Replica.RequestRead(new ConfirmedRead(this) { DeadlineMilliseconds = DeadlineMilliseconds });
 
@@ -21,7 +24,7 @@ internal sealed class DescribeGroupWork(PartitionInfo coordinator, string group)
     {
         if (Machine!.Find(group) is { } found)
         {
-            Complete(GroupDescription.Of(found));
+            Complete(GroupDescription.Of(found, WantsIds ? Machine.Metadata : null));
         }
         else
         {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Shards;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Groups;
 
@@ -55,7 +56,7 @@ internal sealed partial class GroupCoordinator
         if (heartbeat.Held is { IsOvertaken: true } || heartbeat.Epoch < session.SeenEpoch)
         {
             // Its member has sent another one, and hardly waits for this. What it said is not so any more.
-            work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member)));
+            SendAssignment(work, heartbeat, member);
             return;
         }
 
@@ -75,7 +76,7 @@ internal sealed partial class GroupCoordinator
     private void Join(HeartbeatWork work, Heartbeat heartbeat) =>
         Propose(work, new JoinCommand(heartbeat.Group, heartbeat.Member, UnixNow, Limits));
 
-    private static void Answer(HeartbeatWork work, Heartbeat heartbeat, ConsumerGroup group, Session session)
+    private void Answer(HeartbeatWork work, Heartbeat heartbeat, ConsumerGroup group, Session session)
     {
         var member = session.Member;
         var isCounted = group.Counts(member);
@@ -86,13 +87,25 @@ internal sealed partial class GroupCoordinator
         if (wait <= heartbeat.WaitedMs)
         {
             session.Hold(null);
-            work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member)));
+            SendAssignment(work, heartbeat, member);
             return;
         }
 
         var held = new HeldHeartbeat(member.Epoch, awaitsPlan: !isCounted);
         session.Hold(held);
         work.Complete(new HeartbeatAnswer(Response: null, held, wait - heartbeat.WaitedMs));
+    }
+
+    private void SendAssignment(HeartbeatWork work, Heartbeat heartbeat, Member member)
+    {
+        var metadata = heartbeat.WantsIds ? Metadata : null;
+        if (metadata is not null && member.Held.Any(partition => partition.Topic.CreatedAt > (long)metadata.Version.Value))
+        {
+            work.Fail(ErrorCode.MetadataNotAvailable, $"The coordinator of group '{heartbeat.Group}' does not know all its topics yet.");
+            return;
+        }
+
+        work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member, metadata)));
     }
 
     /// <summary>Has the log say what the member does not consume any more. What it does not name though it may have it, it may go on with.</summary>

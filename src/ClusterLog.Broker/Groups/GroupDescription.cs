@@ -1,29 +1,42 @@
+using ClusterLog.Broker.Metadata;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Groups;
 
-/// <summary>A group as clients are told of it.</summary>
+/// <summary>A group as clients are told of it. Given the metadata, topics carry ids and deleted topics are left out.</summary>
 internal static class GroupDescription
 {
     /// <summary>Its members by id, and its offsets by topic and partition.</summary>
-    public static DescribeGroupResponse Of(ConsumerGroup group) => new(
+    public static DescribeGroupResponse Of(ConsumerGroup group, MetadataSnapshot? metadata = null) => new(
         group.State,
         group.Epoch,
         [.. group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal).Select(Describe)],
         [.. group.Topics.Values
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
             .SelectMany(static topic => topic.Partitions)
-            .Where(static partition => partition.Offset != GroupPartition.NoOffset)
-            .Select(static partition => new GroupOffset(
-                partition.Topic.Name, partition.Number, partition.Offset, partition.Note, partition.CommittedAt))]);
+            .Where(partition => partition.Offset != GroupPartition.NoOffset && IdOf(partition.Topic, metadata) is not null)
+            .Select(partition => new GroupOffset(
+                partition.Topic.Name, partition.Number, partition.Offset, partition.Note, partition.CommittedAt)
+            {
+                TopicId = IdOf(partition.Topic, metadata).GetValueOrDefault(),
+            })]);
 
     /// <summary>All that a member may consume.</summary>
-    public static GroupHeartbeatResponse AssignmentOf(Member member) => new(
+    public static GroupHeartbeatResponse AssignmentOf(Member member, MetadataSnapshot? metadata = null) => new(
         member.Epoch,
         [.. InOrder(member)
-            .Where(static partition => partition.RevokedAt == 0)
-            .Select(static partition => new AssignedPartition(
-                partition.Topic.Name, partition.Number, partition.GrantedAt, partition.Offset))]);
+            .Where(partition => partition.RevokedAt == 0 && IdOf(partition.Topic, metadata) is not null)
+            .Select(partition => new AssignedPartition(
+                partition.Topic.Name, partition.Number, partition.GrantedAt, partition.Offset)
+            {
+                TopicId = IdOf(partition.Topic, metadata).GetValueOrDefault(),
+            })]);
+
+    /// <summary>Null if the topic is deleted; empty without metadata that is recent enough to know it.</summary>
+    private static Guid? IdOf(GroupTopic topic, MetadataSnapshot? metadata) =>
+        metadata is null || topic.CreatedAt > (long)metadata.Version.Value ? Guid.Empty
+        : metadata.Topics.TryGetValue(topic.Name, out var known) && (long)known.CreatedAt.Value == topic.CreatedAt ? known.Id
+        : null;
 
     private static GroupMember Describe(Member member) => new(
         member.Info.Id,

@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.Groups;
 /// <param name="WaitMs">How long the answer may be held back.</param>
 internal sealed record Heartbeat(string Group, MemberInfo Member, long Epoch, IReadOnlyList<TopicPartitions> Owned, int WaitMs)
 {
+    /// <summary>Whether the assignment carries topic ids.</summary>
+    public bool WantsIds { get; init; }
+
     /// <summary>For how long it has been here.</summary>
     public long WaitedMs { get; init; }
 

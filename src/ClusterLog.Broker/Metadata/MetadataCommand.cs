@@ -7,7 +7,11 @@ namespace ClusterLog.Broker.Metadata;
 /// A change of the cluster's metadata: the payload of a command entry of the metadata group. What it does is a function
 /// of the state and the command alone, so whatever needs a choice is chosen before it is proposed.
 /// </summary>
-internal abstract record MetadataCommand;
+internal abstract record MetadataCommand
+{
+    /// <summary>The topic that the command is restricted to, if any. Written from feature level 14 on.</summary>
+    public TopicGuard? Guard { get; init; }
+}
 
 /// <summary>Makes a broker known, or its addresses anew; its state stays. Doing it twice changes nothing.</summary>
 internal sealed record RegisterBrokerCommand(BrokerInfo Broker) : MetadataCommand;

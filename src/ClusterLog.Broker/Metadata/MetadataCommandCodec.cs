@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -27,6 +28,7 @@ namespace ClusterLog.Broker.Metadata;
 /// 30 to 34: about moves, in MetadataCommandCodec.Moving.cs; 40 and 41: about settings, in MetadataCommandCodec.Settings.cs
 /// 45 SetFeatureLevel     [45, level]
 /// 50 to 53: about subscriptions, in MetadataCommandCodec.Subscriptions.cs
+/// 60 Guarded             [60, topic, topicId, command]     the command is not a Guarded one
 /// </code>
 /// </summary>
 internal static partial class MetadataCommandCodec
@@ -39,6 +41,7 @@ internal static partial class MetadataCommandCodec
     private const int ReplaceReplica = 6;
     private const int AlterTopic = 7;
     private const int SetFeatureLevel = 45;
+    private const int Guarded = 60;
 
     /// <summary>Encodes a command.</summary>
     public static ReadOnlyMemory<byte> Encode(MetadataCommand command)
@@ -73,6 +76,12 @@ internal static partial class MetadataCommandCodec
     {
         switch (command)
         {
+            case { Guard: { } guard }:
+                WriteHeader(ref writer, Guarded, 4);
+                writer.Write(guard.Topic);
+                WireId.WriteAppended(ref writer, guard.Id);
+                Write(ref writer, command with { Guard = null });
+                break;
             case CreateTopicCommand create:
                 WriteCreateTopic(ref writer, create);
                 break;
@@ -118,7 +127,7 @@ internal static partial class MetadataCommandCodec
     }
 
     /// <summary>Reads a command; null, and a failed reader, where there is none.</summary>
-    public static MetadataCommand? Read(ref MessagePackReader reader)
+    public static MetadataCommand? Read(ref MessagePackReader reader, bool isGuarded = false)
     {
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
@@ -128,7 +137,7 @@ internal static partial class MetadataCommandCodec
         }
 
         var known = FieldCount(kind);
-        if (known == 0)
+        if (known == 0 || (isGuarded && kind == Guarded))
         {
             reader.Fail("a metadata command of a known kind", $"kind {kind}");
             return null;
@@ -140,7 +149,7 @@ internal static partial class MetadataCommandCodec
             return null;
         }
 
-        var command = ReadBody(ref reader, kind);
+        var command = kind == Guarded ? ReadGuarded(ref reader) : ReadBody(ref reader, kind);
         if (command is CreateTopicCommand create && count > known)
         {
             command = create with { Config = TopicConfigCodec.Read(ref reader) };
@@ -165,6 +174,12 @@ internal static partial class MetadataCommandCodec
         return reader.Ok ? command : null;
     }
 
+    private static MetadataCommand? ReadGuarded(ref MessagePackReader reader)
+    {
+        var guard = TopicGuard.Of(reader.ReadString(), WireId.Read(ref reader));
+        return Read(ref reader, isGuarded: true) is { } command ? command with { Guard = guard } : null;
+    }
+
     private static int FieldCount(int kind) => kind switch
     {
         RegisterBroker => 8,
@@ -175,6 +190,7 @@ internal static partial class MetadataCommandCodec
         ReplaceReplica => 5,
         AlterTopic or AlterTopicWide or ReachDurability => 3,
         SetFeatureLevel => 2,
+        Guarded => 4,
         >= CreateSubscription => SubscriptionCommandFieldCount(kind),
         _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
     };

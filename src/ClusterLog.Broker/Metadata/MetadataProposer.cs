@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -42,6 +43,17 @@ internal sealed class MetadataProposer
             return (early, false);
         }
 
+        // Earlier versions cannot read a guard, so below the level it is checked here, against this broker's metadata.
+        if (command.Guard is { } guard && _group.Snapshot.FeatureLevel < FeatureLevel.Safeguards)
+        {
+            if (guard.Refuse(_group.Snapshot) is { } refusal)
+            {
+                return (refusal, false);
+            }
+
+            command = command with { Guard = null };
+        }
+
         var started = _time.GetTimestamp();
         var outcomeUnknown = false;
         var last = MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "no time was given", outcomeUnknown: false);
@@ -50,7 +62,9 @@ internal sealed class MetadataProposer
             last = await TryAsync(command, left, cancellationToken);
             if (last.Result is { } result)
             {
-                return (result, outcomeUnknown);
+                return outcomeUnknown && result.Error == ErrorCode.TopicRecreated
+                    ? throw new BrokerException(ErrorCode.RequestTimedOut, $"The change may be done or not. {result.Message}")
+                    : (result, outcomeUnknown);
             }
 
             outcomeUnknown |= last.OutcomeUnknown;
@@ -96,7 +110,8 @@ internal sealed class MetadataProposer
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
         try
         {
-            return MetadataAttempt.Done(await _group.ProposeAsync(MetadataCommandCodec.Encode(ready), either.Token));
+            var entry = MetadataCommandCodec.Encode(ready with { Guard = command.Guard });
+            return MetadataAttempt.Done(await _group.ProposeAsync(entry, either.Token));
         }
         catch (BrokerException e)
         {

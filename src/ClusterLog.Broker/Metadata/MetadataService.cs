@@ -74,10 +74,11 @@ internal sealed partial class MetadataService
 
     /// <summary>Deletes a topic and waits until this broker knows.</summary>
     /// <exception cref="BrokerException">UnknownTopic, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
-    public async Task DeleteTopicAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task DeleteTopicAsync(string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default)
     {
         var started = _time.GetTimestamp();
-        var (result, mayBeRepeated) = await _proposer.ProposeAsync(new DeleteTopicCommand(name), timeout, cancellationToken);
+        var command = new DeleteTopicCommand(name) { Guard = TopicGuard.Of(name, topicId) };
+        var (result, mayBeRepeated) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
 
         // A try whose answer was lost may have deleted it: then its repetition finds nothing.
         if (result.Error != ErrorCode.UnknownTopic || !mayBeRepeated)
@@ -97,10 +98,10 @@ internal sealed partial class MetadataService
     /// UnknownTopic; InvalidArgument: it cannot have these; or what <see cref="MetadataProposer.ProposeAsync"/> throws.
     /// </exception>
     public async Task<TopicConfig> AlterTopicAsync(
-        string name, TopicConfigChange change, TimeSpan timeout, CancellationToken cancellationToken)
+        string name, TopicConfigChange change, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default)
     {
         var started = _time.GetTimestamp();
-        var command = new AlterTopicCommand(name, change) { IsWide = change.IsWide };
+        var command = new AlterTopicCommand(name, change) { IsWide = change.IsWide, Guard = TopicGuard.Of(name, topicId) };
         var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
         ThrowUnlessOk(result);
         await WaitUntilKnownAsync(result, $"Topic '{name}' is altered", Left(timeout, started), cancellationToken);

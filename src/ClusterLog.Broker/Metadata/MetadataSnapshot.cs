@@ -118,12 +118,15 @@ internal sealed record MetadataSnapshot
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal);
 
     /// <summary>The partition of records; null where topic or partition are unknown, or the topic is one of the brokers' own.</summary>
-    public PartitionInfo? FindPartition(string topic, int partition) =>
-        FindPlaced(topic, partition) is { IsInternal: false } found ? found : null;
+    public PartitionInfo? FindPartition(string topic, int partition, Guid topicId = default) =>
+        FindPlaced(topic, partition, topicId) is { IsInternal: false } found ? found : null;
 
     /// <summary>The partition, whatever it holds; null where topic or partition are unknown.</summary>
-    public PartitionInfo? FindPlaced(string topic, int partition) =>
-        Topics.TryGetValue(topic, out var info) && (uint)partition < (uint)info.Partitions.Length
+    public PartitionInfo? FindPlaced(string topic, int partition, Guid topicId = default) =>
+        Topics.TryGetValue(topic, out var info) && info.Matches(topicId) && (uint)partition < (uint)info.Partitions.Length
             ? info.Partitions[partition]
             : null;
+
+    /// <summary>Whether the name belongs to a topic with another id. False for an empty id.</summary>
+    public bool HasOtherTopic(string name, Guid id) => Topics.TryGetValue(name, out var topic) && !topic.Matches(id);
 }

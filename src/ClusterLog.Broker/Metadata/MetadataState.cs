@@ -65,6 +65,7 @@ internal sealed partial class MetadataState
 
     private static Applied Apply(MetadataSnapshot before, MetadataCommand command) => command switch
     {
+        { Guard: { } guard } when guard.Refuse(before) is { } refusal => new Applied(before, refusal),
         RegisterBrokerCommand register => Register(before, register.Broker),
         CreateTopicCommand create => Create(before, create),
         DeleteTopicCommand delete => Delete(before, delete.Name),

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using ClusterLog.Raft;
 
@@ -20,4 +21,22 @@ internal sealed record TopicInfo(
 
     /// <summary>The subscriptions to it, by name; every partition has them.</summary>
     public ImmutableArray<SubscriptionInfo> Subscriptions => Partitions is [var first, ..] ? first.Subscriptions : [];
+
+    /// <summary>
+    /// The unique id: the random <see cref="CreationId"/> separates clusters and restored histories, and <see cref="CreatedAt"/>
+    /// separates the topics of one history. Clients store it, so the derivation must never change.
+    /// </summary>
+    public Guid Id
+    {
+        get
+        {
+            Span<byte> bytes = stackalloc byte[2 * sizeof(long)];
+            BinaryPrimitives.WriteInt64BigEndian(bytes, CreationId);
+            BinaryPrimitives.WriteUInt64BigEndian(bytes[sizeof(long)..], CreatedAt.Value);
+            return new Guid(bytes, bigEndian: true);
+        }
+    }
+
+    /// <summary>Whether a request that names this id, or none, applies to this topic.</summary>
+    public bool Matches(Guid id) => id == Guid.Empty || id == Id;
 }

@@ -9,6 +9,7 @@ namespace ClusterLog.Protocol.Messages;
 /// name       str
 /// timeoutMs  int  how long to wait for the commit
 /// config     map of str to str  the settings that change, by name, see <see cref="TopicSetting"/>; the others stay
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal sealed record AlterTopicRequest(
@@ -24,9 +25,19 @@ internal sealed record AlterTopicRequest(
     /// <inheritdoc/>
     public static int FieldCount => 3;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static AlterTopicRequest Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireMap.Read(ref reader));
+
+    /// <inheritdoc/>
+    public static AlterTopicRequest ReadAppended(AlterTopicRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -34,5 +45,6 @@ internal sealed record AlterTopicRequest(
         writer.Write(Name);
         writer.Write(TimeoutMs);
         WireMap.Write(ref writer, Config);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -10,6 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partition        int
 /// epoch            i64  of this grant; higher than that of any before it of the same partition
 /// committedOffset  i64  where to begin; -1 = nothing was ever committed
+/// topicId          bin  appended
 /// </code>
 /// </remarks>
 internal sealed record AssignedPartition(string Topic, int Partition, long Epoch, long CommittedOffset)
@@ -18,9 +19,19 @@ internal sealed record AssignedPartition(string Topic, int Partition, long Epoch
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    /// <summary>The id of the topic; empty unless the client asked for ids in its handshake.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static AssignedPartition Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
+
+    /// <inheritdoc/>
+    public static AssignedPartition ReadAppended(AssignedPartition fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -29,5 +40,6 @@ internal sealed record AssignedPartition(string Topic, int Partition, long Epoch
         writer.Write(Partition);
         writer.Write(Epoch);
         writer.Write(CommittedOffset);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

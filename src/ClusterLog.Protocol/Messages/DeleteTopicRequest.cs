@@ -8,6 +8,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <code>
 /// name       str
 /// timeoutMs  int  how long to wait for the commit
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal sealed record DeleteTopicRequest(
@@ -23,13 +24,24 @@ internal sealed record DeleteTopicRequest(
     /// <inheritdoc/>
     public static int FieldCount => 2;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static DeleteTopicRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32());
+
+    /// <inheritdoc/>
+    public static DeleteTopicRequest ReadAppended(DeleteTopicRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(TimeoutMs);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -10,6 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// replicaCount  int                          replicas of each partition
 /// partitions    array of DescribedPartition  ordered by number
 /// config        map of str to str            appended; every setting of the topic by name, see <see cref="TopicSetting"/>
+/// topicId       bin  appended
 /// </code>
 /// </remarks>
 internal sealed record DescribeTopicResponse(
@@ -22,8 +23,11 @@ internal sealed record DescribeTopicResponse(
     /// <summary>Every setting by name, those at their defaults too; empty where the broker is too old to tell.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Config { get; init; } = [];
 
+    /// <summary>The id of the topic; empty unless the client asked for ids in its handshake.</summary>
+    public Guid TopicId { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Config.Count > 0 ? 1 : 0;
+    public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : Config.Count > 0 ? 1 : 0;
 
     /// <inheritdoc/>
     public static DescribeTopicResponse Read(ref MessagePackReader reader) =>
@@ -39,7 +43,7 @@ internal sealed record DescribeTopicResponse(
         }
 
         left--;
-        return fields with { Config = WireMap.Read(ref reader) };
+        return fields with { Config = WireMap.Read(ref reader), TopicId = WireId.ReadAppended(ref reader, ref left) };
     }
 
     /// <inheritdoc/>
@@ -48,9 +52,11 @@ internal sealed record DescribeTopicResponse(
         writer.Write(Name);
         writer.Write(ReplicaCount);
         WireList.Write(ref writer, frame, Partitions);
-        if (Config.Count > 0)
+        if (AppendedFieldCount > 0)
         {
             WireMap.Write(ref writer, Config);
         }
+
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -10,6 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partition  int
 /// offset     i64  the first offset wanted; the high watermark is allowed and waits for more
 /// maxBytes   int  of batches; the first batch is returned whole even if it is longer
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal readonly record struct FetchPartition(
@@ -19,12 +20,19 @@ internal readonly record struct FetchPartition(
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
-    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
-    public int AppendedFieldCount => 0;
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
     public static FetchPartition Read(ref MessagePackReader reader) =>
         new(reader.ReadName(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt32());
+
+    /// <inheritdoc/>
+    public static FetchPartition ReadAppended(FetchPartition fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -33,5 +41,6 @@ internal readonly record struct FetchPartition(
         writer.Write(Partition);
         writer.Write(Offset);
         writer.Write(MaxBytes);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -13,6 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partition  int
 /// key        bin
 /// timeoutMs  int  how long to wait for the answer
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal sealed record GetRequest(
@@ -28,9 +29,19 @@ internal sealed record GetRequest(
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static GetRequest Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadBinary(), reader.ReadInt32());
+
+    /// <inheritdoc/>
+    public static GetRequest ReadAppended(GetRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -39,5 +50,6 @@ internal sealed record GetRequest(
         writer.Write(Partition);
         writer.WriteBinary(Key);
         writer.Write(TimeoutMs);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

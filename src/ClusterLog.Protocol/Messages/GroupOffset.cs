@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// offset         i64  the first one that is not processed
 /// metadata       str  the client's own note
 /// committedAtMs  i64  Unix ms, by the coordinator's clock
+/// topicId        bin  appended
 /// </code>
 /// </remarks>
 internal sealed record GroupOffset(string Topic, int Partition, long Offset, string Metadata, long CommittedAtMs)
@@ -19,9 +20,19 @@ internal sealed record GroupOffset(string Topic, int Partition, long Offset, str
     /// <inheritdoc/>
     public static int FieldCount => 5;
 
+    /// <summary>The id of the topic; empty unless the client asked for ids in its handshake.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static GroupOffset Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadString(), reader.ReadInt64());
+
+    /// <inheritdoc/>
+    public static GroupOffset ReadAppended(GroupOffset fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -31,5 +42,6 @@ internal sealed record GroupOffset(string Topic, int Partition, long Offset, str
         writer.Write(Offset);
         writer.Write(Metadata);
         writer.Write(CommittedAtMs);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <code>
 /// clientName     str  what the client is, for the broker's logs
 /// clientVersion  str  its version, for the same
+/// wantsIds       bool appended
 /// </code>
 /// </remarks>
 internal sealed record HandshakeRequest(
@@ -26,13 +27,35 @@ internal sealed record HandshakeRequest(
     /// <inheritdoc/>
     public static int FieldCount => 2;
 
+    /// <summary>Whether responses carry cluster and topic ids. Opt-in, because some clients accept no extra fields.</summary>
+    public bool WantsIds { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => WantsIds ? 1 : 0;
+
     /// <inheritdoc/>
     public static HandshakeRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadString());
+
+    /// <inheritdoc/>
+    public static HandshakeRequest ReadAppended(HandshakeRequest fields, ref MessagePackReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left -= 1;
+        return fields with { WantsIds = reader.ReadBoolean() };
+    }
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(ClientName);
         writer.Write(ClientVersion);
+        if (WantsIds)
+        {
+            writer.Write(WantsIds);
+        }
     }
 }

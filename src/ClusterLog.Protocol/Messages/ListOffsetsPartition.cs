@@ -9,6 +9,7 @@ namespace ClusterLog.Protocol.Messages;
 /// topic      str
 /// partition  int
 /// timestamp  i64  Unix ms: the first record at or after it; -1 = the high watermark, -2 = the first offset
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal sealed record ListOffsetsPartition(
@@ -18,9 +19,19 @@ internal sealed record ListOffsetsPartition(
     /// <inheritdoc/>
     public static int FieldCount => 3;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static ListOffsetsPartition Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64());
+
+    /// <inheritdoc/>
+    public static ListOffsetsPartition ReadAppended(ListOffsetsPartition fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -28,5 +39,6 @@ internal sealed record ListOffsetsPartition(
         writer.Write(Topic);
         writer.Write(Partition);
         writer.Write(Timestamp);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// replicaCount  int                         replicas of each partition
 /// partitions    array of MetadataPartition  ordered by number
 /// createdAt     i64                         appended, in WatchMetadata only: the metadata version that created the topic
+/// topicId       bin  appended
 /// </code>
 /// </remarks>
 internal sealed record MetadataTopic(
@@ -23,8 +24,11 @@ internal sealed record MetadataTopic(
     /// <summary>The metadata version that created it: another of that name has a higher one. 0 where that is not told.</summary>
     public long CreatedAt { get; init; }
 
+    /// <summary>The id of the topic; empty unless the client asked for ids in its handshake.</summary>
+    public Guid TopicId { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => CreatedAt == 0 ? 0 : 1;
+    public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : CreatedAt == 0 ? 0 : 1;
 
     /// <inheritdoc/>
     public static MetadataTopic Read(ref MessagePackReader reader) => new(
@@ -42,7 +46,7 @@ internal sealed record MetadataTopic(
         }
 
         left--;
-        return fields with { CreatedAt = reader.ReadInt64() };
+        return fields with { CreatedAt = reader.ReadInt64(), TopicId = WireId.ReadAppended(ref reader, ref left) };
     }
 
     /// <inheritdoc/>
@@ -52,9 +56,11 @@ internal sealed record MetadataTopic(
         writer.Write((short)Error);
         writer.Write(ReplicaCount);
         WireList.Write(ref writer, frame, Partitions);
-        if (CreatedAt != 0)
+        if (AppendedFieldCount > 0)
         {
             writer.Write(CreatedAt);
         }
+
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

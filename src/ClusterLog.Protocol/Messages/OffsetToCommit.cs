@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// epoch      i64  of the member's grant; 0 from outside
 /// offset     i64  the first one that is not processed
 /// metadata   str  the client's own note; may be empty
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal sealed record OffsetToCommit(string Topic, int Partition, long Epoch, long Offset, string Metadata)
@@ -19,9 +20,19 @@ internal sealed record OffsetToCommit(string Topic, int Partition, long Epoch, l
     /// <inheritdoc/>
     public static int FieldCount => 5;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static OffsetToCommit Read(ref MessagePackReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString());
+
+    /// <inheritdoc/>
+    public static OffsetToCommit ReadAppended(OffsetToCommit fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -31,5 +42,6 @@ internal sealed record OffsetToCommit(string Topic, int Partition, long Epoch, l
         writer.Write(Epoch);
         writer.Write(Offset);
         writer.Write(Metadata);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

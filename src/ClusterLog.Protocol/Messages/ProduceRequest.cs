@@ -15,6 +15,7 @@ namespace ClusterLog.Protocol.Messages;
 /// timeoutMs  int  how long to wait for that
 /// batch      bin  one record batch, see RecordBatchHeader
 /// backlog    bool appended; whether the response is to tell what waits in the partition
+/// topicId    bin  appended
 /// </code>
 /// </remarks>
 internal readonly record struct ProduceRequest(
@@ -33,8 +34,11 @@ internal readonly record struct ProduceRequest(
     /// <summary>Whether the response is to tell what waits in the partition.</summary>
     public bool Backlog { get; init; }
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Backlog ? 1 : 0;
+    public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : Backlog ? 1 : 0;
 
     /// <inheritdoc/>
     public static ProduceRequest Read(ref MessagePackReader reader) => new(
@@ -53,7 +57,7 @@ internal readonly record struct ProduceRequest(
         }
 
         left--;
-        return fields with { Backlog = reader.ReadBoolean() };
+        return fields with { Backlog = reader.ReadBoolean(), TopicId = WireId.ReadAppended(ref reader, ref left) };
     }
 
     /// <inheritdoc/>
@@ -64,9 +68,11 @@ internal readonly record struct ProduceRequest(
         writer.Write((byte)Acks);
         writer.Write(TimeoutMs);
         WireList.WriteBulk(ref writer, frame, Batch);
-        if (Backlog)
+        if (AppendedFieldCount > 0)
         {
-            writer.Write(true);
+            writer.Write(Backlog);
         }
+
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

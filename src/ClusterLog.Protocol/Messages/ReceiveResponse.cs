@@ -14,6 +14,7 @@ namespace ClusterLog.Protocol.Messages;
 /// leaseMs    int                     how long the leases last, from when they were given
 /// batches    array of bin            ordered by offset
 /// leases     array of LeasedRecords  ordered by offset
+/// topicId    bin                     appended
 /// </code>
 /// </remarks>
 internal sealed record ReceiveResponse(
@@ -27,6 +28,12 @@ internal sealed record ReceiveResponse(
     /// <inheritdoc/>
     public static int FieldCount => 5;
 
+    /// <summary>The id of the topic; empty unless the client asked for ids in its handshake.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static ReceiveResponse Read(ref MessagePackReader reader) => new(
         reader.ReadString(),
@@ -36,6 +43,10 @@ internal sealed record ReceiveResponse(
         WireList.Read<LeasedRecords>(ref reader));
 
     /// <inheritdoc/>
+    public static ReceiveResponse ReadAppended(ReceiveResponse fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
@@ -43,5 +54,6 @@ internal sealed record ReceiveResponse(
         writer.Write(LeaseMs);
         WireList.WriteBulks(ref writer, frame, Batches);
         WireList.Write(ref writer, frame, Leases);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

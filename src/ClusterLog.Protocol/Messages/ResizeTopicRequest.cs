@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partitions  int  how many it is to have, at least as many as it has; 0 = as many as now
 /// replicas    int  replicas of each partition; 0 = as many as now
 /// timeoutMs   int  how long to wait
+/// topicId     bin  appended
 /// </code>
 /// </remarks>
 internal sealed record ResizeTopicRequest(string Name, int Partitions, int Replicas, int TimeoutMs)
@@ -25,8 +26,18 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static ResizeTopicRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+
+    /// <inheritdoc/>
+    public static ResizeTopicRequest ReadAppended(ResizeTopicRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -35,5 +46,6 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
         writer.Write(Partitions);
         writer.Write(Replicas);
         writer.Write(TimeoutMs);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partition     int
 /// timeoutMs     int                   how long to wait for the commit
 /// items         array of SettledItem  judged in this order
+/// topicId       bin  appended
 /// </code>
 /// </remarks>
 internal sealed record SettleRequest(
@@ -26,6 +27,12 @@ internal sealed record SettleRequest(
     /// <inheritdoc/>
     public static int FieldCount => 5;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static SettleRequest Read(ref MessagePackReader reader) => new(
         reader.ReadString(),
@@ -35,6 +42,10 @@ internal sealed record SettleRequest(
         WireList.Read<SettledItem>(ref reader));
 
     /// <inheritdoc/>
+    public static SettleRequest ReadAppended(SettleRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
@@ -42,5 +53,6 @@ internal sealed record SettleRequest(
         writer.Write(Partition);
         writer.Write(TimeoutMs);
         WireList.Write(ref writer, frame, Items);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

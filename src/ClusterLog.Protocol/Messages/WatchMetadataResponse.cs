@@ -11,6 +11,8 @@ namespace ClusterLog.Protocol.Messages;
 /// isWhole   bool              the metadata is all that is asked about, and not only what has changed
 /// metadata  MetadataResponse  brokers are empty where none has changed. Of a topic only the partitions that have changed,
 ///                             unless its createdAt is another one; UnknownTopic where it is gone
+/// clusterUniqueId i64               appended
+/// uptimeMs  i64               appended
 /// </code>
 /// </remarks>
 internal sealed record WatchMetadataResponse(long Source, long Version, bool IsWhole, MetadataResponse Metadata)
@@ -18,6 +20,15 @@ internal sealed record WatchMetadataResponse(long Source, long Version, bool IsW
 {
     /// <inheritdoc/>
     public static int FieldCount => 4;
+
+    /// <summary>The unique id of the cluster; 0 until it has one.</summary>
+    public long ClusterUniqueId { get; init; }
+
+    /// <summary>Time since the broker started, at least 1; 0 unless the client asked for ids.</summary>
+    public long UptimeMs { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => UptimeMs > 0 ? 2 : 0;
 
     /// <inheritdoc/>
     public static WatchMetadataResponse Read(ref MessagePackReader reader) => new(
@@ -27,6 +38,18 @@ internal sealed record WatchMetadataResponse(long Source, long Version, bool IsW
         WireArray.Read<MetadataResponse>(ref reader));
 
     /// <inheritdoc/>
+    public static WatchMetadataResponse ReadAppended(WatchMetadataResponse fields, ref MessagePackReader reader, ref int left)
+    {
+        if (left < 2)
+        {
+            return fields;
+        }
+
+        left -= 2;
+        return fields with { ClusterUniqueId = reader.ReadInt64(), UptimeMs = reader.ReadInt64() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Source);
@@ -34,5 +57,10 @@ internal sealed record WatchMetadataResponse(long Source, long Version, bool IsW
         writer.Write(IsWhole);
         writer.WriteArrayHeader(MetadataResponse.FieldCount);
         Metadata.Write(ref writer, frame);
+        if (UptimeMs > 0)
+        {
+            writer.Write(ClusterUniqueId);
+            writer.Write(UptimeMs);
+        }
     }
 }

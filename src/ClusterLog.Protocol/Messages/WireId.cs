@@ -1,0 +1,47 @@
+using System.Buffers;
+using ClusterLog.MessagePack;
+
+namespace ClusterLog.Protocol.Messages;
+
+/// <summary>A topic id on the wire: a bin of 16 bytes, in the order of its text form. <see cref="Guid.Empty"/> means none.</summary>
+internal static class WireId
+{
+    private const int SizeBytes = 16;
+
+    public static Guid Read(ref MessagePackReader reader)
+    {
+        var value = reader.ReadBinary();
+        if (value.Length != SizeBytes)
+        {
+            reader.Fail($"an id of {SizeBytes} bytes", $"{value.Length} bytes");
+            return Guid.Empty;
+        }
+
+        Span<byte> bytes = stackalloc byte[SizeBytes];
+        value.CopyTo(bytes);
+        return new Guid(bytes, bigEndian: true);
+    }
+
+    /// <summary>Reads an appended id, if the array has a field left.</summary>
+    public static Guid ReadAppended(ref MessagePackReader reader, ref int left)
+    {
+        if (left == 0)
+        {
+            return Guid.Empty;
+        }
+
+        left--;
+        return Read(ref reader);
+    }
+
+    /// <summary>Writes the id unless it is empty.</summary>
+    public static void WriteAppended(ref MessagePackWriter writer, Guid id)
+    {
+        if (id != Guid.Empty)
+        {
+            Span<byte> bytes = stackalloc byte[SizeBytes];
+            id.TryWriteBytes(bytes, bigEndian: true, out _);
+            writer.WriteBinary(bytes);
+        }
+    }
+}
