@@ -8,4 +8,8 @@ namespace ClusterLog.Client;
 /// </param>
 /// <param name="Deliveries">How often the record was given out, this time included.</param>
 /// <param name="Failures">How often that has failed: by what a worker said, or by a lease that ran out.</param>
-public readonly record struct LeasedRecord(ConsumedRecord Record, long Token, int Deliveries, int Failures);
+public readonly record struct LeasedRecord(ConsumedRecord Record, long Token, int Deliveries, int Failures)
+{
+    /// <summary>Whether the record may have crashed a worker, so that its handler is to run alone.</summary>
+    internal bool IsSuspect { get; init; }
+}

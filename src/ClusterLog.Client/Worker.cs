@@ -1,3 +1,4 @@
+using System.Text;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 
@@ -161,8 +162,8 @@ public sealed class Worker : IAsyncDisposable
     internal async Task<SettleCall> SettleAsync(
         IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "")
     {
-        var call = new SettleCall(records, verb, delayMs, reason.Length > ReasonLengthMax ? reason[..ReasonLengthMax] : reason);
-        if (verb == SettleVerb.Extend && !ZeroLease.Is(TimeSpan.FromMilliseconds(delayMs)))
+        var call = new SettleCall(records, verb, delayMs, Shorten(reason));
+        if (verb == SettleVerb.Isolate || (verb == SettleVerb.Extend && !ZeroLease.Is(TimeSpan.FromMilliseconds(delayMs))))
         {
             await _sender.SendAsync(call).ConfigureAwait(false);
             return call;
@@ -174,6 +175,10 @@ public sealed class Worker : IAsyncDisposable
         _poller.Look(hasDeadline: false);
         return call;
     }
+
+    // The round trip replaces unpaired surrogates, which cannot be sent.
+    private static string Shorten(string reason) =>
+        reason.Length == 0 ? reason : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(reason, 0, Math.Min(reason.Length, ReasonLengthMax)));
 
     private static int ToMilliseconds(TimeSpan time)
     {

@@ -55,6 +55,12 @@ public sealed record WorkerOptions
     /// </summary>
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>
+    /// A record that may have crashed a worker is handled alone. This limits how long it waits for running handlers, and then how long
+    /// other records wait for it. After that they run side by side, but never two such records. Up to 12 h; default 30 s.
+    /// </summary>
+    public TimeSpan IsolationTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
     internal bool IsForHandlers { get; init; }
 
@@ -72,6 +78,8 @@ public sealed record WorkerOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(Lease ?? LeaseMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Lease ?? LeaseMax, LeaseMax);
         ArgumentNullException.ThrowIfNull(ShouldRetry);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(IsolationTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(IsolationTimeout, LeaseMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(StopTimeout, TimeSpan.Zero);
         if (ReceivesAhead && ZeroLease.Is(Lease ?? LeaseMax))
         {

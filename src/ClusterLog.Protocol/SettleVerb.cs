@@ -23,4 +23,7 @@ internal enum SettleVerb : byte
 
     /// <summary>Those that are parked, as dead letters in the way of their key, are done. No lease is needed; others stay as they are.</summary>
     Drop = 7,
+
+    /// <summary>The worker is about to run this suspect alone. The lease goes on, and its expiry is blamed on the record.</summary>
+    Isolate = 8,
 }

@@ -76,8 +76,8 @@ internal sealed partial class PartitionQueue
         return count;
     }
 
-    private static QueueRun Failed(QueueRun run, long now) =>
-        run with { Failures = run.Failures + 1, FailedSince = run.Failures == 0 ? now : run.FailedSince };
+    // A worker that reports a failure has survived the record, which is therefore no suspect.
+    private static QueueRun Failed(QueueRun run, long now) => run.Failed(now) with { Expiries = 0 };
 
     private ErrorCode Redeliver(long first, long end, long startOffset)
     {
@@ -133,7 +133,7 @@ internal sealed partial class PartitionQueue
                 break;
             case SettleVerb.Release:
                 _counts += new QueueCounts(Released: run.Count);
-                Runs.Add(run with { State = RunState.Waiting, Token = 0, At = change.At });
+                Runs.Add(run with { State = RunState.Waiting, Token = 0, At = change.At, IsIsolated = false });
                 break;
             case SettleVerb.Fail when !Dies(run, change.FailuresMax):
                 _counts += new QueueCounts(Failed: run.Count);
@@ -144,6 +144,9 @@ internal sealed partial class PartitionQueue
                 _counts += new QueueCounts(Failed: run.Count);
                 Bury(run, now, change.Reason);
                 break;
+            case SettleVerb.Isolate:
+                Runs.Add(run with { IsIsolated = true });
+                break;
             case SettleVerb.Extend:
                 Runs.Add(run with { At = change.At });
                 break;
@@ -153,7 +156,7 @@ internal sealed partial class PartitionQueue
     }
 
     private bool Dies(QueueRun run, int failuresMax) =>
-        failuresMax > 0 && run.Failures + 1 >= failuresMax && HasLetters(run.Count);
+        run.IsLastAttempt(failuresMax) && HasLetters(run.Count);
 
     private bool HasLetters(long count) => NextLetter <= LettersMax - count;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -56,7 +57,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     public long NewRecords(long end, QueueLimits limits) => Math.Clamp(Freed.CountKept(Next, end), 0, limits.RoomForNew(Runs));
 
     /// <summary>When the first record is due to come again that there is room for, in Unix milliseconds.</summary>
-    public long NextDue(QueueLimits limits) => limits.RoomForWaiting(Runs) > 0 ? Runs.NextDue : Runs.NextExpiry;
+    public long NextDue(QueueLimits limits) =>
+        limits.RoomForWaiting(Runs) == 0 ? Runs.NextExpiry : limits.AllowsSuspects ? Runs.NextDue : Runs.NextDueWithoutSuspects;
 
     /// <summary>Whether <see cref="Lease"/> would find anything to do.</summary>
     public bool HasReady(long now, long end, QueueLimits limits) => NextDue(limits) <= now || NewRecords(end, limits) > 0;
@@ -72,7 +74,9 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <param name="leases">Gets what was leased, by offset.</param>
     public void Lease(LeaseChange change, ulong token, long now, long end, List<QueueLease> leases)
     {
-        var grant = new Grant(token, now + Math.Max(1, change.LeaseMs), leases);
+        // A lease of zero is meant to expire, which says nothing about a crash.
+        var isZero = change.Limits.Isolation != IsolationMode.Off && change.LeaseMs <= 1;
+        var grant = new Grant(token, now + Math.Max(1, change.LeaseMs), leases, IsIsolated: isZero);
         long room = change.RecordsMax;
         foreach (var pick in change.Picks ?? [])
         {
@@ -84,6 +88,13 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         if (change.Picks is null)
         {
             LeaseNew(Math.Min(room, NewRecords(end, change.Limits)), grant);
+        }
+
+        if (change.Limits.Isolation == IsolationMode.ByBroker && leases is [{ Count: 1 } only] && Runs.Leased == 1
+            && only.Failures + 1 >= change.FailuresMax)
+        {
+            // A last attempt that has no neighbours needs no further one.
+            Settle(new SettleChange(subscription, only.First, 1, token, SettleVerb.Isolate, 0, 0, string.Empty), now, only.First);
         }
 
         if (leases.Count > 0)
@@ -114,18 +125,23 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         return counts;
     }
 
-    /// <returns>How many it has leased.</returns>
+    /// <returns>How much of the room it has used.</returns>
     private long LeaseDue(int rankMin, long room, LeaseChange change, long now, in Grant grant)
     {
         var count = 0L;
-        while (count < room && FirstDue(now, rankMin, change.Limits) is { } due)
+        var isolates = change.Limits.Isolation == IsolationMode.ByBroker && !grant.IsIsolated;
+        while (count < room && FirstDue(now, rankMin, change.Limits, skipsSuspects: isolates && grant.Leases.Count > 0) is { } due)
         {
-            if (due.State == RunState.Leased && Dies(due, change.FailuresMax))
+            if (due.State == RunState.Leased && TryWithdrawExpired(due, change, now))
             {
-                Runs.Remove(due.First, due.End);
-                _counts += new QueueCounts(Expired: due.Count);
-                Bury(due, now, "the lease ran out");
                 continue;
+            }
+
+            if (isolates && due.IsSuspect)
+            {
+                Runs.Remove(due.First, due.First + 1);
+                Give(due.Cut(due.First, due.First + 1), grant with { IsIsolated = true });
+                return room;
             }
 
             var places = due.State == RunState.Leased ? due.Count : change.Limits.RoomForWaiting(Runs);
@@ -134,7 +150,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             if (run.State == RunState.Leased)
             {
                 _counts += new QueueCounts(Expired: run.Count);
-                run = Failed(run, now);
+                run = Suspects.Expire(run, change, now);
             }
 
             count += run.Count;
@@ -144,8 +160,33 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         return count;
     }
 
-    private QueueRun? FirstDue(long now, int rankMin, QueueLimits limits) =>
-        limits.RoomForWaiting(Runs) > 0 ? Runs.FirstDue(now, rankMin) : Runs.FirstExpired(now, rankMin);
+    /// <summary>Dead-letters expired records, or queues them as suspects. False if they are simply to be leased again.</summary>
+    private bool TryWithdrawExpired(QueueRun run, LeaseChange change, long now)
+    {
+        var dies = Dies(run, change.FailuresMax) && Suspects.IsToBlame(run, change.Limits.Isolation);
+        var expired = Suspects.Expire(run, change, now);
+        if (!dies && !expired.IsSuspect)
+        {
+            return false;
+        }
+
+        Runs.Remove(run.First, run.End);
+        _counts += new QueueCounts(Expired: run.Count);
+        if (dies)
+        {
+            Bury(run, now, "the lease ran out");
+        }
+        else
+        {
+            Runs.Add(expired with { State = RunState.Waiting, Token = 0 });
+        }
+
+        return true;
+    }
+
+    private QueueRun? FirstDue(long now, int rankMin, QueueLimits limits, bool skipsSuspects) => limits.RoomForWaiting(Runs) > 0
+        ? Runs.FirstDue(now, rankMin, limits.AllowsSuspects && !skipsSuspects)
+        : Runs.FirstExpired(now, rankMin);
 
     private void LeaseNew(long count, in Grant grant)
     {
@@ -160,12 +201,19 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
     private void Give(QueueRun run, in Grant grant)
     {
-        run = run with { State = RunState.Leased, Token = grant.Token, At = grant.Until, Deliveries = run.Deliveries + 1 };
+        run = run with
+        {
+            State = RunState.Leased,
+            Token = grant.Token,
+            At = grant.Until,
+            Deliveries = run.Deliveries + 1,
+            IsIsolated = grant.IsIsolated,
+        };
         Runs.Add(run);
-        grant.Leases.Add(new QueueLease(run.First, (int)run.Count, grant.Token, run.Deliveries, run.Failures));
+        grant.Leases.Add(new QueueLease(run.First, (int)run.Count, grant.Token, run.Deliveries, run.Failures) { IsSuspect = run.IsSuspect });
         _counts += new QueueCounts(Delivered: run.Count, Redelivered: run.Deliveries > 1 ? run.Count : 0);
     }
 
     /// <summary>What all records of one lease get, and where they are listed.</summary>
-    private readonly record struct Grant(ulong Token, long Until, List<QueueLease> Leases);
+    private readonly record struct Grant(ulong Token, long Until, List<QueueLease> Leases, bool IsIsolated);
 }

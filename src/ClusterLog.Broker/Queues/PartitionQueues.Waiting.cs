@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Raft;
 
@@ -15,14 +16,17 @@ internal sealed partial class PartitionQueues
     private (Term Term, LogIndex Index) _followed;
     private (Term Term, LogIndex Index) _followedBefore;
 
+    /// <summary>Whether all replicas know how to isolate suspects.</summary>
+    public bool CanIsolate => Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
+
     /// <summary>The queue of a subscription; where nobody has asked for any of it yet, as it will begin, and no part of the state.</summary>
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
         Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
 
     /// <summary>Whether a receive would get anything.</summary>
-    public bool HasReady(SubscriptionInfo subscription)
+    public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
     {
-        var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription));
+        var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription) with { Isolation = isolation });
         return BacklogOf(subscription) is { } backlog
             ? queue.NextDue(limits) <= now || (limits.RoomForNew(queue.Runs) > 0 && backlog.HasReady(now, queue))
             : queue.HasReady(now, Bounds.PlainEnd, limits);
@@ -33,13 +37,13 @@ internal sealed partial class PartitionQueues
     public long AwaitNews(ReceiveWork asked)
     {
         var subscription = asked.Subscription;
-        if (HasReady(subscription))
+        if (HasReady(subscription, asked.Isolation))
         {
             return 0;
         }
 
         var (queue, backlog) = (QueueOf(subscription), BacklogOf(subscription));
-        var dueAt = NextDueOf(queue, backlog, LimitsOf(subscription));
+        var dueAt = NextDueOf(queue, backlog, LimitsOf(subscription) with { Isolation = asked.Isolation });
         if (backlog is not null)
         {
             CallSorter(backlog, queue);

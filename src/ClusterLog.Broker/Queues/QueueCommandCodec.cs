@@ -15,7 +15,7 @@ namespace ClusterLog.Broker.Queues;
 /// change   [0 Open,   subscription, start]
 ///          [1 Close,  subscription]
 ///          [2 Lease,  subscription, recordsMax, leaseMs, failuresMax, outstandingMax, [gap, count, key ...]?, [priority ...]?, isStrict?,
-///                     leasedMax?]
+///                     leasedMax?, isolation?]
 ///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?, keepsReason?]
 ///          [4 Copied, subscription, letter, isParked?, offset?]
 ///          [5 Sort,   subscription, first, end, [gap, count ...]]
@@ -142,7 +142,8 @@ internal static partial class QueueCommandCodec
 
     private static void WriteLease(ref MessagePackWriter writer, LeaseChange lease)
     {
-        var optional = lease.Limits.LeasedMax < int.MaxValue ? 4
+        var optional = lease.Limits.Isolation != IsolationMode.Off ? 5
+            : lease.Limits.LeasedMax < int.MaxValue ? 4
             : lease.Picks is null ? 0
             : lease.Picks.Any(static pick => pick.Priority > 0) ? 3 : 1;
         WriteHeader(ref writer, Lease, lease, LeaseFieldCountMin + optional);
@@ -164,6 +165,11 @@ internal static partial class QueueCommandCodec
         if (optional > 3)
         {
             writer.Write(lease.Limits.LeasedMax);
+        }
+
+        if (optional > 4)
+        {
+            writer.Write((byte)lease.Limits.Isolation);
         }
     }
 
@@ -232,7 +238,7 @@ internal static partial class QueueCommandCodec
 
     private static LeaseChange ReadLease(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, LeaseFieldCountMin + 4);
+        known = Math.Min(count, LeaseFieldCountMin + 5);
         var lease = new LeaseChange(subscription, ReadInt(ref reader, 1), ReadNumber(ref reader), ReadInt(ref reader), new(ReadInt(ref reader)));
         if (known <= LeaseFieldCountMin)
         {
@@ -247,7 +253,8 @@ internal static partial class QueueCommandCodec
 
         var isStrict = known > LeaseFieldCountMin + 2 && reader.ReadBoolean();
         var leasedMax = known > LeaseFieldCountMin + 3 ? ReadInt(ref reader, 1) : int.MaxValue;
-        return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax } };
+        var isolation = known > LeaseFieldCountMin + 4 ? (IsolationMode)reader.ReadByte() : IsolationMode.Off;
+        return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax, Isolation = isolation } };
     }
 
     private static CopiedChange ReadCopied(ref MessagePackReader reader, LogIndex subscription, int count, out int known)

@@ -6,4 +6,8 @@ namespace ClusterLog.Broker.Queues;
 /// <param name="Token">The index of the entry that leased them.</param>
 /// <param name="Deliveries">How often they were leased, this time included.</param>
 /// <param name="Failures">How often that came to nothing before.</param>
-internal readonly record struct QueueLease(long First, int Count, ulong Token, int Deliveries, int Failures);
+internal readonly record struct QueueLease(long First, int Count, ulong Token, int Deliveries, int Failures)
+{
+    /// <inheritdoc cref="QueueRun.IsSuspect"/>
+    public bool IsSuspect { get; init; }
+}

@@ -7,6 +7,12 @@ internal readonly record struct QueueLimits(int OutstandingMax, int LeasedMax = 
 {
     public static QueueLimits None { get; } = new(int.MaxValue);
 
+    /// <summary>How suspects are leased.</summary>
+    public IsolationMode Isolation { get; init; }
+
+    /// <summary>Whether suspects may be leased.</summary>
+    public bool AllowsSuspects => Isolation != IsolationMode.Deferred;
+
     /// <summary>How many records that are not outstanding may be leased.</summary>
     public long RoomForNew(RunSet runs) => Math.Clamp(OutstandingMax - runs.Records, 0, RoomForWaiting(runs));
 

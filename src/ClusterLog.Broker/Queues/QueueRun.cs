@@ -44,6 +44,15 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The priority that all of them were picked with; 0 where the queue does not go by priorities.</summary>
     public byte Priority { get; init; }
 
+    /// <summary>How many leases expired without isolation since a worker last reported a failure; see <see cref="Suspects"/>.</summary>
+    public int Expiries { get; init; }
+
+    /// <summary>Whether the current lease is isolated, so that its expiry is blamed on these records.</summary>
+    public bool IsIsolated { get; init; }
+
+    /// <summary>Whether the records may have crashed a worker, and are retried one at a time.</summary>
+    public bool IsSuspect => Expiries >= Suspects.ExpiriesMin;
+
     /// <summary>
     /// Of those that come again, how urgent that is: their priority. Redriven ones, which have no time and whose priority is forgotten,
     /// rank above all.
@@ -55,6 +64,13 @@ internal sealed record QueueRun(long First, long End, RunState State)
 
     /// <summary>How many records it is.</summary>
     public long Count => End - First;
+
+    /// <summary>Whether one more failure reaches the limit; 0 is no limit.</summary>
+    public bool IsLastAttempt(int failuresMax) => failuresMax > 0 && Failures + 1 >= failuresMax;
+
+    /// <summary>The run after one more failure.</summary>
+    public QueueRun Failed(long now) =>
+        this with { Failures = Failures + 1, FailedSince = Failures == 0 ? now : FailedSince, IsIsolated = false };
 
     /// <summary>A part of it, of at least one record; of dead ones with the letters that belong to that part.</summary>
     public QueueRun Cut(long first, long end) => first == First && end == End ? this : this with

@@ -9,7 +9,8 @@ namespace ClusterLog.Broker.Queues;
 /// appended at the end; a reader skips those that it does not know.
 /// <code>
 /// [[subscription, next, nextLetter, [run ...], aside?] ...]                                   by subscription
-/// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?]      by offset
+/// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?,
+///        expiries?, isIsolated?]                                                              by offset
 /// </code>
 /// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s. The optional fields are left
 /// out from the end on, as long as they are 0 or empty.
@@ -84,7 +85,8 @@ internal static class QueueTableCodec
 
     private static void Write(ref MessagePackWriter writer, QueueRun run, long before)
     {
-        var optional = run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
+        var optional = run.IsIsolated ? 6 : run.Expiries > 0 ? 5
+            : run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
         writer.WriteArrayHeader(RunFieldCount + optional);
         writer.Write(run.First - before);
         writer.Write(run.Count);
@@ -112,6 +114,16 @@ internal static class QueueTableCodec
         if (optional > 3)
         {
             writer.Write(run.Priority);
+        }
+
+        if (optional > 4)
+        {
+            writer.Write(run.Expiries);
+        }
+
+        if (optional > 5)
+        {
+            writer.Write(run.IsIsolated);
         }
     }
 
@@ -168,8 +180,10 @@ internal static class QueueTableCodec
             Key = fields > RunFieldCount + 1 ? reader.ReadUInt64() : 0,
             EarlierReasons = fields > RunFieldCount + 2 ? reader.ReadString() : string.Empty,
             Priority = fields > RunFieldCount + 3 ? QueueRangesCodec.ReadPriority(ref reader) : default,
+            Expiries = fields > RunFieldCount + 4 ? reader.ReadInt32() : 0,
+            IsIsolated = fields > RunFieldCount + 5 && reader.ReadBoolean(),
         };
-        StateFields.SkipRest(ref reader, fields, RunFieldCount + 4);
+        StateFields.SkipRest(ref reader, fields, RunFieldCount + 6);
         return run;
     }
 

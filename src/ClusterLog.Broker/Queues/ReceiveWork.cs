@@ -47,6 +47,9 @@ internal sealed class ReceiveWork(
     /// <summary>Who wants them, for those who trace the records; empty where that is not to be noted.</summary>
     public string Holder { get; init; } = string.Empty;
 
+    /// <summary>How suspects are leased, once the feature level allows it.</summary>
+    public IsolationMode Isolation { get; init; }
+
     /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
     public Task<Received> Answer => _answer.Task;
 
@@ -62,6 +65,7 @@ internal sealed class ReceiveWork(
     {
         DeadlineMilliseconds = nowMilliseconds + CommitMilliseconds,
         Holder = Holder,
+        Isolation = Isolation,
         _queues = _queues,
     };
 
@@ -73,7 +77,7 @@ internal sealed class ReceiveWork(
         {
             Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' is deleted.");
         }
-        else if (!queues.HasReady(subscription))
+        else if (!queues.HasReady(subscription, Isolation))
         {
             Complete();
         }
@@ -86,7 +90,8 @@ internal sealed class ReceiveWork(
     {
         AddOpening(queues, subscription, changes);
         _leasedAt = unixNow;
-        var (room, limits) = (RoomFor(queues.RecordBytes), queues.LimitsOf(subscription));
+        var room = RoomFor(queues.RecordBytes);
+        var limits = queues.LimitsOf(subscription) with { Isolation = queues.CanIsolate ? Isolation : IsolationMode.Off };
         _picks = queues.Pick(subscription, room);
         if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
         {

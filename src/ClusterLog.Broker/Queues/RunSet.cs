@@ -16,6 +16,7 @@ internal sealed class RunSet
     private readonly SortedSet<QueueRun> _all = new(ByOffset);
     private readonly DueRuns _expiries = new();
     private readonly DueRuns _retries = new();
+    private readonly DueRuns _suspects = new();
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
     private readonly Dictionary<ulong, int> _runsOfKey = [];
@@ -43,13 +44,16 @@ internal sealed class RunSet
     public long? First => _all.Min?.First;
 
     /// <summary>The soonest time at which any are due, in Unix milliseconds; <see cref="long.MaxValue"/> for none.</summary>
-    public long NextDue => Math.Min(_expiries.Soonest, _retries.Soonest);
+    public long NextDue => Math.Min(NextDueWithoutSuspects, _suspects.Soonest);
+
+    /// <summary>The same, ignoring suspects that wait.</summary>
+    public long NextDueWithoutSuspects => Math.Min(_expiries.Soonest, _retries.Soonest);
 
     /// <summary>The same of leased ones alone.</summary>
     public long NextExpiry => _expiries.Soonest;
 
     /// <summary>The latest time at which any are due, in Unix milliseconds; 0 for none.</summary>
-    public long LastDue => Math.Max(_expiries.Latest, _retries.Latest);
+    public long LastDue => Math.Max(_expiries.Latest, Math.Max(_retries.Latest, _suspects.Latest));
 
     /// <summary>The dead records whose letters go next; null for none.</summary>
     public QueueRun? FirstDead => _dead.Min;
@@ -61,14 +65,17 @@ internal sealed class RunSet
     public IEnumerable<QueueRun> InOrder => _all;
 
     /// <summary>The leased, or the waiting runs, by when they are due.</summary>
-    public IEnumerable<QueueRun> InDueOrder(RunState state) => DueOf(state)?.InOrder ?? [];
+    public IEnumerable<QueueRun> InDueOrder(RunState state) => state switch
+    {
+        RunState.Leased => _expiries.InOrder,
+        RunState.Waiting when _suspects.Soonest == long.MaxValue => _retries.InOrder,
+        RunState.Waiting => _waiting.OrderBy(static run => run.At),
+        _ => [],
+    };
 
     /// <inheritdoc cref="DueRuns.First"/>
-    public QueueRun? FirstDue(long now, int rankMin = 0)
-    {
-        var (expired, retry) = (FirstExpired(now, rankMin), _retries.First(now, rankMin));
-        return expired is null || (retry is not null && retry.DueOrder.CompareTo(expired.DueOrder) < 0) ? retry : expired;
-    }
+    public QueueRun? FirstDue(long now, int rankMin = 0, bool allowsSuspects = true) =>
+        Sooner(Sooner(FirstExpired(now, rankMin), _retries.First(now, rankMin)), allowsSuspects ? _suspects.First(now, rankMin) : null);
 
     /// <summary>The same of leased ones alone.</summary>
     public QueueRun? FirstExpired(long now, int rankMin) => _expiries.First(now, rankMin);
@@ -144,6 +151,9 @@ internal sealed class RunSet
         }
     }
 
+    private static QueueRun? Sooner(QueueRun? a, QueueRun? b) =>
+        a is null || (b is not null && b.DueOrder.CompareTo(a.DueOrder) < 0) ? b : a;
+
     private static QueueRun At(long offset) => new(offset, offset + 1, RunState.Leased);
 
     // Most are leased behind the last, and settled at the first: these are found without a run to compare with.
@@ -162,7 +172,7 @@ internal sealed class RunSet
     {
         _all.Add(run);
         OrderOf(run.State)?.Add(run);
-        DueOf(run.State)?.Add(run);
+        DueOf(run)?.Add(run);
         Tally(run, 1);
     }
 
@@ -170,7 +180,7 @@ internal sealed class RunSet
     {
         _all.Remove(run);
         OrderOf(run.State)?.Remove(run);
-        DueOf(run.State)?.Remove(run);
+        DueOf(run)?.Remove(run);
         Tally(run, -1);
     }
 
@@ -181,10 +191,10 @@ internal sealed class RunSet
         _ => null,
     };
 
-    private DueRuns? DueOf(RunState state) => state switch
+    private DueRuns? DueOf(QueueRun run) => run.State switch
     {
         RunState.Leased => _expiries,
-        RunState.Waiting => _retries,
+        RunState.Waiting => run.IsSuspect ? _suspects : _retries,
         _ => null,
     };
 

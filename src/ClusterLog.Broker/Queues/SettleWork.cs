@@ -84,6 +84,7 @@ internal sealed class SettleWork(
         var isValid = item is { Count: >= 1, Offset: >= 0 } && item.Offset <= long.MaxValue - item.Count && item.Verb switch
         {
             SettleVerb.Ack => true,
+            SettleVerb.Isolate => queues.CanIsolate,
             SettleVerb.Release or SettleVerb.Extend => IsDelay(item.DelayMs),
             SettleVerb.Fail => item.DelayMs == -1 || IsDelay(item.DelayMs),
             SettleVerb.Reject => subscription.Settings.DeadLetterTopic.Length > 0,

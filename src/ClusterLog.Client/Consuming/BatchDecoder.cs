@@ -7,6 +7,10 @@ namespace ClusterLog.Client.Consuming;
 /// <summary>Takes batches apart, one after the other, into an array that is used again. One thread at a time.</summary>
 internal sealed class BatchDecoder
 {
+    // The wire format allows timestamps that DateTimeOffset cannot hold, such as nanoseconds sent by mistake.
+    private static readonly long TimestampMin = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
+    private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     private ConsumedRecord[] _records = new ConsumedRecord[64];
 
     /// <summary>The records of the last batch; the first as many as <see cref="Decode"/> returned.</summary>
@@ -15,6 +19,14 @@ internal sealed class BatchDecoder
     /// <summary>Takes a batch apart, which is then used up. Returns how many of its records are wanted.</summary>
     public int Decode(in FetchedBatch batch)
     {
+        var count = DecodePrefix(batch, out var error);
+        return error is null ? count : throw error;
+    }
+
+    /// <summary>As <see cref="Decode"/>, but stops at the first record that cannot be decoded. The batch is not used up then.</summary>
+    public int DecodePrefix(in FetchedBatch batch, out ClusterLogException? error)
+    {
+        error = null;
         if (batch.Bytes.IsEmpty)
         {
             return 0;
@@ -27,7 +39,8 @@ internal sealed class BatchDecoder
             : RecordBatchReader.TryOpen(batch.Bytes, plain, out reader);
         if (!validation.IsValid)
         {
-            throw Unreadable(batch, validation.Error, validation.Message);
+            error = Unreadable(batch, validation.Error, validation.Message);
+            return 0;
         }
 
         var copies = new RecordCopies(reader.Records.Span);
@@ -45,21 +58,13 @@ internal sealed class BatchDecoder
             }
 
             copies.Take(reader.Encoded.Span);
-            _records[count++] = new ConsumedRecord(
-                batch.Cursor.Id,
-                new Offset(record.Offset),
-                DateTimeOffset.FromUnixTimeMilliseconds(record.Timestamp),
-                copies.Of(record.Key),
-                copies.Of(record.Value),
-                ToHeaders(record.Headers, copies))
-            {
-                Delivery = record.Delivery,
-            };
+            _records[count++] = ToRecord(batch.Cursor.Id, record, copies);
         }
 
         if (reader.Error is not null)
         {
-            throw Unreadable(batch, ErrorCode.InvalidBatch, reader.Error);
+            error = Unreadable(batch, ErrorCode.InvalidBatch, reader.Error);
+            return count;
         }
 
         batch.Frame?.Release(batch.Bytes);
@@ -71,6 +76,17 @@ internal sealed class BatchDecoder
 
         return count;
     }
+
+    private static ConsumedRecord ToRecord(TopicPartition partition, in BatchRecord record, in RecordCopies copies) => new(
+        partition,
+        new Offset(record.Offset),
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(record.Timestamp, TimestampMin, TimestampMax)),
+        copies.Of(record.Key),
+        copies.Of(record.Value),
+        ToHeaders(record.Headers, copies))
+    {
+        Delivery = record.Delivery,
+    };
 
     private static RecordHeader[] ToHeaders(Protocol.Batches.RecordHeader[] headers, in RecordCopies copies)
     {

@@ -10,9 +10,10 @@ internal sealed class LeaseDecoder
 {
     private readonly BatchDecoder _decoder = new();
 
-    /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Fails where a batch is damaged.</summary>
-    public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer)
+    /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Omits what cannot be decoded.</summary>
+    public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer, out ClusterLogException? error)
     {
+        error = null;
         var id = new TopicPartition(answer.Topic, answer.Partition);
         var (from, end) = (answer.Leases[0].Offset, answer.Leases[^1].Offset + answer.Leases[^1].Count);
         var cursor = new PartitionCursor(id, StartPosition.AtOffset(from), end);
@@ -21,7 +22,8 @@ internal sealed class LeaseDecoder
         foreach (var batch in answer.Batches)
         {
             // The frame is one array, and so is each part of it.
-            var count = _decoder.Decode(new FetchedBatch(cursor, batch.First, from, end));
+            var count = _decoder.DecodePrefix(new FetchedBatch(cursor, batch.First, from, end), out var damage);
+            error ??= damage;
             foreach (var record in _decoder.Records.AsSpan(0, count))
             {
                 while (lease < answer.Leases.Count && answer.Leases[lease].Offset + answer.Leases[lease].Count <= record.Offset.Value)
@@ -31,7 +33,7 @@ internal sealed class LeaseDecoder
 
                 if (lease < answer.Leases.Count && answer.Leases[lease] is var one && one.Offset <= record.Offset.Value)
                 {
-                    records.Add(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures));
+                    records.Add(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures) { IsSuspect = one.IsSuspect });
                 }
             }
         }
@@ -42,8 +44,9 @@ internal sealed class LeaseDecoder
         }
 
         // Answers have them by offset, also those that were chosen for their priority.
-        return records.Exists(static record => record.Record.Priority > 0)
-            ? [.. records.OrderByDescending(static record => record.Record.Priority)]
+        // Of suspects, the likeliest culprit goes last.
+        return records.Exists(static record => record.Record.Priority > 0 || record.IsSuspect)
+            ? [.. records.OrderByDescending(static one => one.Record.Priority).ThenBy(static one => one.IsSuspect ? one.Failures : 0)]
             : records;
     }
 }

@@ -57,17 +57,20 @@ internal sealed partial class LeasePoller
             source.GaveAt = _access.Time.GetTimestamp();
         }
 
-        try
+        var records = _decoder.Decode(given, out var error);
+        if (_leases.Add(records, TimeSpan.FromMilliseconds(given.LeaseMs)))
         {
-            if (_leases.Add(_decoder.Decode(given), TimeSpan.FromMilliseconds(given.LeaseMs)))
-            {
-                _onSooner();
-            }
+            _onSooner();
         }
-        catch (ClusterLogException error)
+
+        if (error is not null)
         {
             // Where that is for good the record goes the way of all that cannot be processed.
-            _running.Add(FailAsync(poll.Broker, given, error.Message));
+            var decoded = records.Select(static record => record.Record.Offset.Value).ToHashSet();
+            var undecodable = given.Leases
+                .SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => lease with { Offset = lease.Offset + i, Count = 1 }))
+                .Where(lease => !decoded.Contains(lease.Offset));
+            _running.Add(FailAsync(poll.Broker, given with { Leases = [.. undecodable] }, error.Message));
         }
     }
 

@@ -125,7 +125,10 @@ internal sealed partial class LeasePoller
             (int?)_options.Lease?.TotalMilliseconds ?? -1,
             (int)wait.TotalMilliseconds,
             poll.RecordsMax,
-            _options.ReceiveBytesMax);
+            _options.ReceiveBytesMax)
+        {
+            Isolates = _options.IsForHandlers,
+        };
         _running.Add(PollAsync(poll, request, wait + _access.Options.RequestTimeout));
     }
 

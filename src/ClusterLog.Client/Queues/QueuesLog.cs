@@ -23,4 +23,8 @@ internal static partial class QueuesLog
     [LoggerMessage(1504, LogLevel.Warning, "Subscription {Subscription}: what has become of offset {Offset} of {Partition} was not taken ({Verb}); it may come again: {Reason}")]
     public static partial void Refused(
         ILogger logger, string subscription, TopicPartition partition, long offset, SettleVerb verb, string reason);
+
+    [LoggerMessage(1520, LogLevel.Information,
+        "Subscription {Subscription}: offset {Offset} of {Partition} may have crashed a worker, and is handled alone.")]
+    public static partial void Isolated(ILogger logger, string subscription, TopicPartition partition, long offset);
 }

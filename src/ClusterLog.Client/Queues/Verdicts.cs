@@ -51,6 +51,10 @@ internal sealed class Verdicts
         }
     }
 
+    /// <summary>Sends one verdict at once, and completes when the broker has answered.</summary>
+    public Task SendAsync(LeasedRecord record, SettleVerb verb, string reason) =>
+        SettleAsync(new Verdict(record.Record.Partition, verb, reason), [record]);
+
     /// <summary>No more will come: sends those that wait.</summary>
     public Task CloseAsync()
     {

@@ -14,6 +14,7 @@ internal sealed class WorkRun : IDisposable
     private readonly Func<LeasedRecord, CancellationToken, Task> _handler;
     private readonly Func<LeasedRecord, Exception, CancellationToken, Task<SettleVerb>> _judge;
     private readonly Verdicts _verdicts;
+    private readonly IsolationGate _isolation;
     private Exception? _failure;
 
     /// <param name="access">The cluster.</param>
@@ -29,6 +30,7 @@ internal sealed class WorkRun : IDisposable
         (_access, _worker, _handler, _judge) = (access, worker, handler, judge ?? JudgeAsync);
         _aborting = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
         _verdicts = new Verdicts(access, worker);
+        _isolation = new IsolationGate(worker.Options.IsolationTimeout, access.Time);
     }
 
     /// <summary>Runs until cancelled, and disposes the worker. When it ends, no handler runs any more.</summary>
@@ -82,9 +84,52 @@ internal sealed class WorkRun : IDisposable
         while (true)
         {
             var lease = (await _worker.TakeAsync(1, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false))[0];
-            var (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
-            _verdicts.Add(lease.Record, verb, reason);
+            if (lease.Record.IsSuspect)
+            {
+                await IsolateAsync(lease, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            var phase = _isolation.Enter();
+            try
+            {
+                await phase.Opened.WaitAsync(cancellationToken).ConfigureAwait(false);
+                if (!lease.Ended.IsCancellationRequested)
+                {
+                    var (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
+                    _verdicts.Add(lease.Record, verb, reason);
+                }
+            }
+            finally
+            {
+                phase.Exit();
+            }
         }
+    }
+
+    private async Task IsolateAsync(HeldLease lease, CancellationToken cancellationToken)
+    {
+        if (!await _isolation.TryRunAloneAsync(() => HandleSuspectAsync(lease, cancellationToken), cancellationToken).ConfigureAwait(false))
+        {
+            // Frees this handler for ordinary records.
+            var delayMs = (int)_worker.Options.IsolationTimeout.TotalMilliseconds;
+            await _worker.SettleAsync([lease.Record], SettleVerb.Release, delayMs).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The broker blames the record for a crash between the two commits, so both are awaited while it has the gate.</summary>
+    private async Task HandleSuspectAsync(HeldLease lease, CancellationToken cancellationToken)
+    {
+        var record = lease.Record;
+        var announced = await _worker.SettleAsync([record], SettleVerb.Isolate).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var (verb, reason) = (SettleVerb.Release, string.Empty);
+        if (announced.Errors[0] == ErrorCode.None && !lease.Ended.IsCancellationRequested)
+        {
+            QueuesLog.Isolated(_access.Logger, _worker.Subscription, record.Record.Partition, record.Record.Offset.Value);
+            (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
+        }
+
+        await _verdicts.SendAsync(record, verb, reason).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Has the record handled, and tells what is to become of it. Fails only where the options' own code does.</summary>

@@ -15,6 +15,7 @@ namespace ClusterLog.Protocol.Messages;
 /// maxWaitMs     int                       how long to wait for records; 0 = do not wait
 /// maxRecords    int                       1 or more
 /// maxBytes      int                       of batches, about; the first record comes whatever its size
+/// isolates      bool                      appended; the client isolates suspects itself
 /// </code>
 /// </remarks>
 internal sealed record ReceiveRequest(
@@ -35,6 +36,12 @@ internal sealed record ReceiveRequest(
     /// <inheritdoc/>
     public static int FieldCount => 6;
 
+    /// <summary>Whether the client runs suspects one at a time, each after <see cref="SettleVerb.Isolate"/>.</summary>
+    public bool Isolates { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Isolates ? 1 : 0;
+
     /// <inheritdoc/>
     public static ReceiveRequest Read(ref MessagePackReader reader) => new(
         reader.ReadString(),
@@ -45,6 +52,18 @@ internal sealed record ReceiveRequest(
         reader.ReadInt32());
 
     /// <inheritdoc/>
+    public static ReceiveRequest ReadAppended(ReceiveRequest fields, ref MessagePackReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Isolates = reader.ReadBoolean() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
@@ -53,5 +72,9 @@ internal sealed record ReceiveRequest(
         writer.Write(MaxWaitMs);
         writer.Write(MaxRecords);
         writer.Write(MaxBytes);
+        if (Isolates)
+        {
+            writer.Write(true);
+        }
     }
 }

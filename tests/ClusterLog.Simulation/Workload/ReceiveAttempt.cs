@@ -61,6 +61,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
             {
                 DeadlineMilliseconds = life.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
                 Holder = $"worker {worker.Plan.Number}",
+                Isolation = worker.Plan.Number % 2 == 0 ? IsolationMode.ByBroker : IsolationMode.ByClient,
             };
             if (!life.Post(partition.Group, work))
             {

@@ -52,7 +52,7 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
     {
         switch (change)
         {
-            case SettleChange settle when IsIn(settle.First, settle.First + settle.Count):
+            case SettleChange { Verb: not SettleVerb.Isolate } settle when IsIn(settle.First, settle.First + settle.Count):
                 _events.Add(new TracedEvent(
                     entry.Value, (WorkEventKind)settle.Verb, now, settle.Token, settle.At, Deliveries: 0, settle.Reason));
                 break;
