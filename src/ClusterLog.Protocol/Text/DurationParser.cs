@@ -9,8 +9,9 @@ namespace ClusterLog.Protocol.Text;
 internal static class DurationParser
 {
     /// <summary>The accepted forms, for error messages.</summary>
-    public const string Expected =
-        "a number with a unit, such as 500ms, 30s, 5m, 1h30m or 7d (not M, which is ambiguous: minute or month)";
+    public const string Expected = "a number with a unit, such as 500ms, 30s, 5m, 1h30m or 7d" + MonthNote;
+
+    private const string MonthNote = " (M is ambiguous: write 1m for a minute or 30d for a month)";
 
     /// <summary>Parses a non-negative duration. Only zero may omit its unit.</summary>
     public static bool TryParse(string text, out TimeSpan duration)
@@ -26,6 +27,9 @@ internal static class DurationParser
     /// <summary>Like <see cref="TryParse"/>, for options in which a bare number means milliseconds.</summary>
     public static bool TryParseMilliseconds(string text, out TimeSpan duration) =>
         TryParse(text.Any(char.IsLetter) || text.Contains(':', StringComparison.Ordinal) ? text : text + "ms", out duration);
+
+    /// <summary>A note for the error message if the text is rejected because of "M"; otherwise empty.</summary>
+    public static string NoteFor(string text) => !TryParse(text, out _) && TryParse(text.Replace('M', 'm'), out _) ? MonthNote : "";
 
     private static bool TryParseClock(ReadOnlySpan<char> text, out long ticks)
     {

@@ -38,6 +38,10 @@ internal static class PrintableText
         return escaped.ToString();
     }
 
+    /// <summary>Escapes and indents each line of a multi-line text, such as a stack trace. The result ends with a newline.</summary>
+    public static string EscapeIndented(string text) =>
+        string.Concat(text.Split(Environment.NewLine).Select(line => $"  {Escape(line)}{Environment.NewLine}"));
+
     private static IEnumerable<char> Range(char first, char last) =>
         Enumerable.Range(first, last - first + 1).Select(code => (char)code);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Checking;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -54,7 +55,7 @@ internal sealed class CheckCommand
                 _console.Output.WriteLine($"{directory}:");
             }
 
-            code = Math.Max(code, Check(directory));
+            code = Math.Max(code, Check(HomePath.Expand(directory)));
         }
 
         return code;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
@@ -69,7 +70,8 @@ internal sealed class DevCommand
         var errors = new List<OptionError>();
         var portBase = ReadPortBase(parsed.GetValue(_port)!, errors);
         var level = ReadLevel(parsed.GetValue(_level)!, errors);
-        var data = parsed.GetValue(_data)!;
+        var data = HomePath.Expand(parsed.GetValue(_data)!);
+        ConfigurationText.WriteWarnings(_console.Error, ConfigurationLoader.TildeWarnings([data]));
         var brokers = DevCluster.Create(portBase, data);
         if (data.Contains(',', StringComparison.Ordinal))
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;
@@ -86,7 +87,8 @@ internal sealed class HealthCommand
         }
 
         var address = new BrokerOptions().HttpListen;
-        if (values.LastOrDefault() is { } value && !ListenAddress.TryParse(value.Text, out address))
+        if (values.LastOrDefault() is { } value
+            && !ListenAddress.TryParse(AddressParser.WithoutScheme(value.Text, "http://"), out address))
         {
             errors.Add(new OptionError(value.Origin, $"\"{value.Text}\"", ListenAddress.Form));
         }

@@ -62,6 +62,7 @@ internal sealed class RunCommand
     private async Task<int> ExecuteAsync(ParseResult parsed)
     {
         var configuration = Load(parsed);
+        ConfigurationText.WriteWarnings(_console.Error, configuration.Warnings);
         if (configuration.Errors.Count > 0)
         {
             ConfigurationText.WriteErrors(_console.Error, configuration.Errors);

@@ -25,8 +25,15 @@ internal static class ConfigurationLoader
             if (!setting.TryWrite(options, value.Text))
             {
                 unread.Add(setting.Path);
-                errors.Add(new OptionError(value.Origin, $"\"{value.Text}\"", AllowedOf(setting, options)));
+                errors.Add(new OptionError(
+                    value.Origin, $"\"{value.Text}\"", AllowedOf(setting, options) + setting.NoteFor?.Invoke(value.Text)));
             }
+        }
+
+        // Validation would report the settings of the unreadable file as missing.
+        if (sources.Any(source => source.IsUnreadable))
+        {
+            return new LoadedConfiguration(options, origins, errors);
         }
 
         if (options.Broker.ChooseEntry())
@@ -38,8 +45,17 @@ internal static class ConfigurationLoader
         errors.AddRange(BrokerOptionsValidator.Validate(options.Broker)
             .Where(error => !unread.Contains(error.Key))
             .Select(error => AsWritten(error, origins)));
-        return new LoadedConfiguration(options, origins, errors);
+        return new LoadedConfiguration(options, origins, errors)
+        {
+            Warnings = [.. sources.SelectMany(source => source.Warnings), .. TildeWarnings(options.Broker.DataDirectories)],
+        };
     }
+
+    /// <summary>Warns about data directories whose "~" was not expanded.</summary>
+    public static IEnumerable<string> TildeWarnings(IEnumerable<string> directories) => directories
+        .Where(path => path.StartsWith('~'))
+        .Select(path => $"the data directory {path} is {Path.Join(Environment.CurrentDirectory, path)}, not in a home directory; "
+            + $"move it, or write ./{path} to keep it there.");
 
     /// <summary>What a setting may be: its form, and its bounds where it has any.</summary>
     public static string AllowedOf(Setting setting, ServerOptions options)

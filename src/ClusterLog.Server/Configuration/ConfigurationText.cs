@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 
@@ -13,7 +14,16 @@ internal static class ConfigurationText
             : $"clusterlog-server: the configuration has {errors.Count} errors:");
         foreach (var error in errors)
         {
-            writer.WriteLine($"  {error}");
+            writer.WriteLine(PrintableText.Escape($"  {error}"));
+        }
+    }
+
+    /// <summary>Writes one line per warning.</summary>
+    public static void WriteWarnings(TextWriter writer, IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings)
+        {
+            writer.WriteLine(PrintableText.Escape($"clusterlog-server: warning: {warning}"));
         }
     }
 
@@ -26,7 +36,7 @@ internal static class ConfigurationText
             var origin = configuration.Origins.GetValueOrDefault(setting.Path, "default");
             var value = setting.Read(configuration.Options);
             value = setting.IsSecret && value.Length > 0 ? "(a secret)" : value;
-            writer.WriteLine($"{setting.Path.PadRight(width)} = {(value.Length == 0 ? "(none)" : value)}  [{origin}]");
+            writer.WriteLine(PrintableText.Escape($"{setting.Path.PadRight(width)} = {(value.Length == 0 ? "(none)" : value)}  [{origin}]"));
         }
     }
 }

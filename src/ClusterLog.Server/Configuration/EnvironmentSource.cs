@@ -13,7 +13,10 @@ internal static class EnvironmentSource
                 .OrderBy(entry => entry.Name, StringComparer.Ordinal)
                 .Select(entry => new ConfiguredValue(PathOf(entry.Name), entry.Text, entry.Name)),
         ],
-        []);
+        [])
+    {
+        Warnings = [.. MisspelledVariables.Warnings(variables.Keys.Cast<string>())],
+    };
 
     private static string PathOf(string name) =>
         name[SettingTable.VariablePrefix.Length..].Replace("__", ".", StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 
@@ -9,6 +10,9 @@ namespace ClusterLog.Server.Configuration;
 /// </summary>
 internal static class JsonSource
 {
+    /// <summary>Maximum size of the file.</summary>
+    public const int FileBytesMax = 1 << 20;
+
     private static readonly JsonDocumentOptions Lenient = new()
     {
         AllowTrailingCommas = true,
@@ -20,11 +24,21 @@ internal static class JsonSource
     {
         try
         {
-            return Parse(file, File.ReadAllText(file));
+            // Pipes and devices have no length, so the limit is enforced while reading.
+            using var stream = File.OpenRead(HomePath.Expand(file));
+            var bytes = new byte[FileBytesMax + 1];
+            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            if (length > FileBytesMax)
+            {
+                return Failed(file, $"more than the limit of {OptionText.FormatBytes(FileBytesMax)}");
+            }
+
+            using var reader = new StreamReader(new MemoryStream(bytes, 0, length));
+            return Parse(file, reader.ReadToEnd());
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return Failed(file, error.Message);
+            return Failed(file, Directory.Exists(file) ? "a directory" : error.Message);
         }
     }
 
@@ -42,13 +56,28 @@ internal static class JsonSource
 
             var values = new List<ConfiguredValue>();
             Flatten(document.RootElement, "", file, values);
-            return new SourceContent(values, Repeated(values));
+            return new SourceContent(values, Repeated(values)) { Warnings = [.. EncodingWarnings(values)] };
         }
         catch (JsonException error)
         {
+            return Failed(file, string.IsNullOrWhiteSpace(json) ? "an empty file" : Describe(error));
+        }
+        catch (InvalidOperationException error)
+        {
+            // An escaped lone surrogate is only detected when its string is read.
             return Failed(file, error.Message);
         }
     }
+
+    // The library's message ends with a zero-based position.
+    private static string Describe(JsonException error) =>
+        $"invalid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}: "
+        + error.Message.Split(" LineNumber:")[0].TrimEnd('.');
+
+    // Not an error: a broker may already have its data under such a name.
+    private static IEnumerable<string> EncodingWarnings(List<ConfiguredValue> values) => values
+        .Where(value => value.Text.Contains('\ufffd', StringComparison.Ordinal))
+        .Select(value => $"{value.Origin} contains bytes that are not UTF-8; save the file as UTF-8.");
 
     private static void Flatten(JsonElement element, string prefix, string file, List<ConfiguredValue> values)
     {
@@ -79,5 +108,5 @@ internal static class JsonSource
     ];
 
     private static SourceContent Failed(string file, string found) =>
-        new([], [new OptionError("--config " + file, found, "a file that can be read and holds one JSON object")]);
+        new([], [new OptionError("--config " + file, found, "a file that can be read and holds one JSON object")]) { IsUnreadable = true };
 }

@@ -7,4 +7,8 @@ namespace ClusterLog.Server.Configuration;
 /// <param name="Origins">By a setting's path: the key that its value came from. Absent: the default.</param>
 /// <param name="Errors">Keys are as their users wrote them.</param>
 internal sealed record LoadedConfiguration(
-    ServerOptions Options, IReadOnlyDictionary<string, string> Origins, IReadOnlyList<OptionError> Errors);
+    ServerOptions Options, IReadOnlyDictionary<string, string> Origins, IReadOnlyList<OptionError> Errors)
+{
+    /// <summary>Probable mistakes that do not prevent a start.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

@@ -7,12 +7,12 @@ internal static class NearestText
     /// The candidate that takes the fewest edits, whatever the case; the first of equals. Null where none resembles the
     /// text: a guess that is far off only confuses.
     /// </summary>
-    public static string? Find(string text, IEnumerable<string> candidates)
+    public static string? Find(string text, IEnumerable<string> candidates, int charactersPerEdit = 2)
     {
         var (nearest, edits) = candidates
             .Select(candidate => (candidate, Edits: Edits(text.ToUpperInvariant(), candidate.ToUpperInvariant())))
             .MinBy(pair => pair.Edits);
-        return nearest is not null && edits <= Math.Max(text.Length, nearest.Length) / 2 ? nearest : null;
+        return nearest is not null && edits <= Math.Max(text.Length, nearest.Length) / charactersPerEdit ? nearest : null;
     }
 
     /// <summary>Levenshtein's distance, by rows.</summary>

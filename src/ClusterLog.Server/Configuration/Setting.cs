@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 
@@ -29,11 +30,17 @@ internal sealed record Setting(
     /// <summary>The default in words, where it depends on the machine.</summary>
     public string? DefaultText { get; init; }
 
+    /// <summary>Explains why a text was rejected, where <see cref="Form"/> does not.</summary>
+    public Func<string, string>? NoteFor { get; init; }
+
     /// <summary>The environment variable.</summary>
     public string Variable => SettingTable.VariablePrefix + Path.Replace(".", "__", StringComparison.Ordinal);
 
     /// <summary>What its default is, for documents.</summary>
     public string Default => DefaultText ?? (IsRequired ? "none, required" : Read(new ServerOptions()));
+
+    /// <summary>Returns this setting with a rewrite that is applied to its text before parsing.</summary>
+    public Setting Normalized(Func<string, string> rewrite) => this with { TryWrite = (options, text) => TryWrite(options, rewrite(text)) };
 
     public static Setting Number(
         string path,
@@ -69,7 +76,7 @@ internal sealed record Setting(
             options => OptionText.FormatBytes(get(options.Broker)),
             (options, text) =>
             {
-                var isBytes = OptionText.TryParseBytes(text, out var bytes);
+                var isBytes = SizeParser.TryParse(text, out var bytes);
                 if (isBytes)
                 {
                     set(options.Broker, bytes);
@@ -85,7 +92,7 @@ internal sealed record Setting(
         var setting = Bytes(path, description, options => get(options), (options, bytes) => set(options, (int)bytes));
         return setting with
         {
-            TryWrite = (options, text) => OptionText.TryParseBytes(text, out var bytes)
+            TryWrite = (options, text) => SizeParser.TryParse(text, out var bytes)
                 && bytes <= int.MaxValue
                 && setting.TryWrite(options, text),
         };
@@ -105,14 +112,17 @@ internal sealed record Setting(
             options => OptionText.FormatTime(get(options.Broker)),
             (options, text) =>
             {
-                var isTime = OptionText.TryParseTime(text, out var time);
+                var isTime = DurationParser.TryParse(text, out var time);
                 if (isTime)
                 {
                     set(options.Broker, time);
                 }
 
                 return isTime;
-            });
+            })
+        {
+            NoteFor = DurationParser.NoteFor,
+        };
 
     public static Setting Address(
         string path,

@@ -6,7 +6,7 @@ internal static partial class SettingTable
     private static IEnumerable<Setting> Telemetry() =>
     [
         Setting.Choice("Log.Level", "--log-level", "The least level that is logged.",
-            o => o.LogLevel, (o, v) => o.LogLevel = v),
+            o => o.LogLevel, (o, v) => o.LogLevel = v).Normalized(CanonicalLevel),
         Setting.Choice("Log.Format", "--log-format", "How log lines are written.",
             o => o.LogFormat, (o, v) => o.LogFormat = v),
         new("Otlp.Endpoint", "--otlp-endpoint", "The OpenTelemetry collector that gets metrics and traces. Empty: none does.",
@@ -16,6 +16,19 @@ internal static partial class SettingTable
         Setting.Choice("Otlp.Protocol", null, "How that collector is spoken to.",
             o => o.OtlpProtocol, (o, v) => o.OtlpProtocol = v),
     ];
+
+    // The names that other logging libraries use, and the abbreviations in our own text logs.
+    private static string CanonicalLevel(string text) => text.Trim().ToLowerInvariant() switch
+    {
+        "verbose" or "vrb" => "trace",
+        "dbg" => "debug",
+        "info" or "inf" => "information",
+        "warn" or "wrn" => "warning",
+        "err" => "error",
+        "fatal" or "crit" or "ftl" => "critical",
+        "off" => "none",
+        _ => text,
+    };
 
     private static bool TryWriteEndpoint(ServerOptions options, string text)
     {

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Peers;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 
@@ -37,7 +38,7 @@ internal static partial class SettingTable
         Setting.Address("PeerListen", "--peer-listen", "Where other brokers connect.",
             o => o.PeerListen, (o, v) => o.PeerListen = v),
         Setting.Address("HttpListen", "--http-listen", "Where health and metrics are served.",
-            o => o.HttpListen, (o, v) => o.HttpListen = v),
+            o => o.HttpListen, (o, v) => o.HttpListen = v).Normalized(text => AddressParser.WithoutScheme(text, "http://")),
         Setting.Address("ClientAdvertised", "--client-advertise", "Where clients are told to reach this broker.",
             o => o.ClientAdvertised, (o, v) => o.ClientAdvertised = v) with { DefaultText = "ClientListen" },
         Setting.Address("PeerAdvertised", "--peer-advertise", "Where other brokers are told to reach a broker that joins.",
@@ -45,7 +46,7 @@ internal static partial class SettingTable
         Setting.Text("Rack", "--rack", "What this broker shares its fate with, such as a rack or a zone; replicas are spread over several.",
             o => o.Rack, (o, v) => o.Rack = v) with { Form = "a text" },
         Setting.Text("DataDirectory", "--data-dir", "Where this broker keeps its data, one directory for each disk; made if absent.",
-            o => o.DataDirectory, (o, v) => o.DataDirectory = v) with
+            o => o.DataDirectory, (o, v) => o.DataDirectory = v).Normalized(ExpandPaths) with
         {
             Form = "a path, or several separated by commas",
         },
@@ -54,6 +55,9 @@ internal static partial class SettingTable
         Setting.Time("ShutdownTimeout", "--shutdown-timeout", "How long a graceful stop may take.",
             o => o.ShutdownTimeout, (o, v) => o.ShutdownTimeout = v),
     ];
+
+    private static string ExpandPaths(string paths) =>
+        string.Join(',', paths.Split(',', StringSplitOptions.TrimEntries).Select(HomePath.Expand));
 
     private static Setting Members() => new(
         "Cluster",

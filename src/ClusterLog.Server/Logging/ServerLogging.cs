@@ -12,7 +12,8 @@ namespace ClusterLog.Server.Logging;
 internal sealed class ServerLogging : IDisposable
 {
     private const string Template =
-        "{Timestamp:yyyy-MM-ddTHH:mm:ss.fffzzz} {Level:u3} {SourceContext} {Message:lj}{NewLine}{Exception}";
+        "{Timestamp:yyyy-MM-ddTHH:mm:ss.fffzzz} {Level:u3} {SourceContext} {Message:lj}{NewLine}"
+        + "{" + EscapingEnricher.ExceptionProperty + ":l}";
 
     private readonly Serilog.Core.Logger _logger;
 
@@ -40,7 +41,7 @@ internal sealed class ServerLogging : IDisposable
 
         _logger = (format == LogFormat.Json
             ? configuration.WriteTo.Console(new JsonFormatter(renderMessage: true))
-            : configuration.WriteTo.Console(
+            : configuration.Enrich.With<EscapingEnricher>().WriteTo.Console(
                 outputTemplate: Template, formatProvider: CultureInfo.InvariantCulture)).CreateLogger();
         Factory = new SerilogLoggerFactory(_logger);
     }
