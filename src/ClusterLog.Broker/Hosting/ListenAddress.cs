@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -21,16 +22,11 @@ internal sealed record ListenAddress(string Host, int Port)
     public static bool TryParse(string? text, [NotNullWhen(true)] out ListenAddress? address)
     {
         address = null;
-        var trimmed = text?.Trim() ?? "";
-        var colon = trimmed.LastIndexOf(':');
-        if (colon <= 0
-            || !int.TryParse(trimmed.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            || port > IPEndPoint.MaxPort)
+        if (!AddressParser.TryParse(text ?? "", out var host, out var port))
         {
             return false;
         }
 
-        var host = trimmed[..colon];
         if (host.StartsWith('[') && host.EndsWith(']'))
         {
             host = host[1..^1];

@@ -1,6 +1,6 @@
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -52,13 +52,13 @@ internal static class DepthLimitsText
 
     private static long ParseBytes(string value, Func<string, Exception> refused) =>
         value == None ? DepthLimits.Unlimited
-        : OptionText.TryParseBytes(value, out var bytes) && bytes >= 1 ? bytes
-        : throw refused("none or bytes, such as 1073741824 or 64MiB (B, KiB, MiB, GiB, TiB), at least 1");
+        : SizeParser.TryParse(value, out var bytes) && bytes >= 1 ? bytes
+        : throw refused("none or bytes, such as 1073741824, 10MB or 64MiB, at least 1");
 
     private static long ParseAge(string value, Func<string, Exception> refused) =>
         value == None ? DepthLimits.Unlimited
         : SettingText.TryParseTime(value, out var milliseconds) && milliseconds >= 1 ? milliseconds
-        : throw refused("none or a time, such as 7d, 36h, 90m or 30s, at least 1 ms");
+        : throw refused("none or a time, such as 7d, 36h, 90m or 30s, at least 1 ms" + DurationParser.NoteFor(value));
 
     private static Overflow ParseOverflow(string value, Func<string, Exception> refused) => value switch
     {

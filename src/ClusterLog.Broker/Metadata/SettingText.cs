@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -21,10 +21,10 @@ internal static class SettingText
     /// <summary>Milliseconds, 0 or more, in the largest unit that divides them: "36h", "500ms", "0".</summary>
     public static string FormatTime(long milliseconds) => Format(milliseconds, Times);
 
-    /// <summary>Takes what <see cref="OptionText.TryParseTime"/> does, and gives whole milliseconds.</summary>
+    /// <summary>Takes what <see cref="DurationParser.TryParse"/> does, and gives whole milliseconds.</summary>
     public static bool TryParseTime(string text, out long milliseconds)
     {
-        var isTime = OptionText.TryParseTime(text, out var time);
+        var isTime = DurationParser.TryParse(text, out var time);
         milliseconds = time.Ticks / TimeSpan.TicksPerMillisecond;
         return isTime;
     }

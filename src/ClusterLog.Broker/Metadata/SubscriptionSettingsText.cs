@@ -1,5 +1,7 @@
 using System.Globalization;
+using ClusterLog.Broker.Queues.Filters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -28,14 +30,13 @@ internal static class SubscriptionSettingsText
     {
         var change = new SubscriptionSettingsChange();
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (name, value) in settings)
+        foreach (var (name, given) in settings.Select(SettingInput.ForSubscription))
         {
             if (!seen.Add(name))
             {
                 throw Refusal($"Each setting of a subscription is named once; found '{name}' more often.");
             }
 
-            var given = value.Trim();
             change = With(change, name, given == SettingText.Default ? DefaultOf(subscription, name) : given);
         }
 
@@ -82,8 +83,8 @@ internal static class SubscriptionSettingsText
         SubscriptionSetting.InFlightMax => change with { InFlightMax = ParseCount(name, value) },
         SubscriptionSetting.Order => change with { IsByKey = ParseChoice(name, value, None, ByKey) },
         SubscriptionSetting.Priority => change with { IsWeighted = ParseChoice(name, value, Strict, Weighted) },
-        SubscriptionSetting.RoutingKeys => change with { RoutingKeys = OrEmpty(value) },
-        SubscriptionSetting.Filter => change with { Filter = OrEmpty(value) },
+        SubscriptionSetting.RoutingKeys => change with { RoutingKeys = ParseRoutingKeys(value) },
+        SubscriptionSetting.Filter => change with { Filter = ForeignSyntax.ToSqlOperators(OrEmpty(value)) },
         SubscriptionSetting.DeadKeys => change with { IsParking = ParseChoice(name, value, Skip, Park) },
         _ => DepthLimitsText.With(change.Depth, name, value, expected => Refused(name, expected, value)) is { } depth
             ? change with { Depth = depth }
@@ -93,7 +94,13 @@ internal static class SubscriptionSettingsText
     private static long ParseTime(string name, string value, string besides = "") =>
         SettingText.TryParseTime(value, out var milliseconds)
             ? milliseconds
-            : throw Refused(name, $"{besides}a time, such as 500ms, 30s, 5m or 2h", value);
+            : throw Refused(name, $"{besides}a time, such as 500ms, 30s, 5m or 2h{DurationParser.NoteFor(value)}", value);
+
+    private static string ParseRoutingKeys(string value) => ForeignSyntax.FindWildcard(value) is { } wildcard
+        ? throw Refusal(
+            $"'{wildcard}' is not a wildcard in {SubscriptionSetting.RoutingKeys}. Use * for one word, # for any number of words "
+            + $"and commas between patterns, as in orders.#; found '{value}'.")
+        : OrEmpty(value);
 
     private static int ParseCount(string name, string value) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count)

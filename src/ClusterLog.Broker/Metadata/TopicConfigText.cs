@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -22,14 +22,13 @@ internal static class TopicConfigText
     {
         var change = new TopicConfigChange();
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (name, value) in settings)
+        foreach (var (name, given) in settings.Select(SettingInput.ForTopic))
         {
             if (!seen.Add(name))
             {
                 throw Refusal($"Each setting of a topic is named once; found '{name}' more often.");
             }
 
-            var given = value.Trim();
             change = With(change, name, given == SettingText.Default ? DefaultOf(name) : given);
         }
 
@@ -126,13 +125,14 @@ internal static class TopicConfigText
 
     private static long ParseBytes(string name, string value) =>
         value == UnlimitedText ? TopicConfig.Unlimited
-        : OptionText.TryParseBytes(value, out var bytes) && bytes >= 1 ? bytes
-        : throw Refused(name, "-1 (no limit) or bytes, such as 1073741824 or 64MiB (B, KiB, MiB, GiB, TiB), at least 1", value);
+        : SizeParser.TryParse(value, out var bytes) && bytes >= 1 ? bytes
+        : throw Refused(name, "-1 (no limit) or bytes, such as 1073741824, 10MB or 64MiB, at least 1", value);
 
     private static long ParseTime(string name, string value, long min, string besides) =>
         SettingText.TryParseTime(value, out var milliseconds) && milliseconds >= min
             ? milliseconds
-            : throw Refused(name, $"{besides}a time, such as 7d, 36h, 90m, 30s or 500ms, at least {min} ms", value);
+            : throw Refused(
+                name, $"{besides}a time, such as 7d, 36h, 90m, 30s or 500ms, at least {min} ms{DurationParser.NoteFor(value)}", value);
 
     private static string FormatOrUnlimited(long value, Func<long, string> format) =>
         value == TopicConfig.Unlimited ? UnlimitedText : format(value);

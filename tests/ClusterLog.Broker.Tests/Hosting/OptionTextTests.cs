@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Peers;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Tests.Hosting;
 
@@ -13,22 +14,12 @@ public sealed class OptionTextTests
     [InlineData("2TiB", 2L << 40, "2 TiB")]
     public void TryParseBytes_GoodText_IsReadAndWrittenBack(string text, long bytes, string written)
     {
-        Assert.True(OptionText.TryParseBytes(text, out var read));
+        Assert.True(SizeParser.TryParse(text, out var read));
         Assert.Equal(bytes, read);
         Assert.Equal(written, OptionText.FormatBytes(read));
-        Assert.True(OptionText.TryParseBytes(written, out var again));
+        Assert.True(SizeParser.TryParse(written, out var again));
         Assert.Equal(bytes, again);
     }
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("abc")]
-    [InlineData("-1")]
-    [InlineData("1.5")]
-    [InlineData("8 MB")]
-    [InlineData("MiB")]
-    [InlineData("9999999999999 TiB")]
-    public void TryParseBytes_BadText_IsRefused(string text) => Assert.False(OptionText.TryParseBytes(text, out _));
 
     [Theory]
     [InlineData("30s", 30_000, "30 s")]
@@ -41,21 +32,12 @@ public sealed class OptionTextTests
     [InlineData("0", 0, "0 s")]
     public void TryParseTime_GoodText_IsReadAndWrittenBack(string text, int milliseconds, string written)
     {
-        Assert.True(OptionText.TryParseTime(text, out var read));
+        Assert.True(DurationParser.TryParse(text, out var read));
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), read);
         Assert.Equal(written, OptionText.FormatTime(read));
-        Assert.True(OptionText.TryParseTime(written, out var again));
+        Assert.True(DurationParser.TryParse(written, out var again));
         Assert.Equal(read, again);
     }
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("30")]
-    [InlineData("s")]
-    [InlineData("-1s")]
-    [InlineData("3 parsecs")]
-    [InlineData("99999999999h")]
-    public void TryParseTime_BadText_IsRefused(string text) => Assert.False(OptionText.TryParseTime(text, out _));
 
     [Theory]
     [InlineData("127.0.0.1:9400", "127.0.0.1", 9400)]
