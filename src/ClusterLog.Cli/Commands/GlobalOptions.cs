@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -65,11 +66,7 @@ internal static class GlobalOptions
         return addresses.Length > 0 && addresses.All(IsAddress);
     }
 
-    private static bool IsAddress(string address)
-    {
-        var colon = address.LastIndexOf(':');
-        return colon > 0 && ushort.TryParse(address.AsSpan(colon + 1), out var port) && port > 0;
-    }
+    private static bool IsAddress(string address) => AddressParser.TryParse(address, out _, out var port) && port > 0;
 
     private static Option[] MakeRecursive(Option[] options)
     {

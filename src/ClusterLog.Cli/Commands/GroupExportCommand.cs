@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Records;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -40,7 +41,7 @@ internal static class GroupExportCommand
         }
         else
         {
-            await File.WriteAllTextAsync(file, text, cancellationToken);
+            await File.WriteAllTextAsync(HomePath.Expand(file), text, cancellationToken);
         }
 
         if (text.Length == 0)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Cli.Connection;
@@ -59,7 +60,7 @@ internal sealed class VerboseLoggerFactory : ILoggerFactory
                 var text = formatter(state, exception);
                 _owner._target.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{_owner._time.GetUtcNow():HH:mm:ss.fff} {logLevel} {_category}: {text}{cause}"));
+                    $"{_owner._time.GetUtcNow():HH:mm:ss.fff} {logLevel} {_category}: {PrintableText.Escape(text + cause)}"));
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -27,5 +28,5 @@ internal sealed class DeadLetterWriter(OutputBuffer output) : IRecordWriter
 
     // A reason may have lines of its own.
     private static string Read(in ConsumedRecord record, string header) =>
-        record.GetHeader("clusterlog.failed." + header)?.ReplaceLineEndings(" ").Replace('\t', ' ') ?? "-";
+        PrintableText.Escape(record.GetHeader("clusterlog.failed." + header)?.ReplaceLineEndings(" ").Replace('\t', ' ') ?? "-");
 }

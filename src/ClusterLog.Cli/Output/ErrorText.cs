@@ -1,4 +1,5 @@
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -13,6 +14,6 @@ internal static class ErrorText
         var end = message.Length > 0 && char.IsPunctuation(message[^1]) ? string.Empty : ".";
         var hint = report.Hint is null ? string.Empty : " " + report.Hint;
         var code = report.Code is null ? string.Empty : palette.Paint(Tone.Strong, report.Code) + ": ";
-        return $"{palette.Paint(Tone.Bad, "error:")} {code}{message}{end}{hint}";
+        return $"{palette.Paint(Tone.Bad, "error:")} {code}{PrintableText.Escape(message + end + hint)}";
     }
 }

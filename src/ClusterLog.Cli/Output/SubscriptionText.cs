@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -58,7 +59,7 @@ internal static class SubscriptionText
 
     /// <summary>What it is to: "topic orders", or "topics orders.*".</summary>
     public static string Topics(SubscriptionDescription subscription) =>
-        $"{(IsPattern(subscription) ? "topics" : "topic")} {subscription.Topic}";
+        $"{(IsPattern(subscription) ? "topics" : "topic")} {PrintableText.Escape(subscription.Topic)}";
 
     // No name has the characters of a pattern.
     private static bool IsPattern(SubscriptionDescription subscription) => !TopicName.IsValid(subscription.Topic);

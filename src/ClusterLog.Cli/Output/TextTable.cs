@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -29,11 +30,11 @@ internal sealed class TextTable
         _headers = [.. headers.Select(header => header.TrimStart(RightAligned))];
     }
 
-    /// <summary>Appends a row; it has one cell for each header.</summary>
+    /// <summary>Appends a row; it has one cell for each header. Control characters are escaped.</summary>
     public void Add(params Cell[] cells)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(cells.Length, _headers.Length);
-        _rows.Add(cells);
+        _rows.Add([.. cells.Select(static cell => cell with { Text = PrintableText.Escape(cell.Text) })]);
     }
 
     /// <summary>Writes header and rows, each line indented.</summary>

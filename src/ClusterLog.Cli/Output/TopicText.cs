@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -13,7 +14,8 @@ internal static class TopicText
 
     /// <summary>Settings of a topic or a subscription; values with spaces stand in quotes.</summary>
     public static string Settings(IEnumerable<KeyValuePair<string, string>> settings) => string.Join(", ", settings.Select(static setting =>
-        setting.Value.Contains(' ', StringComparison.Ordinal) ? $"{setting.Key}=\"{setting.Value}\"" : $"{setting.Key}={setting.Value}"));
+        setting.Value.Contains(' ', StringComparison.Ordinal) ? $"{setting.Key}=\"{setting.Value}\"" : $"{setting.Key}={setting.Value}")
+        .Select(PrintableText.Escape));
 
     /// <summary>One topic and its partitions.</summary>
     public static string Describe(TopicDescription topic, Palette palette)

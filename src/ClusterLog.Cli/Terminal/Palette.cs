@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Text;
+
 namespace ClusterLog.Cli.Terminal;
 
 /// <summary>How a piece of text is meant; the palette decides whether and how that shows.</summary>
@@ -31,10 +33,10 @@ internal sealed class Palette
     public static Palette For(bool isTerminal, Func<string, string?> variable) =>
         isTerminal && string.IsNullOrEmpty(variable("NO_COLOR")) && variable("TERM") != "dumb" ? Ansi : Plain;
 
-    /// <summary>The text, between the escape sequences of its tone.</summary>
+    /// <summary>The text with its control characters escaped, between the escape sequences of its tone.</summary>
     public string Paint(Tone tone, string text) => _enabled && tone != Tone.Plain && text.Length > 0
-        ? $"\e[{Code(tone)}m{text}\e[0m"
-        : text;
+        ? $"\e[{Code(tone)}m{PrintableText.Escape(text)}\e[0m"
+        : PrintableText.Escape(text);
 
     private static string Code(Tone tone) => tone switch
     {

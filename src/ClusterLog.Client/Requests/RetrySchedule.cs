@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Requests;
 
@@ -32,18 +33,6 @@ internal sealed record RetrySchedule(RetryPolicy Policy, TimeSpan? Jitter, long 
         : Jitter is { } jitter ? TimeSpan.FromTicks(Math.Min(Policy.BackoffMax.Ticks, (Policy.PauseAfter(failures, 0.5) + jitter).Ticks))
         : Policy.PauseAfter(failures, 1);
 
-    /// <summary>A number and its unit; 0 has none.</summary>
-    private static TimeSpan ParseTime(string text)
-    {
-        var digits = text.TrimEnd('d', 'h', 'm', 's');
-        var count = long.Parse(digits, CultureInfo.InvariantCulture);
-        return text[digits.Length..] switch
-        {
-            "d" => TimeSpan.FromDays(count),
-            "h" => TimeSpan.FromHours(count),
-            "m" => TimeSpan.FromMinutes(count),
-            "s" => TimeSpan.FromSeconds(count),
-            _ => TimeSpan.FromMilliseconds(count),
-        };
-    }
+    private static TimeSpan ParseTime(string text) =>
+        DurationParser.TryParse(text, out var duration) ? duration : throw new FormatException($"'{text}' is not a duration.");
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Measurement.Charts;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;
 
@@ -22,7 +23,7 @@ internal static class BenchCharts
         MeasuredSpan span,
         params (string Name, LatencyHistogram Latencies)[] latencies) => path is null
         ? Task.CompletedTask
-        : File.WriteAllTextAsync(path, SvgPage.Write(title, notes, [ByPercentile(latencies), OverTime(span)]));
+        : File.WriteAllTextAsync(HomePath.Expand(path), SvgPage.Write(title, notes, [ByPercentile(latencies), OverTime(span)]));
 
     private static Chart ByPercentile((string Name, LatencyHistogram Latencies)[] latencies)
     {
