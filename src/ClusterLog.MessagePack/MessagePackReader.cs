@@ -46,6 +46,9 @@ internal ref partial struct MessagePackReader
     /// <summary>What was expected and found, and at which byte of the input; null while all is well.</summary>
     public readonly string? Error => Ok ? null : $"At byte {_errorOffset}: expected {_expected}, found {_found}.";
 
+    /// <summary>The value that failed the reader by exceeding a limit; otherwise null.</summary>
+    public OversizedValue? Oversized { get; private set; }
+
     /// <summary>The bytes of the values read so far; a failed value is not among them.</summary>
     public readonly long Consumed => _reader.Consumed;
 
@@ -207,8 +210,14 @@ internal ref partial struct MessagePackReader
             return true;
         }
 
-        Fail($"{MessagePackCode.NameOf(header.Type)} of at most {max}", $"one of {header.Length}");
+        FailOversized(header, max);
         return false;
+    }
+
+    private void FailOversized(in MessagePackHeader header, int max)
+    {
+        Oversized = OversizedValue.At(_reader.UnreadSequence, header, max);
+        Fail($"{MessagePackCode.NameOf(header.Type)} of at most {max}", $"one of {header.Length}");
     }
 
     /// <summary>The big-endian number of 1 to 8 bytes that follows the first byte; false where bytes are missing.</summary>

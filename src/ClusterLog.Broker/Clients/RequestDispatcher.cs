@@ -228,7 +228,7 @@ internal sealed partial class RequestDispatcher
             return true;
         }
 
-        request.FailMalformed(reader.Error);
+        request.FailMalformed(reader.Oversized is { } value ? RequestFailures.Describe(value) : reader.Error);
         return false;
     }
 

@@ -1,4 +1,6 @@
+using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -10,6 +12,17 @@ internal static class RequestFailures
     /// <param name="error">What its reader has said.</param>
     public static void FailMalformed(this ClientRequest request, string? error) =>
         request.Fail(ErrorCode.MalformedRequest, $"{request.Header.Api} request: {error ?? "it ends too early"}");
+
+    /// <summary>Says which value of a request is too long, and what its limit is.</summary>
+    public static string Describe(OversizedValue value) => PrintableText.Escape(value switch
+    {
+        { Type: MessagePackType.Array or MessagePackType.Map } => $"a list has {value.Length} entries; the limit is {value.Limit}.",
+        { Key.Length: > 0 } => $"the setting {value.Key} is {value.Length} bytes long; the limit is {value.Limit} bytes.",
+        { Type: MessagePackType.String } =>
+            $"the text '{value.Start}...' is {value.Length} bytes long; no text may exceed {value.Limit} bytes, "
+            + $"and no topic, group or subscription name {ProtocolLimits.TopicNameLengthMax}.",
+        _ => $"a value is {value.Length} bytes long; the limit is {value.Limit} bytes.",
+    });
 
     /// <summary>Answers the request with the error that an exception stands for.</summary>
     public static void FailWith(this ClientRequest request, Exception exception)

@@ -21,6 +21,7 @@ internal static class WireMap
         for (var i = 0; i < count && reader.Ok; i++)
         {
             entries.Add(new(reader.ReadString(), reader.ReadString()));
+            reader.Oversized?.Key = entries[^1].Key;
         }
 
         return entries;
