@@ -9,8 +9,12 @@ Under a steady produce and consume load, one broker goes to this version and bac
 all stay. Fails when a produce fails; when a record is lost, doubled or out of order; when the cluster's feature level rises
 while a broker is of the earlier version, or not after the last one has been upgraded; and when after that the earlier version is
 not kept out, with a broker's data and without. Where both versions speak the same levels, there is nothing to rise to.
+
+The earlier version's clients take part. Its CLI stores the data of released_state.py first and checks it afterwards. Its chaos
+workloads (producers, consumers, a group, workers, gets) run and are judged on the mixed cluster, and again while the level rises.
 """
 import argparse
+import contextlib
 import pathlib
 import signal
 import subprocess
@@ -22,6 +26,7 @@ import cluster as harness
 import load
 import versions
 from cluster import Cluster, say, wait_for
+from released_state import ReleasedState
 
 TOPIC = "upgraded"
 
@@ -88,8 +93,29 @@ class MixedCluster(Cluster):
         say(f"brokers {earlier} are of the earlier version; the feature level is {self.level_before}: {done.stdout.strip()}")
 
 
-def upgrade(cluster, earlier, running):
-    """One after the other, with ways back; the feature level at the end, or None where there is none to rise to."""
+@contextlib.contextmanager
+def released_clients(cluster, release, name, seconds):
+    """Starts the release's workloads before the block, and requires a clean verdict from them after it."""
+    def subscriptions():
+        return len(cluster.cli("subscription", "list")["subscriptions"])
+
+    before = subscriptions()
+    with subprocess.Popen(
+            ["dotnet", str(release.chaos), "load", "--bootstrap", cluster.bootstrap, "--seconds", str(seconds), "--rate", "200",
+             "--partitions", "3", "--report", str(cluster.folder / name)],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        try:
+            wait_for("the start of the released clients", lambda: subscriptions() > before, 60)
+            yield
+            verdict = process.communicate(timeout=seconds + 360)[0]
+        finally:
+            process.kill()
+    assert process.returncode == 0, f"released clients, {name} cluster:\n{verdict}"
+    say(f"released clients, {name} cluster: every check held")
+
+
+def mix(cluster, earlier, running):
+    """Upgrades two of the three brokers, with a rollback of each."""
     current = cluster.current
     cluster.become(1, current, running, "upgraded")
     cluster.assert_level_stays()
@@ -102,7 +128,11 @@ def upgrade(cluster, earlier, running):
     cluster.assert_level_stays()
     cluster.cli("topic", "delete", "in-between", "--yes")
     cluster.become(2, current, running, "upgraded again")
-    cluster.become(3, current, running, "upgraded")
+
+
+def upgrade_last(cluster, running):
+    """Returns the new feature level, or None where there is none to rise to."""
+    cluster.become(3, cluster.current, running, "upgraded")
     highest = {broker["highestFeatureLevel"] for broker in cluster.cli("broker", "list")["brokers"]}
     assert len(highest) == 1, f"brokers of one version speak levels up to {highest}"
     level = highest.pop()
@@ -162,21 +192,29 @@ def main():
     arguments = parser.parse_args()
     commit = arguments.commit or versions.previous()
     with tempfile.TemporaryDirectory(prefix="clusterlog-earlier-") as folder:
-        earlier = versions.build(commit, pathlib.Path(folder) / "source")
+        release = versions.build(commit, pathlib.Path(folder) / "source")
         harness.build(load.PROJECT)
-        run(commit, earlier, arguments)
+        run(commit, release, arguments)
     print("ok")
 
 
-def run(commit, earlier, arguments):
+def run(commit, release, arguments):
+    earlier = release.server
     with MixedCluster(earlier, harness.SERVER) as cluster:
         say(f"three brokers of {commit[:12]}")
         cluster.cli("topic", "create", TOPIC, "--partitions", str(arguments.partitions), "--replicas", "3")
         running = load.Load(cluster.bootstrap, TOPIC, arguments.rate)
-        time.sleep(5)
+        state = ReleasedState(release.cli, cluster.bootstrap)
+        state.store()
         cluster.level_before = cluster.level(1)
-        if level := upgrade(cluster, earlier, running):
+        with released_clients(cluster, release, "mixed", 50):
+            mix(cluster, earlier, running)
+            state.advance()
+        with released_clients(cluster, release, "upgraded", 30):
+            level = upgrade_last(cluster, running)
+        if level:
             refuse(cluster, earlier, 1, level)
+        state.check()
         end = running.finish()
         cluster.assert_replicas_equal(TOPIC)
         say(f"{end['acknowledged']} records acknowledged, {end['failed']} failed, {end['retries']} retries; none lost, doubled or"

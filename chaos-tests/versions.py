@@ -1,13 +1,21 @@
-"""An earlier version of the server, built from this repository's own history."""
+"""An earlier version of the server and its clients, built from this repository's own history."""
+import collections
 import pathlib
 import subprocess
 import sys
 
 from cluster import ROOT, say
 
-# Named here until there are tags: the commit that was landed before the last feature level.
+# Named here until there are tags: the last released commit.
 FILE = pathlib.Path(__file__).resolve().parent / "previous-version"
 SKIPPED = 77
+
+PROGRAMS = {
+    "src/ClusterLog.Server": "clusterlog-server",
+    "src/ClusterLog.Cli": "clusterlog",
+    "chaos-tests/ClusterLog.Chaos": "ClusterLog.Chaos",
+}
+Release = collections.namedtuple("Release", "server cli chaos")
 
 
 def git(*arguments, check=True, **options):
@@ -21,12 +29,15 @@ def previous():
 
 
 def build(commit, folder):
-    """Builds the server of a commit in the folder, with the packages that its lock files name; gives the program."""
+    """Builds the programs of a commit in the folder, with the packages that its lock files name, and returns their paths."""
     if git("cat-file", "-e", f"{commit}^{{commit}}", check=False).returncode != 0:
         say(f"SKIPPED: commit {commit} is not in this clone, which may be shallow: git fetch --unshallow brings it")
         sys.exit(SKIPPED)
     folder.mkdir()
     subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit).stdout, check=True)
-    for command in (("restore", "--locked-mode"), ("build", "-c", "Release", "--no-restore")):
-        subprocess.run(["dotnet", *command, "--nologo", "-v", "quiet", "src/ClusterLog.Server"], cwd=folder, check=True)
-    return folder / "src/ClusterLog.Server/bin/Release/net10.0/clusterlog-server.dll"
+    programs = []
+    for project, name in PROGRAMS.items():
+        subprocess.run(["dotnet", "build", "-c", "Release", "-p:RestoreLockedMode=true", "-p:RunAnalyzers=false", "--nologo",
+                        "-v", "quiet", project], cwd=folder, check=True)
+        programs.append(folder / project / f"bin/Release/net10.0/{name}.dll")
+    return Release(*programs)
