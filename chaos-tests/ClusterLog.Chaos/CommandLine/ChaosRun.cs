@@ -9,7 +9,7 @@ namespace ClusterLog.Chaos.CommandLine;
 /// <summary>One run from the first broker's start to the verdict.</summary>
 internal sealed class ChaosRun
 {
-    private const int Partitions = 6;
+    private const int Partitions = 12;
 
     /// <summary>How long clients may take, once nothing is wrong any more, to bring what they have begun to its end.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);

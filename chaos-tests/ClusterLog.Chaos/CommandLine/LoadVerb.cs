@@ -15,7 +15,7 @@ internal static class LoadVerb
         var bootstrap = new Option<string>("--bootstrap") { Description = "Brokers to begin with, HOST:PORT[,...]", Required = true };
         var seconds = Number("--seconds", "How long the load lasts", 60, 86_400);
         var rate = Number("--rate", "Records a second", 1_000, 100_000);
-        var partitions = Number("--partitions", "Of the topic that they go to", 12, 1_000);
+        var partitions = Number("--partitions", "Partitions that their topic grows to", 12, 1_000);
         var seed = new Option<ulong>("--seed") { Description = "What the clients' choices come from", DefaultValueFactory = static _ => 1 };
         var report = new Option<DirectoryInfo>("--report") { Description = "The folder for history, summary and report", Required = true };
         var command = new Command("load", "Runs the clients against a running cluster, then judges what they saw; exit code 1 if a promise was broken.")

@@ -26,7 +26,11 @@ internal static class Judge
             static partition => partition.Key, partition => new Silences(partition.Value.AcknowledgedAt, history.QuietAt));
 
         // The log's checks come last, since they let go of its records.
-        CheckResult[] others = [.. RegisterChecks.Run(history), .. GroupCheck.Run(history), .. QueueCheck.Run(history), RecoveryCheck.Run(history)];
+        CheckResult[] others =
+        [
+            .. RegisterChecks.Run(history), .. GroupCheck.Run(history), .. QueueCheck.Run(history),
+            RecreationCheck.Run(history), RecoveryCheck.Run(history),
+        ];
         CheckResult[] checks = [.. LogChecks.Run(history), .. others];
         var summary = Summarize(history, checks, all, partitions) with { Faults = FaultFigures.Of(faults, all, partitions) };
         File.WriteAllText(folder.Summary, JsonSerializer.Serialize(summary, Format) + "\n");

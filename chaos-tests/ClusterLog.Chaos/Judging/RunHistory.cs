@@ -1,4 +1,5 @@
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Linearizability;
 using ClusterLog.Checking.Registers;
 
@@ -24,6 +25,9 @@ internal sealed class RunHistory
 
     /// <summary>Clients that gave up what they should have gone on with, in words.</summary>
     public List<string> Failures { get; } = [];
+
+    /// <summary>The completed lifetimes of the re-created topics.</summary>
+    public List<Generation> Generations { get; } = [];
 
     public List<LeaderSpan> Leaders { get; } = [];
 

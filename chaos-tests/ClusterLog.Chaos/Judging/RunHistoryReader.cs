@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Logs;
 using ClusterLog.Checking.Registers;
@@ -74,6 +75,12 @@ internal sealed class RunHistoryReader
                 break;
             case RunFunctions.Letters:
                 Partition(operation).Queue.Letters = Value<QueuedRecord[]>(operation);
+                break;
+            case RunFunctions.Grow:
+                Count(operation);
+                break;
+            case RunFunctions.Generation:
+                _history.Generations.Add(Value<Generation>(operation));
                 break;
             case "read" or "write":
                 Count(operation);

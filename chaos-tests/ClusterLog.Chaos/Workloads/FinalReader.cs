@@ -24,7 +24,7 @@ internal static class FinalReader
         await foreach (var record in client.ConsumeAsync(options, cancellationToken))
         {
             var partition = records[record.Partition.Partition];
-            partition.Add(new LogRecord(record.Offset.Value, Payload.Read(record.Value.GetValueOrDefault().Span)));
+            partition.Add(new LogRecord(record.Offset.Value, Payload.Read(record)));
             if (partition.Count == RecordsPerLineMax)
             {
                 Write(run, record.Partition.Partition, partition, started);

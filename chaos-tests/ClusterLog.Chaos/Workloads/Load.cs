@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Chaos.Runs;
+using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -74,7 +75,8 @@ internal sealed class Load : IAsyncDisposable
     private static async Task CreateTopicsAsync(RunContext run, CancellationToken cancellationToken)
     {
         await using var client = run.NewClient("topics", TimeSpan.FromSeconds(60));
-        await client.Admin.CreateTopicAsync(run.RecordsTopic, run.Settings.Partitions, cancellationToken: cancellationToken);
+        await client.Admin.CreateTopicAsync(
+            run.RecordsTopic, TopicGrowth.InitialPartitions(run.Settings), cancellationToken: cancellationToken);
         var registers = new CreateTopicOptions
         {
             Partitions = Math.Min(run.Settings.Partitions, RegisterPartitionsMax),
@@ -108,6 +110,8 @@ internal sealed class Load : IAsyncDisposable
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
         _writing.Add(new RegisterWork(_run));
         _writing.Add(new TopicWork(_run));
+        _writing.Add(new AdminWork(_run, "growth", TopicGrowth.RunAsync));
+        _writing.Add(new AdminWork(_run, "re-creation", TopicRecreation.RunAsync));
         _reading.Add(new ReaderWork(_run, 11, restarts: null));
         _reading.Add(new ReaderWork(_run, 12, _run.NewRandom(12)));
         _reading.Add(new GroupWork(_run));

@@ -4,5 +4,5 @@ namespace ClusterLog.Chaos.Workloads;
 /// <param name="Bootstrap">Brokers to begin with, as <c>host:port</c>, as clients are to see them.</param>
 /// <param name="Seed">What the clients' choices come from.</param>
 /// <param name="Rate">Records a second, of all producers together.</param>
-/// <param name="Partitions">Of the topic that they go to.</param>
+/// <param name="Partitions">Of the topic that they go to, once it is fully grown.</param>
 internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed, int Rate, int Partitions);

@@ -56,17 +56,18 @@ internal sealed class PartitionProgress
     private static async Task<IReadOnlyList<PartitionOffset>> FindEndsAsync(RunContext run, CancellationToken cancellationToken)
     {
         await using var client = run.NewClient("ends", TimeSpan.FromSeconds(5));
-        while (true)
+        IReadOnlyList<PartitionOffset> ends = [];
+
+        // A broker may not know the newest partitions yet.
+        while (ends.Count < run.Settings.Partitions)
         {
-            try
-            {
-                return await client.Admin.ListOffsetsAsync(run.RecordsTopic, StartPosition.Latest, cancellationToken);
-            }
-            catch (ClusterLogException error) when (error.IsTransient)
-            {
-                await Task.Delay(Pause, run.Time, cancellationToken);
-            }
+            await Task.Delay(Pause, run.Time, cancellationToken);
+            await run.RetryAsync(
+                async () => ends = await client.Admin.ListOffsetsAsync(run.RecordsTopic, StartPosition.Latest, cancellationToken),
+                cancellationToken);
         }
+
+        return ends;
     }
 
     /// <summary>The partitions that have not been read to the end, in words.</summary>

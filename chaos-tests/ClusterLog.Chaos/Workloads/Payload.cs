@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.Workloads;
 
@@ -20,6 +21,18 @@ internal static class Payload
             BinaryPrimitives.WriteInt64LittleEndian(payload[at..], at == 0 ? number : Word(number, at));
         }
     }
+
+    public static byte[] KeyOf(long number) => BitConverter.GetBytes(number);
+
+    /// <summary>A record whose key and value both follow from its number.</summary>
+    public static ProducerRecord KeyedRecord(string topic, long number)
+    {
+        var payload = new byte[Bytes];
+        Write(payload, number);
+        return new ProducerRecord(topic, payload) { Key = KeyOf(number) };
+    }
+
+    public static long Read(ConsumedRecord record) => Read(record.Value.GetValueOrDefault().Span);
 
     public static long Read(ReadOnlySpan<byte> payload)
     {

@@ -36,7 +36,7 @@ internal static class QueueEnd
         await using var client = run.NewClient("letters", TimeSpan.FromSeconds(30));
         var letters = await client.Admin.ReadDeadLettersAsync(run.Subscription, cancellationToken).ToLookupAsync(
             static letter => Number(letter, "partition"),
-            static letter => new QueuedRecord(Number(letter, "offset"), 0, Payload.Read(letter.Value.GetValueOrDefault().Span)),
+            static letter => new QueuedRecord(Number(letter, "offset"), 0, Payload.Read(letter)),
             cancellationToken: cancellationToken);
         for (var partition = 0; partition < run.Settings.Partitions; partition++)
         {

@@ -103,7 +103,7 @@ internal sealed class ReaderWork : IWorkload
                 }
 
                 (partition, _hasBegun) = (record.Partition.Partition, true);
-                poll.Add(new LogRecord(record.Offset.Value, Payload.Read(record.Value.GetValueOrDefault().Span)));
+                poll.Add(new LogRecord(record.Offset.Value, Payload.Read(record)));
             }
         }
         finally

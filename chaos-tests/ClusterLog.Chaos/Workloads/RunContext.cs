@@ -1,5 +1,6 @@
 using ClusterLog.Checking.Histories;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Chaos.Workloads;
 
@@ -32,6 +33,23 @@ internal sealed record RunContext(LoadSettings Settings, HistoryFile History, st
         RequestTimeout = requestTimeout,
         TimeProvider = Time,
     });
+
+    /// <summary>Repeats a call until it succeeds, after transient errors and after those in <paramref name="alsoAfter"/>.</summary>
+    public async Task RetryAsync(Func<Task> call, CancellationToken cancellationToken, params ErrorCode[] alsoAfter)
+    {
+        while (true)
+        {
+            try
+            {
+                await call();
+                return;
+            }
+            catch (ClusterLogException error) when (error.IsTransient || alsoAfter.Contains(error.Code))
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(200), Time, cancellationToken);
+            }
+        }
+    }
 
     /// <summary>Notes that a client gave up what it should have gone on with by itself.</summary>
     public void NoteFailure(string who, Exception error) =>

@@ -14,6 +14,8 @@ namespace ClusterLog.Chaos.Workloads;
 /// ack, release, retry, reject, extend   it has said so of records, written alike; retry is what the client calls a failure
 /// done    below which offset the queue calls everything done, in the end: 180
 /// letters the dead letters of the partition, read after that: [{"offset":100,"token":0,"value":301}]
+/// grow    the records' topic has this many partitions now: 5
+/// generation   one lifetime of the re-created topics, see <see cref="Recreation.Generation"/>
 /// </code>
 /// </summary>
 internal static class RunFunctions
@@ -31,6 +33,8 @@ internal static class RunFunctions
     public const string Extend = "extend";
     public const string Done = "done";
     public const string Letters = "letters";
+    public const string Grow = "grow";
+    public const string Generation = "generation";
 
     /// <summary>Keys of registers whose writes are records of a compacted topic, and whose reads ask for the latest one.</summary>
     public const string RegisterPrefix = "register/";

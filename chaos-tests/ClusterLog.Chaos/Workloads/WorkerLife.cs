@@ -104,7 +104,7 @@ internal sealed class WorkerLife(RunContext run, int number, Random random, Aban
         foreach (var partition in tasks.GroupBy(static task => task.Record.Partition.Partition))
         {
             var records = partition.Select(static task =>
-                new QueuedRecord(task.Record.Offset.Value, task.Token, Payload.Read(task.Record.Value.GetValueOrDefault().Span)));
+                new QueuedRecord(task.Record.Offset.Value, task.Token, Payload.Read(task.Record)));
             run.History.Write(function, RunContext.PartitionKey(partition.Key), outcome, records, invoked, number);
         }
     }

@@ -1,4 +1,5 @@
 using ClusterLog.Chaos.Judging;
+using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 
 namespace ClusterLog.Chaos.Tests.Judging;
@@ -48,6 +49,12 @@ public class JudgeTests
             [(0, 10), (1, 11), (2, 12)],
             "Group: commits",
             "member 3 began at offset 1 under epoch 3"),
+        ["lost in new topic"] = Recreated(static good => good with { Stored = [8] }, "value 7 was acknowledged and is not stored"),
+        ["doubled in new topic"] = Recreated(static good => good with { Stored = [7, 8, 8] }, "value 8 is stored 2 times"),
+        ["skipped in new topic"] = Recreated(static good => good with { Received = new() { ["group"] = [8] } }, "group skipped value 7"),
+        ["stuck on new topic"] = Recreated(static good => good with { Acknowledged = [] }, "no record was acknowledged"),
+        ["key missing in new topic"] = Recreated(static good => good with { OwnKey = null }, "get did not return"),
+        ["key of deleted topic"] = Recreated(static good => good with { PreviousKey = 1 }, "value 1 of the deleted topic"),
         ["gave up"] = (
             static run => run.Fail("reader 11", "it was tired"), [(0, 10), (1, 11), (2, 12)], "Recovery", "it was tired"),
     };
@@ -111,4 +118,7 @@ public class JudgeTests
 
         Assert.Contains("cut short", Assert.Throws<HistoryFormatException>(() => Judge.Run(run.Folder)).Message, StringComparison.Ordinal);
     }
+
+    private static (Action<RecordedRun>, (long, long)[], string, string) Recreated(Func<Generation, Generation> change, string named) =>
+        (run => run.Recreate(change), [(0, 10), (1, 11), (2, 12)], "Re-created topics", named);
 }

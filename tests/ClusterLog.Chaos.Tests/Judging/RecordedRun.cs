@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Linearizability;
 using ClusterLog.Checking.Logs;
@@ -34,6 +35,7 @@ internal sealed class RecordedRun : IDisposable
         run.Poll(11, (0, 10), (1, 11), (2, 12));
         run.Handle(1, epoch: 1, from: 0, next: 2).Commit(1, epoch: 1, next: 2).Handle(2, epoch: 2, from: 2, next: 3);
         run.Write(Register, 5).Read(Register, 5).Read(Topic, null).Write(Topic, 1).Read(Topic, 1);
+        run.Recreate(static generation => generation);
         more?.Invoke(run);
         return run;
     }
@@ -74,6 +76,10 @@ internal sealed class RecordedRun : IDisposable
     public RecordedRun Write(string register, long value) => Touch(register, RegisterInput.Write(value), default);
 
     public RecordedRun Read(string register, long? value) => Touch(register, RegisterInput.Read, new RegisterOutput(value));
+
+    /// <summary>Adds a correct second generation of the re-created topics, after the given change to it.</summary>
+    public RecordedRun Recreate(Func<Generation, Generation> change) => Add(
+        RunFunctions.Generation, null, change(new Generation(2, [7, 8], [6, 7, 8, 9], new() { ["group"] = [5, 7, 8] }, 2, null)));
 
     public RecordedRun Fail(string who, string why) => Add(RunFunctions.Fail, who, why, outcome: Outcome.Failed);
 
