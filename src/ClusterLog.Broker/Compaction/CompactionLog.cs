@@ -36,8 +36,8 @@ internal static partial class CompactionLog
         5503, LogLevel.Warning, "The index of keys is built again from the logs, which lose nothing by it: {Reason}")]
     public static partial void KeyIndexRebuilt(this ILogger logger, string reason);
 
-    [LoggerMessage(5504, LogLevel.Error, "The index of keys has ended with a fault of its own; no key can be asked for any more.")]
-    public static partial void KeyIndexEnded(this ILogger logger, Exception exception);
+    [LoggerMessage(5508, LogLevel.Warning, "The key index failed and will be rebuilt from the logs in {Pause}. Key lookups wait until then.")]
+    public static partial void KeyIndexFailed(this ILogger logger, TimeSpan pause, Exception exception);
 
     [LoggerMessage(
         5600, LogLevel.Error, "The horizon of deleted keys has ended with a fault of its own; their marks stay from now on.")]

@@ -15,6 +15,8 @@ internal sealed class OffsetMap
     /// <param name="bytes">Memory to take; rounded down to whole places, of which there are at least 16.</param>
     public OffsetMap(long bytes)
     {
+        // A map that cannot be allocated would end compaction; a smaller one only takes more passes.
+        bytes = Math.Min(bytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
         _places = new Place[(int)Math.Clamp(bytes / PlaceBytes, 16, Array.MaxLength / 2)];
         _countMax = _places.Length / 5 * 4;
     }

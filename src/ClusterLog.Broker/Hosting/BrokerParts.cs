@@ -190,7 +190,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         MetadataService = new MetadataService(
             Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger<MetadataService>());
         Groups = NewGroupServices();
-        Health = new HealthMonitor(Shards, Storage, Time);
+        Health = new HealthMonitor(Shards, Storage, Keys, Time);
         Compactor = NewCompactor(loggers);
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);

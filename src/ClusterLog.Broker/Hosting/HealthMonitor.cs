@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Compaction.Keys;
 using ClusterLog.Broker.Http;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
@@ -21,6 +22,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
 
     private readonly ShardSet _shards;
     private readonly StorageSet _storage;
+    private readonly KeyIndex _keys;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
@@ -29,10 +31,11 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private volatile ReplicationLag _lag = ReplicationLag.None;
     private long _lagAt;
 
-    public HealthMonitor(ShardSet shards, StorageSet storage, TimeProvider time)
+    public HealthMonitor(ShardSet shards, StorageSet storage, KeyIndex keys, TimeProvider time)
     {
         _shards = shards;
         _storage = storage;
+        _keys = keys;
         _time = time;
         _settling = new Settling(time);
         CatchUp = new StartCatchUp(shards, () => RunningAsync(shards), time);
@@ -71,7 +74,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
 
     /// <inheritdoc/>
     public bool IsReady =>
-        IsLive && IsRegistered && !IsStopping && CatchUp.IsDone && IsSettled && Replicas.Failed == 0 && Repairing() == 0;
+        IsLive && IsRegistered && !IsStopping && CatchUp.IsDone && IsSettled && Replicas.Failed == 0 && Repairing() == 0 && !_keys.IsDown;
 
     private bool IsSettled => _settling.IsSettled;
 
@@ -85,6 +88,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             + (_storage.HomeOf(GroupId.Metadata) == engine ? "; the metadata's replica was in it, so restart the broker" : "")),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was here, and is lost: the partition cannot be served"),
+        .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} groups have had no leader for {WithoutLeaderFor.TotalSeconds:F0} s"]
             : Array.Empty<string>(),

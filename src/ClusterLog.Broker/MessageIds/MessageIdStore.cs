@@ -16,6 +16,7 @@ internal sealed class MessageIdStore : IDisposable
     private const int PageBits = 19;
     private const int SegmentBits = 26;
     private const int IdsPerBucket = 128;
+    private const int BucketBytes = 64;
 
     private readonly Queue<Chunk> _chunks = [];
     private readonly CheckedDevice _device;
@@ -28,9 +29,12 @@ internal sealed class MessageIdStore : IDisposable
     public MessageIdStore(string folder, long idsMax)
     {
         Directory.CreateDirectory(folder);
-        _device = new CheckedDevice(folder);
+        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), reason => Damage ??= reason);
+
+        // The table is allocated at once. A smaller one still holds every id, in overflow buckets.
+        var buckets = Math.Min(idsMax / IdsPerBucket, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / BucketBytes);
         _store = new FasterKV<IndexKey, MessageIdPlace>(
-            (long)BitOperations.RoundUpToPowerOf2((ulong)(idsMax / IdsPerBucket) + 1),
+            (long)BitOperations.RoundUpToPowerOf2((ulong)buckets + 1),
             new LogSettings { LogDevice = _device, MemorySizeBits = MemoryBits, PageSizeBits = PageBits, SegmentSizeBits = SegmentBits },
             comparer: new IndexKeyComparer());
         _session = _store.For(new SimpleFunctions<IndexKey, MessageIdPlace>())
@@ -38,7 +42,7 @@ internal sealed class MessageIdStore : IDisposable
     }
 
     /// <summary>Why the store cannot be believed any more, in words; null while it can.</summary>
-    public string? Damage => _device.Damage;
+    public string? Damage { get; private set; }
 
     /// <summary>How many ids there are, those counted each time that came more than once.</summary>
     public long Count { get; private set; }
@@ -76,8 +80,8 @@ internal sealed class MessageIdStore : IDisposable
     public void Dispose()
     {
         _session.Dispose();
-        _store.Dispose();
         _device.Dispose();
+        _store.Dispose();
     }
 
     /// <param name="End">Where the log ended behind it.</param>

@@ -62,8 +62,10 @@ public sealed class MessageIdArchiveTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Find_OfIdsInDamagedFiles_SaysThatTheyAreLost_AndTheArchiveGoesOn()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Find_OfIdsInDamagedFiles_SaysThatTheyAreLost_AndTheArchiveGoesOn(bool isTruncated)
     {
         await using var archive = new MessageIdArchive(_folder, 20 * ChunkIds, _time, NullLogger.Instance);
         archive.Start();
@@ -77,6 +79,7 @@ public sealed class MessageIdArchiveTests : IDisposable
         foreach (var file in Directory.GetFiles(_folder, "*", SearchOption.AllDirectories))
         {
             using var stream = new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            stream.SetLength(isTruncated ? 0 : stream.Length);
             stream.Write(new byte[stream.Length]);
         }
 

@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Globalization;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Storage.Disk;
 using FASTER.core;
 using Microsoft.Win32.SafeHandles;
@@ -9,24 +6,20 @@ using Microsoft.Win32.SafeHandles;
 namespace ClusterLog.Broker.Compaction.Keys;
 
 /// <summary>
-/// The files that a store's log is in, with a CRC32C for each sector, in memory: FASTER keeps none, and would take a
-/// flipped bit for another key. Whoever reads through it must ask <see cref="Damage"/> before believing what it found.
+/// A FASTER device that reports every I/O error, truncation and checksum mismatch. FASTER itself carries on after them, so a store must
+/// check for reported damage before it uses a result. Keeps at most one file open. Thread safe.
 /// </summary>
-internal sealed unsafe class CheckedDevice : StorageDeviceBase
+/// <param name="path">The files' path, to which a dot and the segment number are appended.</param>
+/// <param name="checksums">What reads are verified against; null for checkpoint files, which the manifest verifies.</param>
+/// <param name="onDamage">Receives the reason, on any thread.</param>
+internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksums, Action<string> onDamage)
+    : StorageDeviceBase(path, SectorChecksums.SectorBytes, Devices.CAPACITY_UNSPECIFIED)
 {
-    private const int Sector = 512;
-
-    private readonly string _folder;
-    private readonly ConcurrentDictionary<int, Segment> _segments = new();
-
-    public CheckedDevice(string folder)
-        : base(Path.Combine(folder, "log"), Sector, Devices.CAPACITY_UNSPECIFIED)
-    {
-        _folder = folder;
-    }
-
-    /// <summary>What was found damaged, in words; null as long as nothing was.</summary>
-    public string? Damage { get; private set; }
+    // Held during I/O: once Dispose returns, neither the files nor the store's buffers are accessed again.
+    private readonly Lock _gate = new();
+    private SafeFileHandle? _file;
+    private int _fileSegment;
+    private bool _isDisposed;
 
     /// <inheritdoc/>
     public override void WriteAsync(
@@ -38,19 +31,9 @@ internal sealed unsafe class CheckedDevice : StorageDeviceBase
         object context) => ThreadPool.UnsafeQueueUserWorkItem(
         _ =>
         {
-            try
-            {
-                var bytes = new ReadOnlySpan<byte>((void*)sourceAddress, (int)numBytesToWrite);
-                var segment = SegmentOf(segmentId);
-                RandomAccess.Write(segment.File, bytes, (long)destinationAddress);
-                segment.Note((long)destinationAddress, bytes);
-            }
-            catch (Exception exception) when (exception is IOException or ObjectDisposedException)
-            {
-                // Told as done: the store would wait for it for ever. It is thrown away for its damage instead.
-                Damage ??= $"segment {segmentId}: {exception.Message}";
-            }
+            Write(segmentId, (long)destinationAddress, new ReadOnlySpan<byte>((void*)sourceAddress, (int)numBytesToWrite));
 
+            // FASTER would wait forever for a failed write. The store is discarded because of the reported damage instead.
             callback(0, numBytesToWrite, context);
         },
         null);
@@ -65,140 +48,130 @@ internal sealed unsafe class CheckedDevice : StorageDeviceBase
         object context) => ThreadPool.UnsafeQueueUserWorkItem(
         _ =>
         {
-            uint error = 0;
-            var bytes = new Span<byte>((void*)destinationAddress, (int)readLength);
-            try
-            {
-                var segment = SegmentOf(segmentId);
-                var count = RandomAccess.Read(segment.File, bytes, (long)sourceAddress);
-                bytes[count..].Clear();
-                if (!segment.IsGood((long)sourceAddress, bytes[..count]))
-                {
-                    throw new IOException($"A sector near byte {sourceAddress} does not have the checksum it was written with.");
-                }
-            }
-            catch (Exception exception) when (exception is IOException or ObjectDisposedException)
-            {
-                Damage ??= $"segment {segmentId}: {exception.Message}";
-                bytes.Clear();
-                error = 1;
-            }
+            Read(segmentId, (long)sourceAddress, new Span<byte>((void*)destinationAddress, (int)readLength));
 
-            callback(error, readLength, context);
+            // An error code would make FASTER abandon recovery while other reads are in flight. It gets zeros, and the damage is reported.
+            callback(0, readLength, context);
         },
         null);
 
     /// <inheritdoc/>
     public override void RemoveSegmentAsync(int segment, AsyncCallback callback, IAsyncResult result)
     {
-        if (_segments.TryRemove(segment, out var removed))
+        lock (_gate)
         {
-            removed.File.Dispose();
+            try
+            {
+                ObjectDisposedException.ThrowIf(_isDisposed, this);
+                _file?.Dispose();
+                checksums?.Remove(segment);
+                File.Delete(PathOf(segment));
+            }
+            catch (Exception exception)
+            {
+                onDamage($"{PathOf(segment)}: {exception.Message}");
+            }
         }
 
-        File.Delete(PathOf(segment));
         callback?.Invoke(result);
     }
 
     /// <inheritdoc/>
-    public override long GetFileSize(int segment) => File.Exists(PathOf(segment)) ? new FileInfo(PathOf(segment)).Length : 0;
+    public override long GetFileSize(int segment) => new FileInfo(PathOf(segment)) is { Exists: true } file ? file.Length : 0;
 
     /// <inheritdoc/>
     public override void Dispose()
     {
-        foreach (var segment in _segments.Values)
+        lock (_gate)
         {
-            segment.File.Dispose();
+            _isDisposed = true;
+            _file?.Dispose();
         }
     }
 
-    /// <summary>Makes what was written lasting, and gives the checksums: <c>u32 segment, u32 sectors, u32 each</c>.</summary>
-    public byte[] Capture()
+    /// <summary>Syncs the segments from the given one on and returns their checksums. FASTER deletes earlier ones in the background.</summary>
+    public byte[] Capture(int firstSegment)
     {
-        using var output = new MemoryStream();
-        Span<byte> number = stackalloc byte[sizeof(uint)];
-        foreach (var (id, segment) in _segments.OrderBy(pair => pair.Key))
+        lock (_gate)
         {
-            DiskSync.SyncFile(segment.File, PathOf(id));
-            var checks = segment.Checks;
-            foreach (var value in checks.Prepend((uint)checks.Length).Prepend((uint)id))
+            int[] segments = [.. checksums!.Segments.Where(segment => segment >= firstSegment)];
+            Array.ForEach(segments, segment => DiskSync.SyncFile(Open(segment, FileMode.Open), PathOf(segment)));
+            return checksums.Encode(segments);
+        }
+    }
+
+    /// <summary>Loads captured checksums, before any I/O.</summary>
+    /// <exception cref="InvalidDataException">A segment is missing or truncated.</exception>
+    public void Restore(byte[] captured)
+    {
+        checksums!.Load(captured);
+        foreach (var segment in checksums.Segments)
+        {
+            if (GetFileSize(segment) < checksums.LengthOf(segment))
             {
-                BinaryPrimitives.WriteUInt32LittleEndian(number, value);
-                output.Write(number);
+                throw new InvalidDataException($"{PathOf(segment)} has {GetFileSize(segment)} bytes; expected {checksums.LengthOf(segment)}.");
             }
         }
-
-        return output.ToArray();
     }
 
-    /// <summary>Takes the checksums of an earlier life.</summary>
-    public void Restore(ReadOnlySpan<byte> captured)
+    private void Write(int segment, long position, ReadOnlySpan<byte> bytes)
     {
-        while (!captured.IsEmpty)
+        lock (_gate)
         {
-            var id = (int)BinaryPrimitives.ReadUInt32LittleEndian(captured);
-            var checks = new uint[BinaryPrimitives.ReadUInt32LittleEndian(captured[4..])];
-            for (var i = 0; i < checks.Length; i++)
+            try
             {
-                checks[i] = BinaryPrimitives.ReadUInt32LittleEndian(captured[(8 + (i * 4))..]);
+                RandomAccess.Write(Open(segment, FileMode.OpenOrCreate), bytes, position);
+                checksums?.Record(segment, position, bytes);
             }
-
-            SegmentOf(id).Checks = checks;
-            captured = captured[(8 + (checks.Length * 4))..];
+            catch (Exception exception)
+            {
+                onDamage($"{PathOf(segment)}: {exception.Message}");
+            }
         }
     }
 
-    private Segment SegmentOf(int id) => _segments.GetOrAdd(
-        id,
-        static (number, device) => new Segment(File.OpenHandle(
-            device.PathOf(number), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete)),
-        this);
-
-    private string PathOf(int segment) =>
-        Path.Combine(_folder, string.Create(CultureInfo.InvariantCulture, $"log.{segment}"));
-
-    private sealed class Segment(SafeFileHandle file)
+    private void Read(int segment, long position, Span<byte> buffer)
     {
-        private readonly Lock _gate = new();
-
-        public SafeFileHandle File => file;
-
-        public uint[] Checks { get; set; } = [];
-
-        public void Note(long position, ReadOnlySpan<byte> bytes)
+        lock (_gate)
         {
-            lock (_gate)
+            if (_isDisposed)
             {
-                var first = (int)(position / Sector);
-                var end = first + (bytes.Length / Sector);
-                if (Checks.Length < end)
+                return;
+            }
+
+            try
+            {
+                // FASTER reads whole pages. Only the part that was never written may be filled with zeros.
+                var written = (int)Math.Clamp((checksums?.LengthOf(segment) ?? GetFileSize(segment)) - position, 0, buffer.Length);
+                for (var done = 0; done < written;)
                 {
-                    var longer = new uint[Math.Max(end, Checks.Length * 2)];
-                    Checks.CopyTo(longer, 0);
-                    Checks = longer;
+                    var count = RandomAccess.Read(Open(segment, FileMode.Open), buffer[done..written], position + done);
+                    done += count > 0 ? count : throw new EndOfStreamException($"The file is truncated before byte {position + done}.");
                 }
 
-                for (var i = first; i < end; i++, bytes = bytes[Sector..])
-                {
-                    Checks[i] = Crc32C.Compute(bytes[..Sector]);
-                }
+                checksums?.Verify(segment, position, buffer[..written]);
+                buffer[written..].Clear();
             }
-        }
-
-        public bool IsGood(long position, ReadOnlySpan<byte> bytes)
-        {
-            lock (_gate)
+            catch (Exception exception)
             {
-                for (var i = (int)(position / Sector); bytes.Length >= Sector; i++, bytes = bytes[Sector..])
-                {
-                    if (i >= Checks.Length || Checks[i] != Crc32C.Compute(bytes[..Sector]))
-                    {
-                        return false;
-                    }
-                }
-
-                return true;
+                onDamage($"{PathOf(segment)}: {exception.Message}");
+                buffer.Clear();
             }
         }
     }
+
+    private SafeFileHandle Open(int segment, FileMode mode)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (_file is not { IsClosed: false } || _fileSegment != segment)
+        {
+            _file?.Dispose();
+            _file = File.OpenHandle(PathOf(segment), mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            _fileSegment = segment;
+        }
+
+        return _file;
+    }
+
+    private string PathOf(int segment) => string.Create(CultureInfo.InvariantCulture, $"{FileName}.{segment}");
 }

@@ -10,7 +10,6 @@ namespace ClusterLog.Broker.Compaction.Keys;
 /// <content>What the worker does in turns: follow the metadata and the logs, answer, save, and begin anew.</content>
 internal sealed partial class KeyIndex
 {
-    // A broker without compacted partitions has no store.
     private void FollowMetadata()
     {
         var snapshot = _metadata();
@@ -37,8 +36,23 @@ internal sealed partial class KeyIndex
                 _followed.TryRemove(group, out _);
             }
         }
+    }
 
-        if (!_followed.IsEmpty && _store is null)
+    // A broker without compacted partitions needs no store.
+    private void OpenIfNeeded()
+    {
+        if (_followed.IsEmpty)
+        {
+            (_failure, _isDown) = (null, false);
+            return;
+        }
+
+        if (_mustDiscard)
+        {
+            Discard();
+        }
+
+        if (_store is null)
         {
             Open();
         }
@@ -48,6 +62,12 @@ internal sealed partial class KeyIndex
     {
         _store = KeyStore.Open(_options.Folder, _options.MemoryBytes, out var whyEmpty);
         (_appliedSinceCheckpoint, _checkpointAt) = (0, _time.GetTimestamp());
+        (_failure, _isDown) = (whyEmpty ?? _failure, false);
+        foreach (var group in _followed.Keys)
+        {
+            _behind.TryAdd(group, 0);
+        }
+
         if (whyEmpty is not null)
         {
             _logger.KeyIndexRebuilt(whyEmpty);
@@ -67,6 +87,7 @@ internal sealed partial class KeyIndex
     // One piece of each group that has gone on. True when there is more.
     private async Task<bool> ApplyAsync(CancellationToken cancellationToken)
     {
+        var isCaughtUp = true;
         foreach (var group in _behind.Keys.ToArray())
         {
             _behind.TryRemove(group, out _);
@@ -84,14 +105,24 @@ internal sealed partial class KeyIndex
             var isOther = found.From == position && found.Term is { } term && term != _store.TermOf(group);
             if (found.IsAhead || isOther)
             {
-                Distrust($"It was brought to entry {position} of group {group}, which the log does not have.");
-                return true;
+                throw new InvalidDataException(_store.Damage ?? $"It was brought to entry {position} of group {group}, which the log does not have.");
             }
 
             if (Apply(group, found, position) < found.Applied)
             {
                 _behind.TryAdd(group, 0);
+                isCaughtUp = false;
             }
+        }
+
+        if ((_store!.Damage ?? Volatile.Read(ref _distrusted)) is { } reason)
+        {
+            throw new InvalidDataException(reason);
+        }
+
+        if (isCaughtUp)
+        {
+            (_failure, _failures) = (null, 0);
         }
 
         return !_behind.IsEmpty;
@@ -176,11 +207,7 @@ internal sealed partial class KeyIndex
             if (_store!.PositionOf(question.Group) >= question.From)
             {
                 var offset = _store.Find(question.Group, question.Key);
-                if (_store.Damage is not null)
-                {
-                    return;
-                }
-
+                _store.ThrowIfDamaged();
                 question.Complete(offset);
             }
         }
@@ -188,37 +215,31 @@ internal sealed partial class KeyIndex
         _questions.RemoveAll(static question => question.IsDone);
     }
 
-    private async Task SaveIfDueAsync(CancellationToken cancellationToken)
+    private async Task SaveIfDueAsync()
     {
         if (_appliedSinceCheckpoint > 0 && _time.GetElapsedTime(_checkpointAt) >= _options.CheckpointInterval)
         {
             (_appliedSinceCheckpoint, _checkpointAt) = (0, _time.GetTimestamp());
             if (HasRoom())
             {
-                await _store!.CheckpointAsync(cancellationToken);
+                // A stop waits for this: a cancelled checkpoint would leave none.
+                await _store!.CheckpointAsync(CancellationToken.None);
             }
         }
     }
 
     // A checkpoint takes as much as the store's memory, beside the one before it.
     private bool HasRoom() =>
-        new DriveInfo(Path.GetFullPath(_options.Folder)).AvailableFreeSpace > _options.MinFreeBytes + (2 * _options.MemoryBytes);
+        new DriveInfo(Path.GetFullPath(_options.Folder)).AvailableFreeSpace > _options.MinFreeBytes + (2 * _store!.Layout.MemoryBytes);
 
-    private async Task ThrowAwayIfDamagedAsync(CancellationToken cancellationToken)
+    private void Discard()
     {
-        if ((_store!.Damage ?? Interlocked.Exchange(ref _distrusted, null)) is not { } reason)
+        Interlocked.Exchange(ref _store, null)?.Dispose();
+        if (Directory.Exists(_options.Folder))
         {
-            return;
+            Directory.Delete(_options.Folder, recursive: true);
         }
 
-        _logger.KeyIndexRebuilt(reason);
-        await Task.Delay(_options.RebuildPause, _time, cancellationToken);
-        _store.Dispose();
-        Directory.Delete(_options.Folder, recursive: true);
-        Open();
-        foreach (var group in _followed.Keys)
-        {
-            _behind.TryAdd(group, 0);
-        }
+        (_mustDiscard, _distrusted) = (false, null);
     }
 }

@@ -15,6 +15,8 @@ namespace ClusterLog.Broker.Compaction.Keys;
 /// </summary>
 internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
 {
+    private const int BackoffDoublingsMax = 5;
+
     private readonly KeyIndexOptions _options;
     private readonly int _broker;
     private readonly Func<MetadataSnapshot> _metadata;
@@ -33,6 +35,10 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
     private long _appliedSinceCheckpoint;
     private long _checkpointAt;
     private string? _distrusted;
+    private volatile string? _failure;
+    private volatile bool _isDown;
+    private bool _mustDiscard;
+    private int _failures;
     private Task _running = Task.CompletedTask;
 
     /// <param name="metadata">Gives the newest metadata.</param>
@@ -49,6 +55,12 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
         (_shards, _time, _logger) = (shards, time, logger);
         _asked = Channel.CreateBounded<KeyQuestion>(options.QuestionsMax);
     }
+
+    /// <summary>True while the store cannot be opened, so that no key can be looked up.</summary>
+    public bool IsDown => _isDown;
+
+    /// <summary>The last failure, until the rebuilt index has caught up with the logs; otherwise null.</summary>
+    public string? Problem => _failure is { } failure ? $"the key index is {(IsDown ? "unavailable" : "being rebuilt")}: {failure}" : null;
 
     public void Start() => _running = Task.Run(RunAsync);
 
@@ -94,7 +106,10 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
         {
             question.Abandon();
             throw new BrokerException(
-                ErrorCode.RequestTimedOut, $"The index of keys has not come to entry {from} of group {group} in time.");
+                ErrorCode.RequestTimedOut,
+                Problem is { } problem
+                    ? $"On broker {_broker}, {problem}"
+                    : $"The index of keys has not come to entry {from} of group {group} in time.");
         }
     }
 
@@ -131,18 +146,24 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
 
     private async Task RunAsync()
     {
-        try
+        while (!_stopping.IsCancellationRequested)
         {
-            await ProcessAsync(_stopping.Token);
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The broker stops.
-        }
-        catch (Exception exception)
-        {
-            // Records are safe without it; whoever asks is told that it does not answer in time.
-            _logger.KeyIndexEnded(exception);
+            try
+            {
+                await ProcessAsync(_stopping.Token);
+            }
+            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+            {
+                // The broker stops.
+            }
+            catch (Exception exception)
+            {
+                // The logs hold everything, so the answer to any failure is to rebuild.
+                var pause = _options.RebuildPause * (1 << Math.Min(_failures++, BackoffDoublingsMax));
+                _logger.KeyIndexFailed(pause, exception);
+                (_failure, _isDown, _mustDiscard) = (exception.Message, _store is null, true);
+                await Task.Delay(pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
 
         _asked.Writer.TryComplete();
@@ -163,12 +184,16 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
 
         try
         {
-            if (_store is { Damage: null } store && _appliedSinceCheckpoint > 0 && HasRoom())
+            if (_mustDiscard || (_store?.Damage ?? _distrusted) is not null)
+            {
+                Discard();
+            }
+            else if (_store is { } store && _appliedSinceCheckpoint > 0 && HasRoom())
             {
                 await store.CheckpointAsync(CancellationToken.None);
             }
         }
-        catch (Exception exception) when (exception is IOException or FASTER.core.FasterException)
+        catch (Exception exception)
         {
             // The next start builds it again.
             _logger.KeyIndexNotSaved(exception);
@@ -181,14 +206,15 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
     {
         while (true)
         {
+            cancellationToken.ThrowIfCancellationRequested();
+            TakeQuestions();
             FollowMetadata();
-            if (_store is not null)
+            OpenIfNeeded();
+            if (_store is not null && !_mustDiscard)
             {
-                TakeQuestions();
                 var isBusy = await ApplyAsync(cancellationToken);
-                await ThrowAwayIfDamagedAsync(cancellationToken);
                 AnswerQuestions();
-                await SaveIfDueAsync(cancellationToken);
+                await SaveIfDueAsync();
                 if (isBusy)
                 {
                     continue;

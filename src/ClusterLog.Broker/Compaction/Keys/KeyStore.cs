@@ -10,11 +10,6 @@ namespace ClusterLog.Broker.Compaction.Keys;
 /// </summary>
 internal sealed class KeyStore : IDisposable
 {
-    private const int PageBitsMin = 14;
-
-    // A page of the log is so much smaller than its memory.
-    private const int PagesBits = 5;
-
     // Under this size the log is not worth cleaning.
     private const long LogBytesMin = 16L << 20;
 
@@ -22,38 +17,53 @@ internal sealed class KeyStore : IDisposable
     private readonly FasterKV<IndexKey, long> _store;
     private readonly ClientSession<IndexKey, long, long, long, Empty, SimpleFunctions<IndexKey, long>> _session;
     private readonly StoreManifest _manifest;
+    private readonly CheckpointDevices _checkpoints;
+    private string? _damage;
 
-    private KeyStore(string folder, long memoryBytes, bool recovers)
+    private KeyStore(string folder, KeyStoreLayout layout, bool recovers)
     {
-        _manifest = new StoreManifest(folder);
-        _device = new CheckedDevice(folder);
-        var memoryBits = Math.Max(PageBitsMin + PagesBits, (int)Math.Log2(memoryBytes) - 1);
+        Layout = layout;
+        _manifest = new StoreManifest(folder, layout);
+        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), OnDamage);
+        _checkpoints = new CheckpointDevices(OnDamage);
+        var names = new DefaultCheckpointNamingScheme(_manifest.CheckpointFolder);
         _store = new FasterKV<IndexKey, long>(
-            Math.Max(1024, memoryBytes / 4 / 64),
+            1L << layout.BucketBits,
             new LogSettings
             {
                 LogDevice = _device,
-                MemorySizeBits = memoryBits,
-                PageSizeBits = memoryBits - PagesBits,
-                SegmentSizeBits = Math.Max(memoryBits, 26),
+                MemorySizeBits = layout.MemoryBits,
+                PageSizeBits = layout.PageBits,
+                SegmentSizeBits = layout.SegmentBits,
             },
-            new CheckpointSettings { CheckpointDir = _manifest.CheckpointFolder, RemoveOutdated = true },
+            new CheckpointSettings { CheckpointManager = new DeviceLogCommitCheckpointManager(_checkpoints, names, removeOutdated: false) },
             comparer: new IndexKeyComparer());
-        if (recovers)
+        try
         {
-            _device.Restore(_manifest.Sectors);
-            _store.Recover();
-        }
+            if (recovers)
+            {
+                _device.Restore(_manifest.Sectors);
+                _store.Recover();
+                ThrowIfDamaged();
+            }
 
-        _session = _store.For(new SimpleFunctions<IndexKey, long>()).NewSession<SimpleFunctions<IndexKey, long>>();
+            _session = _store.For(new SimpleFunctions<IndexKey, long>()).NewSession<SimpleFunctions<IndexKey, long>>();
+        }
+        catch
+        {
+            Close();
+            throw;
+        }
     }
 
+    public KeyStoreLayout Layout { get; }
+
     /// <summary>Why the store cannot be believed any more, in words; null while it can.</summary>
-    public string? Damage => _device.Damage;
+    public string? Damage => Volatile.Read(ref _damage);
 
     /// <summary>
     /// The store as its latest checkpoint has it, or an empty one, where there is none, or any byte of it is not as it was
-    /// written.
+    /// written, or it was written with another layout.
     /// </summary>
     /// <param name="folder">Its folder, which is the store's alone.</param>
     /// <param name="memoryBytes">Memory to take, about.</param>
@@ -62,22 +72,16 @@ internal sealed class KeyStore : IDisposable
     {
         whyEmpty = null;
         Directory.CreateDirectory(folder);
-        var manifest = new StoreManifest(folder);
+        var layout = KeyStoreLayout.For(memoryBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var manifest = new StoreManifest(folder, layout);
         try
         {
             if (manifest.Check())
             {
-                var store = new KeyStore(folder, memoryBytes, recovers: true);
-                if (store.Damage is null)
-                {
-                    return store;
-                }
-
-                whyEmpty = store.Damage;
-                store.Dispose();
+                return new KeyStore(folder, layout, recovers: true);
             }
         }
-        catch (Exception exception) when (exception is FasterException or InvalidDataException or IOException)
+        catch (Exception exception)
         {
             // Whatever it is: the logs have it all.
             whyEmpty = exception.Message;
@@ -85,7 +89,7 @@ internal sealed class KeyStore : IDisposable
 
         Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
-        return new KeyStore(folder, memoryBytes, recovers: false);
+        return new KeyStore(folder, layout, recovers: false);
     }
 
     /// <summary>The index up to which a group was applied; zero if it was not.</summary>
@@ -109,25 +113,58 @@ internal sealed class KeyStore : IDisposable
         _session.Find(IndexKey.Of(group, key)) is { } value && (value & 1) == 0 ? value >> 1 : null;
 
     /// <summary>Makes all that was written so far what the next <see cref="Open"/> finds.</summary>
-    /// <exception cref="IOException">It could not be written; the one before is not there any more either.</exception>
+    /// <exception cref="IOException">It could not be written; the store counts as damaged from then on.</exception>
     public async Task CheckpointAsync(CancellationToken cancellationToken)
     {
-        _manifest.Delete();
-        Clean();
-        var (isTaken, _) = await _store.TakeFullCheckpointAsync(CheckpointType.Snapshot, cancellationToken);
-        if (isTaken && Damage is null)
+        try
         {
-            _store.Log.Truncate();
-            _manifest.Write(_device.Capture());
+            _manifest.Delete();
+            Clean();
+
+            // The checkpoint relies on the read-only part of the log being in the files whose checksums are captured below.
+            _store.Log.ShiftReadOnlyAddress(_store.Log.ReadOnlyAddress, wait: true);
+            var (isTaken, _) = await _store.TakeFullCheckpointAsync(CheckpointType.Snapshot, cancellationToken);
+            _checkpoints.CloseAll();
+            if (isTaken)
+            {
+                _store.Log.Truncate();
+                var sectors = _device.Capture((int)(_store.Log.BeginAddress >> Layout.SegmentBits));
+                ThrowIfDamaged();
+                _manifest.Write(sectors);
+            }
+        }
+        catch (Exception exception)
+        {
+            // A later checkpoint must not repeat a failed fsync and report success.
+            OnDamage(exception.Message);
+            throw;
+        }
+    }
+
+    /// <exception cref="IOException">The store has <see cref="Damage"/>.</exception>
+    public void ThrowIfDamaged()
+    {
+        if (Damage is { } damage)
+        {
+            throw new IOException(damage);
         }
     }
 
     public void Dispose()
     {
         _session.Dispose();
-        _store.Dispose();
-        _device.Dispose();
+        Close();
     }
+
+    // Devices first: their queued I/O points into the store's memory.
+    private void Close()
+    {
+        _device.Dispose();
+        _checkpoints.Dispose();
+        _store.Dispose();
+    }
+
+    private void OnDamage(string reason) => Interlocked.CompareExchange(ref _damage, reason, null);
 
     // A key that was noted again after a while leaves its old place behind: when most of the log must be that, what still
     // counts in its older half is copied to its end, and that half goes.

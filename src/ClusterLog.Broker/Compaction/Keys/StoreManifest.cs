@@ -13,17 +13,18 @@ namespace ClusterLog.Broker.Compaction.Keys;
 /// <remarks>
 /// <code>
 ///  0 u64 magic "CLUSTKEY"  8 u32 version  12 u32 crc32c of all that follows
-/// 16 i32 bytes of the list, and then the list: a line "crc32c length path" for each file
-///    the sectors' checksums, as CheckedDevice has them
+/// 16 i32 bytes of the list, and then the list: a line with the layout, and a line "crc32c length path" for each file
+///    the sectors' checksums, as SectorChecksums encodes them
 /// </code>
 /// </remarks>
-internal sealed class StoreManifest(string folder)
+internal sealed class StoreManifest(string folder, KeyStoreLayout layout)
 {
     private const ulong Magic = 0x59454B5453554C43;
-    private const uint Version = 1;
+    private const uint Version = 2;
     private const int HeaderBytes = 20;
 
-    private readonly string _path = Path.Combine(folder, "manifest");
+    // Version 1, named "manifest", has no layout. With separate names, each version finds no checkpoint of the other and rebuilds.
+    private readonly string _path = Path.Combine(folder, "manifest.v2");
 
     /// <summary>Where the store keeps its checkpoints.</summary>
     public string CheckpointFolder { get; } = Path.Combine(folder, "checkpoint");
@@ -33,12 +34,28 @@ internal sealed class StoreManifest(string folder)
         ? bytes[(HeaderBytes + BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(16)))..]
         : [];
 
-    public void Delete() => File.Delete(_path);
+    /// <summary>
+    /// Deletes the manifest and its checkpoint. Given several, FASTER would choose one by file times and delete the others during recovery.
+    /// </summary>
+    public void Delete()
+    {
+        File.Delete(_path);
+        if (Directory.Exists(CheckpointFolder))
+        {
+            Directory.Delete(CheckpointFolder, recursive: true);
+        }
+    }
 
     /// <summary>Takes stock of a checkpoint that has just been completed.</summary>
     public void Write(byte[] sectors)
     {
-        var list = Encoding.UTF8.GetBytes(string.Concat(Files().Select(Describe)));
+        foreach (var path in Files())
+        {
+            using var written = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite);
+            DiskSync.SyncFile(written, path);
+        }
+
+        var list = Encoding.UTF8.GetBytes(List());
         var bytes = new byte[HeaderBytes + list.Length + sectors.Length];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, Magic);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Version);
@@ -54,6 +71,7 @@ internal sealed class StoreManifest(string folder)
         }
 
         File.Move(_path + ".tmp", _path, overwrite: true);
+        DiskSync.SyncDirectory(folder);
     }
 
     /// <summary>False when there is no checkpoint.</summary>
@@ -76,11 +94,20 @@ internal sealed class StoreManifest(string folder)
 
         var expected = Encoding.UTF8.GetString(
             bytes, HeaderBytes, BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(16)));
-        var found = string.Concat(Files().Select(Describe));
-        return expected == found
-            ? true
-            : throw new InvalidDataException($"The checkpoint expected is\n{expected}and the one found is\n{found}");
+        var found = List();
+        if (expected == found)
+        {
+            return true;
+        }
+
+        var (saved, current) = expected.Split('\n').Zip(found.Split('\n')).FirstOrDefault(static lines => lines.First != lines.Second);
+        throw new InvalidDataException($"The checkpoint was saved with '{saved}'; now there is '{current}'.");
     }
+
+    private string List() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"memory {layout.MemoryBytes} bucket-bits {layout.BucketBits} page-bits {layout.PageBits} segment-bits {layout.SegmentBits}\n")
+        + string.Concat(Files().Select(Describe));
 
     private IEnumerable<string> Files() => Directory.Exists(CheckpointFolder)
         ? Directory.EnumerateFiles(CheckpointFolder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)

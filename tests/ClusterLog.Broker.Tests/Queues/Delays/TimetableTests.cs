@@ -1,7 +1,10 @@
 using ClusterLog.Broker.Queues.Delays;
 using ClusterLog.Broker.Queues.Sorting;
+using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Queues.Delays;
 
@@ -84,6 +87,19 @@ public sealed class TimetableTests : IDisposable
         }
 
         Assert.Contains("checksum", Assert.Throws<IOException>(() => Exchange([], RunRecords)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(0.0)]
+    public void Exchange_FileMissingOrEmptied_ReportsTheTimetableLost(double? partKept)
+    {
+        var timetables = new Timetables(new LinuxDisk(_folder.FullName, WalSyncMode.None), static () => true, NullLogger.Instance);
+        var (group, subscription) = (new GroupId(1), new LogIndex(2));
+        Assert.NotNull(timetables.Exchange(group, subscription, new TimetableExchange([new(1, 10)], 0, RunRecords, IsFirst: true)));
+        FileDamage.TruncateOrDelete(Path.Combine(_folder.FullName, "delays", "1-2"), partKept);
+        Assert.Null(timetables.Exchange(group, subscription, new TimetableExchange([], 1, RunRecords, IsFirst: false)));
+        Assert.False(timetables.Has(group, subscription));
     }
 
     private TimetableRest Exchange(List<SortedRecord> records, int wanted) =>
