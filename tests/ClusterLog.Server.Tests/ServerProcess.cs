@@ -36,7 +36,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public static ServerProcess Start(params string[] args) => Start([], args);
 
-    public static ServerProcess Start((string Name, string Value)[] variables, string[] args)
+    public static ServerProcess Start((string Name, string Value)[] variables, string[] args, int? openFilesMax = null)
     {
         var start = new ProcessStartInfo("dotnet")
         {
@@ -44,6 +44,12 @@ internal sealed class ServerProcess : IAsyncDisposable
             RedirectStandardError = true,
             WorkingDirectory = Path.GetTempPath(),
         };
+        if (openFilesMax is not null)
+        {
+            start.FileName = "sh";
+            Array.ForEach(["-c", $"ulimit -n {openFilesMax} && exec dotnet \"$@\"", "sh"], start.ArgumentList.Add);
+        }
+
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "clusterlog-server.dll"));
         foreach (var arg in args)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Broker.Sockets;
 using ClusterLog.Broker.Threads;
 using Microsoft.AspNetCore.Connections;
 
@@ -22,8 +23,12 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     {
         _services = services;
         _dispatcher = new RequestDispatcher(services);
+        Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
         _checking = Task.Run(CheckDeadlinesAsync);
     }
+
+    /// <summary>Reports the connections that this broker refuses.</summary>
+    public ConnectionRefusals Refusals { get; }
 
     /// <summary>The connections that are served: each may have requests in flight.</summary>
     public int Count => _connections.Count;
@@ -35,10 +40,14 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         _services.Metrics.ConnectionOpened("client");
-        var client = new ClientConnection(connection, _dispatcher, _services)
+        var (isRefused, limit) = (GatedTransport.IsRejected(connection), _services.Options.Limits.ConnectionsMax);
+        if (Interlocked.Increment(ref _count) > limit && !isRefused)
         {
-            IsOneTooMany = Interlocked.Increment(ref _count) > _services.Options.Limits.ConnectionsMax,
-        };
+            isRefused = true;
+            Refusals.OverLimit("client", "Limits.ConnectionsMax", limit);
+        }
+
+        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused };
         _connections.TryAdd(client, true);
         try
         {

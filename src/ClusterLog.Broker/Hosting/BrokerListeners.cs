@@ -27,11 +27,13 @@ internal sealed class BrokerListeners : IAsyncDisposable
     private const long FreeBytesMax = 8 << 20;
 
     private readonly WebApplication _application;
+    private readonly int _descriptors;
 
     private BrokerListeners(
-        WebApplication application, SocketMemory memory, IPEndPoint client, IPEndPoint peer, IPEndPoint http)
+        WebApplication application, int descriptors, SocketMemory memory, IPEndPoint client, IPEndPoint peer, IPEndPoint http)
     {
         _application = application;
+        _descriptors = descriptors;
         Memory = memory;
         ClientEndPoint = client;
         PeerEndPoint = peer;
@@ -58,6 +60,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
+        builder.Services.AddSingleton<IHostLifetime>(new EmbeddedLifetime());
         builder.Services.AddRoutingCore();
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(static sockets =>
@@ -70,29 +73,32 @@ internal sealed class BrokerListeners : IAsyncDisposable
         var memory = new SocketMemory(SocketBlockBytes, FreeBytesMax);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(memory);
         var peerEndPoint = options.PeerListen.ToEndPoint();
-        builder.Services.AddSingleton<IConnectionListenerFactory>(new PeerTransport(peerEndPoint));
+        var (clientEndPoint, httpEndPoint) = (options.ClientListen.ToEndPoint(), options.HttpListen.ToEndPoint());
+        BrokerDescriptors.AddTransports(builder.Services, clientEndPoint, peerEndPoint, httpEndPoint, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null;
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
-            kestrel.Listen(options.ClientListen.ToEndPoint(), listen => Run(client = listen, clients));
+            kestrel.Listen(clientEndPoint, listen => Run(client = listen, clients));
             kestrel.Listen(peerEndPoint, listen => Run(peer = listen, peers));
-            kestrel.Listen(
-                options.HttpListen.ToEndPoint(), listen => HttpListenerSetup.Configure(http = listen, options.Limits));
+            kestrel.Listen(httpEndPoint, listen => HttpListenerSetup.Configure(http = listen, options.Limits, clients.Refusals));
         });
         var application = builder.Build();
         HttpEndpoints.Map(application, health, metrics);
+        var descriptors = BrokerDescriptors.ReserveOf(options);
+        DescriptorBudget.Process.Reserve(descriptors);
         try
         {
             await application.StartAsync(cancellationToken);
         }
         catch
         {
+            DescriptorBudget.Process.Release(descriptors);
             await application.DisposeAsync();
             throw;
         }
 
-        return new BrokerListeners(application, memory, client!.IPEndPoint!, peer!.IPEndPoint!, http!.IPEndPoint!);
+        return new BrokerListeners(application, descriptors, memory, client!.IPEndPoint!, peer!.IPEndPoint!, http!.IPEndPoint!);
     }
 
     public async ValueTask DisposeAsync()
@@ -100,6 +106,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         // Connections have been closed by those who own them: there is nothing left to wait for.
         await _application.StopAsync(new CancellationToken(canceled: true));
         await _application.DisposeAsync();
+        DescriptorBudget.Process.Release(_descriptors);
     }
 
     private static void Run(ListenOptions listen, ConnectionHandler handler) =>

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -31,7 +32,7 @@ internal static class BrokerOptionsMapping
         {
             var storage = options.Storage.ToStorageOptions(directory);
             storage.TailBytesMax /= count;
-            storage.SegmentFilesOpenMax /= count;
+            storage.SegmentFilesOpenMax = OpenFileLimit.CachedSegments(storage.SegmentFilesOpenMax) / count;
             storage.UnsyncedBytesMax /= count;
             return storage;
         })];

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -13,7 +14,7 @@ internal static class HttpListenerSetup
     /// <summary>
     /// Sets up the listener for HTTP/1.1 with at most <see cref="LimitOptions.HttpConnectionsMax"/> connections.
     /// </summary>
-    public static void Configure(ListenOptions listen, LimitOptions limits)
+    public static void Configure(ListenOptions listen, LimitOptions limits, ConnectionRefusals? refusals = null)
     {
         listen.Protocols = HttpProtocols.Http1;
         var open = 0;
@@ -23,6 +24,7 @@ internal static class HttpListenerSetup
             {
                 if (Interlocked.Increment(ref open) > limits.HttpConnectionsMax)
                 {
+                    refusals?.OverLimit("HTTP", "Limits.HttpConnectionsMax", limits.HttpConnectionsMax);
                     connection.Abort(new ConnectionAbortedException(
                         $"Limits.HttpConnectionsMax, which is {limits.HttpConnectionsMax}, is reached."));
                     return;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Sockets;
 using ClusterLog.Protocol.Frames;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace ClusterLog.Broker.Peers;
 
@@ -10,7 +11,7 @@ namespace ClusterLog.Broker.Peers;
 /// A connection between brokers, dialed or accepted: whoever reads or writes calls the socket, with large blocks. Kestrel's own are made
 /// for many that are idle: they ask the socket once more for each read, and have a loop and a pipe in between each way.
 /// </summary>
-internal sealed class PeerSocket : DefaultConnectionContext
+internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFeature
 {
     /// <summary>What one call to the socket reads: many short frames, and little of a long one, which is then copied.</summary>
     private const int BlockBytes = 32 << 10;
@@ -28,6 +29,7 @@ internal sealed class PeerSocket : DefaultConnectionContext
     public PeerSocket(Socket socket, SocketMemory memory)
     {
         _stream = new NetworkStream(socket, ownsSocket: true);
+        Features.Set<IConnectionSocketFeature>(this);
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
         Transport = new Pipes(
@@ -35,6 +37,9 @@ internal sealed class PeerSocket : DefaultConnectionContext
                 _stream, new StreamPipeReaderOptions(memory, memory.BlockBytes, ReadBytesMin, leaveOpen: true)),
             new SocketWriter(socket));
     }
+
+    /// <inheritdoc/>
+    public Socket Socket => _stream.Socket;
 
     /// <summary>Memory for some of them to share.</summary>
     public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);

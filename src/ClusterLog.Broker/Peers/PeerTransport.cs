@@ -7,12 +7,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace ClusterLog.Broker.Peers;
 
 /// <summary>Has Kestrel accept the connections of peers as <see cref="PeerSocket"/>s.</summary>
-/// <param name="own">The very object that the listener for peers was given: those of others are equal to it where ports are 0.</param>
-internal sealed class PeerTransport(EndPoint own) : IConnectionListenerFactory, IConnectionListenerFactorySelector
+internal sealed class PeerTransport : IConnectionListenerFactory
 {
-    /// <inheritdoc/>
-    public bool CanBind(EndPoint endpoint) => ReferenceEquals(endpoint, own);
-
     /// <inheritdoc/>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Sockets;
 using ClusterLog.Server.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -59,6 +60,7 @@ internal sealed class BrokerRunner
 
     private async Task<bool> StartAsync()
     {
+        DescriptorBudget.Process.Expect(_options.Sum(BrokerDescriptors.ReserveOf));
         foreach (var options in _options)
         {
             var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace ClusterLog.Server.Hosting;
 
 /// <summary>
-/// Turns SIGINT and SIGTERM into a graceful stop. The second signal ends the patience: the stop is cut short.
+/// Turns SIGINT, SIGQUIT and SIGTERM into a graceful stop. The second signal ends the patience: the stop is cut short.
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
@@ -14,6 +14,7 @@ internal sealed class StopSignals : IDisposable
     public StopSignals() => _registrations =
     [
         PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
+        PosixSignalRegistration.Create(PosixSignal.SIGQUIT, OnSignal),
         PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
     ];
 

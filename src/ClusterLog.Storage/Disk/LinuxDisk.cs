@@ -25,7 +25,7 @@ internal sealed class LinuxDisk : IStorageDisk
     public string Root => _root;
 
     /// <inheritdoc/>
-    public int SyncsAtOnceMax => 64;
+    public int SyncsAtOnceMax => OpenFileLimit.SyncsMax;
 
     public long FreeBytes => new DriveInfo(_root).AvailableFreeSpace;
 

@@ -12,7 +12,7 @@ namespace ClusterLog.Storage.Segments;
 internal sealed partial class SegmentWriter
 {
     // Each has a file open until all are synced, and keeps its entries in memory.
-    private const int GroupsTogetherMax = 64;
+    public const int GroupsTogetherMax = 64;
     private const long BytesTogetherMax = 32L << 20;
 
     private readonly List<LinkedListNode<SegmentWrite>> _together = [];

@@ -27,7 +27,7 @@ internal sealed class MeshNode : IAsyncDisposable
     public static async Task<MeshNode> ListenAsync()
     {
         var anyPort = new IPEndPoint(IPAddress.Loopback, 0);
-        return new MeshNode(await new PeerTransport(anyPort).BindAsync(anyPort));
+        return new MeshNode(await new PeerTransport().BindAsync(anyPort));
     }
 
     /// <summary>Nodes of one cluster, all started; options may be changed by id.</summary>

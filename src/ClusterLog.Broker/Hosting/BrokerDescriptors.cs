@@ -1,0 +1,43 @@
+using System.Net;
+using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Sockets;
+using ClusterLog.Storage.Disk;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>How many file descriptors a broker reserves, and how its listeners are kept away from them.</summary>
+internal static class BrokerDescriptors
+{
+    private const int Clients = 8;
+    private const int Rejections = 8;
+    private const int Http = 4;
+
+    /// <summary>Reads in progress, compaction, the key index, message ids and timetables.</summary>
+    private const int OtherFiles = 28;
+
+    private static int Peers => Math.Clamp(OpenFileLimit.Current / 128, 8, 128);
+
+    /// <summary>Peers count twice: for accepted and for dialed connections.</summary>
+    public static int ReserveOf(BrokerOptions options) =>
+        (options.DataDirectories.Count * OpenFileLimit.PerDirectory) + OpenFileLimit.CachedSegments(options.Storage.SegmentFilesOpenMax)
+        + OtherFiles + Clients + Rejections + Http + (2 * Peers);
+
+    /// <summary>Registers a gated transport for each listener.</summary>
+    public static void AddTransports(IServiceCollection services, EndPoint client, EndPoint peer, EndPoint http, ConnectionRefusals refusals)
+    {
+        var budget = DescriptorBudget.Process;
+        Add("client", client, new ConnectionGate(budget, Clients, Rejections));
+        Add("peer", peer, new ConnectionGate(budget, Peers), new PeerTransport());
+        Add("HTTP", http, new ConnectionGate(budget, Http));
+
+        void Add(string listener, EndPoint endPoint, ConnectionGate gate, IConnectionListenerFactory? transport = null) =>
+            services.AddSingleton<IConnectionListenerFactory>(provider => new GatedTransport(
+                endPoint,
+                transport ?? ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider),
+                gate,
+                () => refusals.OutOfDescriptors(listener, budget.Limit)));
+    }
+}
