@@ -62,8 +62,8 @@ public sealed partial class Admin
         string name, int? partitions = null, int? replicas = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        await ChangeAsync<ResizeTopicRequest, ResizeTopicResponse>(
-            new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs), ErrorCode.None, cancellationToken)
-            .ConfigureAwait(false);
+        var call = new PinnedTopicCall<ResizeTopicRequest, ResizeTopicResponse>(
+            _access, name, id => new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs) { TopicId = id });
+        await _access.RetryAsync(call.AttemptAsync, cancellationToken).ConfigureAwait(false);
     }
 }

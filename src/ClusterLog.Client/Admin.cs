@@ -65,9 +65,8 @@ public sealed partial class Admin
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(config);
         var request = new AlterTopicRequest(name, _access.BrokerTimeoutMs, Ordered(config));
-        var response = await _access.RetryAsync(
-            token => _access.CallAnyOnceAsync<AlterTopicRequest, AlterTopicResponse>(request, token),
-            cancellationToken).ConfigureAwait(false);
+        var call = new PinnedTopicCall<AlterTopicRequest, AlterTopicResponse>(_access, name, id => request with { TopicId = id });
+        var response = await _access.RetryAsync(call.AttemptAsync, cancellationToken).ConfigureAwait(false);
         return response.Config;
     }
 
@@ -75,8 +74,9 @@ public sealed partial class Admin
     public Task DeleteTopicAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return ChangeAsync<DeleteTopicRequest, DeleteTopicResponse>(
-            new DeleteTopicRequest(name, _access.BrokerTimeoutMs), ErrorCode.UnknownTopic, cancellationToken);
+        var call = new PinnedTopicCall<DeleteTopicRequest, DeleteTopicResponse>(
+            _access, name, id => new(name, _access.BrokerTimeoutMs) { TopicId = id });
+        return ChangeAsync(call.AttemptAsync, ErrorCode.UnknownTopic, cancellationToken);
     }
 
     /// <summary>Tells a topic's partitions, their leaders, replicas and ends.</summary>
@@ -107,7 +107,7 @@ public sealed partial class Admin
         string topic, StartPosition position, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(topic);
-        var partitions = (await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions;
+        var partitions = (await _access.Metadata.GetCurrentTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions;
         int[] numbers = [.. partitions.Select(partition => partition.Partition)];
         if (position.Kind == StartPositionKind.Offset)
         {
@@ -212,6 +212,7 @@ public sealed partial class Admin
                     ToOffset(latest?.GetValueOrDefault(partition.Partition)?.Offset ?? partition.LatestOffset))),
             ])
         {
+            Id = response.TopicId,
             Config = response.Config,
         };
     }

@@ -24,4 +24,7 @@ public sealed record AssignedPartition(TopicPartition Partition, long Epoch)
 
     /// <summary>Records that are there and not yet handed out; null until that is known.</summary>
     public long? Lag => HighWatermark is { } end && Position is { } next ? Math.Max(0, end - next) : null;
+
+    /// <summary>The <see cref="TopicDescription.Id"/> that its offsets and epoch belong to. Empty if brokers are too old to send ids.</summary>
+    public Guid TopicId { get; init; }
 }

@@ -18,4 +18,7 @@ public sealed record ClusterStatus(
 
     /// <summary>The partitions, counted.</summary>
     public ClusterTotals Totals => ClusterTotals.Of(this);
+
+    /// <summary>The unique id, as 16 hex digits. A rebuilt cluster has another. Null in a new cluster's first moments, and with older brokers.</summary>
+    public string? UniqueId { get; init; }
 }

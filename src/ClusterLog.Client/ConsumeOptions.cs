@@ -9,6 +9,9 @@ public sealed record ConsumeOptions
     /// <summary>The topic, which must exist.</summary>
     public required string Topic { get; init; }
 
+    /// <summary>The <see cref="TopicDescription.Id"/> that the topic must have, or else <see cref="ErrorCode.TopicRecreated"/>. Default: any.</summary>
+    public Guid TopicId { get; init; }
+
     /// <summary>The partitions; null for all.</summary>
     public IReadOnlyList<int>? Partitions { get; init; }
 

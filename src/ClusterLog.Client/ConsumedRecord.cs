@@ -53,4 +53,7 @@ public readonly record struct ConsumedRecord(
     }
 
     internal DeliveryAttributes Delivery { get; init; }
+
+    /// <summary>The <see cref="TopicDescription.Id"/> of its topic. Store it with the offset. Empty if brokers are too old to send ids.</summary>
+    public Guid TopicId { get; init; }
 }

@@ -42,4 +42,7 @@ public sealed record ConsumerGroupPartition(
     public long Missed => CommittedOffset is { } committed && EarliestOffset is { } earliest
         ? Math.Max(0, earliest.Value - committed.Value)
         : 0;
+
+    /// <summary>The <see cref="TopicDescription.Id"/> that the committed offset belongs to; empty if there is none, or it is unknown.</summary>
+    public Guid TopicId { get; init; }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Client.Groups;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
@@ -35,14 +36,17 @@ public sealed partial class GroupConsumer
     /// <param name="cancellationToken">Ends the waiting; the offset may be kept all the same.</param>
     /// <exception cref="ClusterLogException">As with <see cref="CommitAsync(CancellationToken)"/>.</exception>
     public Task CommitAsync(ConsumedRecord record, CancellationToken cancellationToken = default) =>
-        CommitAsync(new Dictionary<TopicPartition, Offset> { [record.Partition] = record.Offset + 1 }, cancellationToken);
+        CommitAsync(new Dictionary<TopicPartition, Offset> { [record.Partition] = record.Offset + 1 }, record.TopicId, cancellationToken);
 
     /// <summary>Commits offsets, each the first of its partition that is not processed: that of the last processed record, plus 1.</summary>
     /// <param name="offsets">By partition; none beyond what the consumer has handed out.</param>
     /// <param name="cancellationToken">Ends the waiting; they may be kept all the same.</param>
     /// <exception cref="ArgumentOutOfRangeException">An offset is negative, or lies beyond what was handed out: nothing is committed.</exception>
     /// <exception cref="ClusterLogException">As with <see cref="CommitAsync(CancellationToken)"/>.</exception>
-    public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, Offset> offsets, CancellationToken cancellationToken = default)
+    public Task CommitAsync(IReadOnlyDictionary<TopicPartition, Offset> offsets, CancellationToken cancellationToken = default) =>
+        CommitAsync(offsets, Guid.Empty, cancellationToken);
+
+    private async Task CommitAsync(IReadOnlyDictionary<TopicPartition, Offset> offsets, Guid topicId, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(offsets);
         var found = new List<OffsetToKeep>();
@@ -51,7 +55,9 @@ public sealed partial class GroupConsumer
         {
             ArgumentOutOfRangeException.ThrowIfNegative(offset.Value, nameof(offsets));
             var partition = _assignment.Find(id);
-            if (partition is null || (offset.Value > partition.HandedOut && _assignment.HasHandedOutBefore(id, offset.Value)))
+            if (partition is null
+                || TopicIds.Differ(topicId, partition.TopicId)
+                || (offset.Value > partition.HandedOut && _assignment.HasHandedOutBefore(id, offset.Value)))
             {
                 lost.Add(id);
                 continue;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Client.Groups.Results;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Storage.Disk;
 using Microsoft.Win32.SafeHandles;
@@ -32,6 +33,9 @@ namespace ClusterLog.Client;
 public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
 {
     private static readonly TimeSpan LockInterval = TimeSpan.FromMilliseconds(50);
+
+    // A consumer that has lost the partition hears of it much sooner.
+    private static readonly TimeSpan LaterEpochWaitMax = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<TopicPartition, ResultFile> _files = new();
     private readonly string _directory;
@@ -72,7 +76,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
                 $"{record.Partition} was never opened: give these files to its consumer as {nameof(GroupConsumerOptions.ProcessedIds)}.");
         }
 
-        return await file.AppendAsync(record.Offset, result, cancellationToken).ConfigureAwait(false);
+        return !TopicIds.Differ(record.TopicId, file.TopicId)
+            && await file.AppendAsync(record.Offset, result, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Adds the result of a record as a line of text; see <see cref="AppendAsync"/>.</summary>
@@ -92,14 +97,7 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
             throw new InvalidDataException($"'{path}.position' is missing. Restore it, or move '{path}.results' away.");
         }
 
-        PositionFile? position;
-        while ((position = PositionFile.TryOpen(path + ".position", SyncFile)) is null || position.Current.Epoch > partition.Epoch)
-        {
-            // Somebody who had the partition before is still at it; or has it by now, and this consumer is about to hear of that.
-            position?.Dispose();
-            await Task.Delay(LockInterval, _time, cancellationToken).ConfigureAwait(false);
-        }
-
+        var position = await LockAsync(path, partition, cancellationToken).ConfigureAwait(false);
         if (position.Current.Number > 0 && partition.CommittedOffset is null)
         {
             position.Dispose();
@@ -112,7 +110,7 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         try
         {
             position.Recover();
-            file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile);
+            file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile) { TopicId = partition.TopicId };
             SyncDirectory();
             _files[partition.Partition] = file;
         }
@@ -148,6 +146,35 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         foreach (var partition in _files.Keys)
         {
             await CloseAsync(partition).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<PositionFile> LockAsync(string path, AssignedPartition partition, CancellationToken cancellationToken)
+    {
+        var started = _time.GetTimestamp();
+        while (true)
+        {
+            if (PositionFile.TryOpen(path + ".position", SyncFile) is { } position)
+            {
+                var stored = position.Current;
+                var isOtherTopic = TopicIds.Differ(stored.TopicId, partition.TopicId);
+                if (!isOtherTopic && stored.Epoch <= partition.Epoch)
+                {
+                    return position;
+                }
+
+                position.Dispose();
+                if (isOtherTopic || _time.GetElapsedTime(started) >= LaterEpochWaitMax)
+                {
+                    throw new InvalidOperationException(
+                        $"'{path}.results' belongs to topic id {stored.TopicId} at epoch {stored.Epoch}, and {partition.Partition} has id "
+                        + $"{partition.TopicId} at epoch {partition.Epoch}: the topic was created again, or the cluster was rebuilt or "
+                        + "restored. Move the files away, or choose another directory.");
+                }
+            }
+
+            // Somebody who had the partition before is still at it; or has it by now, and this consumer is about to hear of that.
+            await Task.Delay(LockInterval, _time, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -11,4 +11,7 @@ public sealed record TopicDescription(string Name, int ReplicaCount, IReadOnlyLi
     /// broker tells them; empty where it does not.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Config { get; init; } = [];
+
+    /// <summary>The unique id. A topic created again under this name has another. Empty if brokers are too old to send ids.</summary>
+    public Guid Id { get; init; }
 }

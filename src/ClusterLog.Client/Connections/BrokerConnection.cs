@@ -132,7 +132,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     {
         var version = typeof(BrokerConnection).Assembly.GetName().Version?.ToString(3) ?? "0";
         _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
-            new HandshakeRequest(_options.ClientName, version), _options.ConnectTimeout, cancellationToken)
+            new HandshakeRequest(_options.ClientName, version) { WantsIds = true }, _options.ConnectTimeout, cancellationToken)
             .ConfigureAwait(false);
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });

@@ -58,7 +58,7 @@ internal sealed class BatchDecoder
             }
 
             copies.Take(reader.Encoded.Span);
-            _records[count++] = ToRecord(batch.Cursor.Id, record, copies);
+            _records[count++] = ToRecord(batch.Cursor, record, copies);
         }
 
         if (reader.Error is not null)
@@ -77,8 +77,8 @@ internal sealed class BatchDecoder
         return count;
     }
 
-    private static ConsumedRecord ToRecord(TopicPartition partition, in BatchRecord record, in RecordCopies copies) => new(
-        partition,
+    private static ConsumedRecord ToRecord(PartitionCursor cursor, in BatchRecord record, in RecordCopies copies) => new(
+        cursor.Id,
         new Offset(record.Offset),
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(record.Timestamp, TimestampMin, TimestampMax)),
         copies.Of(record.Key),
@@ -86,6 +86,7 @@ internal sealed class BatchDecoder
         ToHeaders(record.Headers, copies))
     {
         Delivery = record.Delivery,
+        TopicId = cursor.TopicId,
     };
 
     private static RecordHeader[] ToHeaders(Protocol.Batches.RecordHeader[] headers, in RecordCopies copies)

@@ -16,7 +16,7 @@ internal sealed partial class FetchLoop
         for (var i = 0; i < cursors.Length; i++)
         {
             var cursor = cursors[i];
-            partitions[i] = new FetchPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.NextOffset, partitionBytes);
+            partitions[i] = new FetchPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.NextOffset, partitionBytes) { TopicId = cursor.TopicId };
         }
 
         return new FetchRequest((int)wait.TotalMilliseconds, 1, _settings.AnswerBytesOf(_brokers.Count, underWay), partitions);
@@ -35,7 +35,8 @@ internal sealed partial class FetchLoop
     private void Look(PartitionLeader leader, PartitionCursor[] cursors)
     {
         var request = new ListOffsetsRequest(
-            [.. cursors.Select(static cursor => new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.LookFor!.Value))]);
+            [.. cursors.Select(static cursor =>
+                new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.LookFor!.Value) { TopicId = cursor.TopicId })]);
         Ask(new Question<ListOffsetsRequest, ListOffsetsResponse>(request)
         {
             Loop = this,

@@ -17,6 +17,7 @@ internal sealed partial class FetchLoop
         {
             _snapshot = snapshot;
             _byLeader.Clear();
+            RequireSameTopics(snapshot);
         }
 
         foreach (var cursor in _cursors)
@@ -58,6 +59,25 @@ internal sealed partial class FetchLoop
 
             StartFetching(leader, CollectionsMarshal.AsSpan(cursors), now);
             cursors.Clear();
+        }
+    }
+
+    /// <summary>Fails if a topic was created again. Callers that wait for topics replace their cursors instead.</summary>
+    private void RequireSameTopics(ClusterSnapshot snapshot)
+    {
+        if (_settings.WaitsForTopics)
+        {
+            return;
+        }
+
+        foreach (var cursor in _cursors)
+        {
+            var found = snapshot.FindTopicId(cursor.Id.Topic);
+            TopicIds.RequireSame(cursor.Id.Topic, cursor.TopicId, found);
+            if (cursor.TopicId == Guid.Empty)
+            {
+                cursor.TopicId = found;
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -12,28 +13,28 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
 
     protected override async Task<FetchLoop> OpenAsync(CancellationToken cancellationToken)
     {
-        var known = new HashSet<TopicPartition>();
-        var first = await FindNewAsync(known, cancellationToken).ConfigureAwait(false);
+        var known = new Dictionary<string, List<PartitionCursor>>();
+        var first = await FindTopicsAsync(cancellationToken).ConfigureAwait(false);
         var loop = new FetchLoop(Access, new FetchSettings
         {
             FetchWaitMax = TimeSpan.FromMilliseconds(500),
             WhenOutOfRange = OffsetResetPolicy.Earliest,
             WaitsForTopics = true,
         });
-        first.ForEach(id => loop.Add(new PartitionCursor(id, StartPosition.Latest)));
+        first.ForEach(topic => Follow(loop, known, topic, StartPosition.Latest));
         loop.RunBeside(stopping => FollowAsync(loop, known, stopping));
         return loop;
     }
 
-    private async Task FollowAsync(FetchLoop loop, HashSet<TopicPartition> known, CancellationToken cancellationToken)
+    private async Task FollowAsync(FetchLoop loop, Dictionary<string, List<PartitionCursor>> known, CancellationToken cancellationToken)
     {
         while (true)
         {
             await Task.Delay(LookInterval, Access.Time, cancellationToken).ConfigureAwait(false);
             try
             {
-                var added = await FindNewAsync(known, cancellationToken).ConfigureAwait(false);
-                added.ForEach(id => loop.Add(new PartitionCursor(id, StartPosition.Earliest)));
+                var found = await FindTopicsAsync(cancellationToken).ConfigureAwait(false);
+                found.ForEach(topic => Follow(loop, known, topic, StartPosition.Earliest));
             }
             catch (ClusterLogException error) when (error.IsTransient)
             {
@@ -42,20 +43,41 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
         }
     }
 
-    private async Task<List<TopicPartition>> FindNewAsync(HashSet<TopicPartition> known, CancellationToken cancellationToken)
+    private async Task<List<MetadataTopic>> FindTopicsAsync(CancellationToken cancellationToken)
     {
         var hasPattern = topics.Any(static topic => topic.Contains('*', StringComparison.Ordinal));
         var request = new MetadataRequest(hasPattern ? null : topics);
         var response = await Access.RetryAsync(
             token => Access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(request, token), cancellationToken).ConfigureAwait(false);
-        var found = new List<TopicPartition>();
-        foreach (var topic in response.Topics.Where(topic => topic.Error == ErrorCode.None && IsWanted(topic.Name)))
+        return [.. response.Topics.Where(topic => topic.Error == ErrorCode.None && IsWanted(topic.Name))];
+    }
+
+    /// <summary>Starts the partitions that are not read yet: all of them if the topic was created again.</summary>
+    private void Follow(FetchLoop loop, Dictionary<string, List<PartitionCursor>> known, MetadataTopic topic, StartPosition start)
+    {
+        Access.Metadata.Watch(topic.Name);
+        if (!known.TryGetValue(topic.Name, out var cursors))
         {
-            Access.Metadata.Watch(topic.Name);
-            found.AddRange(topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Partition)).Where(known.Add));
+            known.Add(topic.Name, cursors = []);
         }
 
-        return found;
+        if (cursors.Exists(cursor => TopicIds.Differ(cursor.TopicId, topic.TopicId)))
+        {
+            if (Access.Metadata.Current.FindTopicId(topic.Name) != topic.TopicId)
+            {
+                // The broker that answered may lag, and still describe the earlier topic.
+                return;
+            }
+
+            cursors.ForEach(loop.Remove);
+            cursors.Clear();
+        }
+
+        while (cursors.Count < topic.Partitions.Count)
+        {
+            cursors.Add(new PartitionCursor(new TopicPartition(topic.Name, cursors.Count), start) { TopicId = topic.TopicId });
+            loop.Add(cursors[^1]);
+        }
     }
 
     private bool IsWanted(string name) =>

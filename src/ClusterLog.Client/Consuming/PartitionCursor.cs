@@ -36,6 +36,9 @@ internal sealed class PartitionCursor
 
     public TopicPartition Id { get; }
 
+    /// <summary>The topic that its offsets belong to; empty while brokers send no ids.</summary>
+    public Guid TopicId { get; set; }
+
     /// <summary>Who leads it.</summary>
     public PartitionRoute Route { get; }
 

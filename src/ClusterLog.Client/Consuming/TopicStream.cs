@@ -9,7 +9,9 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
 {
     protected override async Task<FetchLoop> OpenAsync(CancellationToken cancellationToken)
     {
-        var partitions = await FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var topic = await Access.Metadata.GetCurrentTopicAsync(options.Topic, cancellationToken).ConfigureAwait(false);
+        TopicIds.RequireSame(options.Topic, options.TopicId, topic.TopicId);
+        var partitions = FindPartitions(topic);
         var ends = options.UntilEnd ? await FindEndsAsync(partitions, cancellationToken).ConfigureAwait(false) : null;
         var loop = new FetchLoop(Access, options.ToSettings());
         foreach (var partition in partitions)
@@ -17,15 +19,17 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
             loop.Add(new PartitionCursor(
                 new TopicPartition(options.Topic, partition),
                 options.FromOffsets?.TryGetValue(partition, out var offset) == true ? StartPosition.AtOffset(offset) : options.From,
-                ends?[partition].Offset ?? long.MaxValue));
+                ends?[partition].Offset ?? long.MaxValue)
+            {
+                TopicId = topic.TopicId,
+            });
         }
 
         return loop;
     }
 
-    private async Task<int[]> FindPartitionsAsync(CancellationToken cancellationToken)
+    private int[] FindPartitions(MetadataTopic topic)
     {
-        var topic = await Access.Metadata.GetTopicAsync(options.Topic, cancellationToken).ConfigureAwait(false);
         int[] partitions = [.. (options.Partitions ?? Enumerable.Range(0, topic.Partitions.Count)).Distinct()];
         foreach (var partition in partitions)
         {

@@ -23,17 +23,17 @@ internal sealed class KeyLookup
     private async Task<ConsumedRecord?> GetOnceAsync(
         string topic, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
-        var partitions = (await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions;
-        var id = new TopicPartition(topic, KeyHash.PartitionOf(key.Span, partitions.Count));
+        var found = await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+        var id = new TopicPartition(topic, KeyHash.PartitionOf(key.Span, found.Partitions.Count));
         try
         {
             var leader = _access.Metadata.Current.FindLeader(id)
                 ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {id} has no leader now.");
             var response = await _access.CallAsync<GetRequest, GetResponse>(
                 leader.Address,
-                new GetRequest(topic, id.Partition, new ReadOnlySequence<byte>(key), _access.BrokerTimeoutMs),
+                new GetRequest(topic, id.Partition, new ReadOnlySequence<byte>(key), _access.BrokerTimeoutMs) { TopicId = found.TopicId },
                 cancellationToken).ConfigureAwait(false);
-            return response.Offset == GetResponse.None ? null : Decode(id, response);
+            return response.Offset == GetResponse.None ? null : Decode(id, response) with { TopicId = found.TopicId };
         }
         catch (ClusterLogException error) when (error.IsTransient)
         {

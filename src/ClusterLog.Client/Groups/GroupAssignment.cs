@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using Grant = ClusterLog.Protocol.Messages.AssignedPartition;
 
@@ -12,6 +13,7 @@ internal sealed class GroupAssignment
     private readonly Dictionary<TopicPartition, GroupPartition> _partitions = [];
     private readonly List<GroupPartition> _new = [];
     private readonly Dictionary<TopicPartition, long> _handedOutBefore = [];
+    private readonly Dictionary<string, Guid> _firstTopicIds = [];
     private readonly ClusterAccess _access;
     private readonly GroupConsumerOptions _options;
     private readonly FetchLoop _fetching;
@@ -89,6 +91,7 @@ internal sealed class GroupAssignment
             foreach (var (id, grant) in granted.Where(pair => !_isClosed && !_partitions.ContainsKey(pair.Key)))
             {
                 _access.Metadata.Watch(id.Topic);
+                _firstTopicIds.TryAdd(id.Topic, grant.TopicId);
                 var partition = new GroupPartition(grant, session, FindStart(grant), _fetching, HasWork.Set);
                 _partitions.Add(id, partition);
                 _new.Add(partition);
@@ -180,6 +183,9 @@ internal sealed class GroupAssignment
         : _options.WhenNotCommitted switch
         {
             OffsetResetPolicy.Earliest => StartPosition.Earliest,
+
+            // Every record of a topic that was created again is later than the start of this consumer.
+            OffsetResetPolicy.Latest when TopicIds.Differ(_firstTopicIds[grant.Topic], grant.TopicId) => StartPosition.Earliest,
             OffsetResetPolicy.Latest => StartPosition.Latest,
             _ => throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange,

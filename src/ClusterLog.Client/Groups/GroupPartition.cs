@@ -39,10 +39,16 @@ internal sealed partial class GroupPartition
     {
         (Id, Epoch, _session) = (new TopicPartition(grant.Topic, grant.Partition), grant.Epoch, session);
         (_committed, _start, _fetching, _onIdle) = (grant.CommittedOffset, start, fetching, onIdle);
+        (TopicId, GrantedStart) = (grant.TopicId, start);
         _position = start.Kind == StartPositionKind.Offset ? start.Value : NoOffset;
     }
 
     public TopicPartition Id { get; }
+
+    public Guid TopicId { get; }
+
+    /// <summary>Where it begins unless the application seeks.</summary>
+    public StartPosition GrantedStart { get; }
 
     public long Epoch { get; }
 
@@ -127,6 +133,7 @@ internal sealed partial class GroupPartition
                 CommittedOffset = Committed < 0 ? null : new Offset(Committed),
                 HighWatermark = end < 0 ? null : new Offset(end),
                 IsPaused = _isPaused,
+                TopicId = TopicId,
             };
         }
     }
@@ -152,7 +159,7 @@ internal sealed partial class GroupPartition
             change();
             _cursor = !_isStarted || _isPaused || IsEnding || _session.IsOver
                 ? null
-                : new PartitionCursor(Id, _position == NoOffset ? _start : StartPosition.AtOffset(_position));
+                : new PartitionCursor(Id, _position == NoOffset ? _start : StartPosition.AtOffset(_position)) { TopicId = TopicId };
             if (_cursor is not null)
             {
                 _fetching.Add(_cursor);

@@ -73,7 +73,7 @@ internal sealed partial class Rebalancer
         {
             try
             {
-                var timestamp = _options.WhenNotCommitted == OffsetResetPolicy.Latest ? OffsetLookup.Latest : OffsetLookup.Earliest;
+                var timestamp = OffsetLookup.ToTimestamp(partition.GrantedStart);
                 var found = await new OffsetLookup(_access)
                     .FindAsync(partition.Id.Topic, [partition.Id.Partition], timestamp, cancellationToken).ConfigureAwait(false);
                 var start = found[partition.Id.Partition].Offset;

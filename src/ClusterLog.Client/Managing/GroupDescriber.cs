@@ -70,6 +70,7 @@ internal static class GroupDescriber
             isKnown ? new Offset(range.Earliest) : null,
             isKnown ? new Offset(range.Latest) : null)
         {
+            TopicId = committed?.TopicId ?? Guid.Empty,
             Metadata = committed?.Metadata ?? string.Empty,
             CommittedAt = committed is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(committed.CommittedAtMs),
         };

@@ -14,6 +14,7 @@ internal sealed class OffsetPlanner
 
     private readonly ClusterAccess _access;
     private readonly OffsetLookup _lookup;
+    private readonly Dictionary<string, Guid> _topicIds = [];
 
     public OffsetPlanner(ClusterAccess access)
     {
@@ -29,6 +30,11 @@ internal sealed class OffsetPlanner
         {
             await SelectAsync(topic.Key, [.. topic.Select(static one => one.Partition.Partition)], cancellationToken)
                 .ConfigureAwait(false);
+        }
+
+        foreach (var position in positions)
+        {
+            TopicIds.RequireSame(position.Partition.Topic, position.TopicId, _topicIds[position.Partition.Topic]);
         }
 
         // The ends come first: a record that is produced while its time is looked for lies behind them, and is not skipped.
@@ -80,13 +86,18 @@ internal sealed class OffsetPlanner
                 .ConfigureAwait(false);
         }
 
+        foreach (var offset in committed)
+        {
+            _topicIds[offset.Topic] = offset.TopicId;
+        }
+
         var ranges = await OffsetRanges.FindAllAsync(_lookup, partitions, cancellationToken).ConfigureAwait(false);
         return Array.ConvertAll(partitions, one => ToOffset(one, ranges[one].Nearest(Add(before[one], shift))));
     }
 
     /// <summary>From outside the group, which is the epoch 0.</summary>
-    private static OffsetToCommit ToOffset(TopicPartition partition, long offset, string metadata = "") =>
-        new(partition.Topic, partition.Partition, 0, offset, metadata);
+    private OffsetToCommit ToOffset(TopicPartition partition, long offset, string metadata = "") =>
+        new(partition.Topic, partition.Partition, 0, offset, metadata) { TopicId = _topicIds[partition.Topic] };
 
     private static long Add(long offset, long shift) =>
         shift > long.MaxValue - offset ? long.MaxValue : offset + shift;
@@ -109,7 +120,9 @@ internal sealed class OffsetPlanner
     private async Task<TopicPartition[]> SelectAsync(
         string topic, IReadOnlyList<int>? numbers, CancellationToken cancellationToken)
     {
-        var count = (await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions.Count;
+        var found = await _access.Metadata.GetCurrentTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+        _topicIds[topic] = found.TopicId;
+        var count = found.Partitions.Count;
         int[] selected = [.. (numbers ?? [.. Enumerable.Range(0, count)]).Distinct().Order()];
         foreach (var number in selected)
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -30,6 +31,7 @@ internal static class StatusCollector
             Merge(answers, reached),
             MergeGroups(reached))
         {
+            UniqueId = access.Metadata.ClusterUniqueId is not 0 and var uniqueId ? uniqueId.ToString("x16", CultureInfo.InvariantCulture) : null,
             Unanswered = FindUnanswered(all, reached),
         };
     }

@@ -87,6 +87,9 @@ internal sealed class ClusterSnapshot
     /// <summary>The topic as it was told, perhaps only an error; null if nobody was asked about it.</summary>
     public MetadataTopic? FindTopic(string name) => _topics.GetValueOrDefault(name);
 
+    /// <summary>The topic's id; empty if the topic is unknown, or brokers are too old to send ids.</summary>
+    public Guid FindTopicId(string name) => FindTopic(name)?.TopicId ?? Guid.Empty;
+
     /// <summary>The partition; null if the topic or the partition is not known.</summary>
     public MetadataPartition? FindPartition(TopicPartition id) =>
         _topics.TryGetValue(id.Topic, out var topic) && topic.Error == ErrorCode.None
@@ -115,14 +118,15 @@ internal sealed class ClusterSnapshot
         // Who does not tell when it was created tells all of it. As of later metadata it may be another topic of that name,
         // whose terms begin anew.
         var isSame = (told.CreatedAt != 0 && told.CreatedAt == known.CreatedAt) || !isLater;
-        if (!isSame || told.Error != ErrorCode.None || known.Error != ErrorCode.None)
+        if (!isSame || TopicIds.Differ(told.TopicId, known.TopicId) || told.Error != ErrorCode.None || known.Error != ErrorCode.None)
         {
             return told;
         }
 
         // The date stays with it: by that alone a few partitions that are told later are known to be a part, and not all of it.
         var createdAt = Math.Max(told.CreatedAt, known.CreatedAt);
-        return Merge(known with { ReplicaCount = told.ReplicaCount, CreatedAt = createdAt }, told.Partitions);
+        var id = told.TopicId == Guid.Empty ? known.TopicId : told.TopicId;
+        return Merge(known with { ReplicaCount = told.ReplicaCount, CreatedAt = createdAt, TopicId = id }, told.Partitions);
     }
 
     /// <summary>A topic with partitions that have changed or were added, in their order.</summary>

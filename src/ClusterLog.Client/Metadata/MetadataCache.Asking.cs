@@ -9,7 +9,20 @@ namespace ClusterLog.Client.Metadata;
 internal sealed partial class MetadataCache
 {
     private readonly Dictionary<BrokerAddress, Told> _told = [];
+    private readonly ClusterContinuity _continuity;
     private int _restarts;
+
+    /// <summary>The cluster's unique id; 0 while it is unknown.</summary>
+    public long ClusterUniqueId
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _continuity.ClusterId;
+            }
+        }
+    }
 
     /// <summary>The topics that are asked about.</summary>
     public ImmutableHashSet<string> Topics
@@ -80,14 +93,15 @@ internal sealed partial class MetadataCache
             // What it adds to may have been let go of meanwhile: then this broker is asked for everything.
             if (_restarts == restarts)
             {
-                if (TakesALeaderAway(answer.Metadata))
+                var replaces = _continuity.Observe(answer);
+                if (replaces || TakesALeaderAway(answer.Metadata))
                 {
                     // Others may know it still, and would not tell it a second time.
                     Restart();
                 }
 
                 _told[broker.Address] = After(answer, topics, answer.IsWhole ? [] : told.Leaderless);
-                _current = _current.With(Dated(answer.Metadata));
+                _current = (replaces ? ClusterSnapshot.Empty : _current).With(Dated(answer.Metadata));
             }
         }
 
@@ -98,6 +112,24 @@ internal sealed partial class MetadataCache
         }
 
         return hasNews;
+    }
+
+    /// <summary>As <see cref="GetTopicAsync"/>, for callers that keep the topic's id: refreshes an entry that no watch keeps current.</summary>
+    public async Task<MetadataTopic> GetCurrentTopicAsync(string name, CancellationToken cancellationToken)
+    {
+        if (!_watch.IsTold && Current.FindTopicId(name) != Guid.Empty)
+        {
+            try
+            {
+                await RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (ClusterLogException error) when (error.IsTransient)
+            {
+                // The cached entry is safe to use: brokers check its id.
+            }
+        }
+
+        return await GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Whether a broker knows no leader in a term of which one is known. The caller holds the lock.</summary>

@@ -39,6 +39,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         _options = options;
         _connections = connections;
         _backoff = backoff;
+        _continuity = new ClusterContinuity(options.TimeProvider);
         _bootstrap = options.ParseBootstrap();
         _rotation = backoff.Choose(_bootstrap.Length);
         _watch = new MetadataWatch(this, options, connections, backoff, logger);

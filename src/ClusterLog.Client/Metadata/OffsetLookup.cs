@@ -68,7 +68,7 @@ internal sealed class OffsetLookup
             .GroupBy(position => snapshot.FindLeader(IdOf(position))?.Address)
             .SelectMany(static group => group.Chunk(PositionsPerRequest).Select(chunk => (Leader: group.Key, Positions: chunk)))
             .Select(call => call.Leader is { } leader
-                ? AskAsync(leader, call.Positions, cancellationToken)
+                ? AskAsync(snapshot, leader, call.Positions, cancellationToken)
                 : Task.FromResult(call.Positions.Select(position => Failed(position, WhyNoLeader(snapshot, IdOf(position))))))
             .ToArray();
         var found = (await Task.WhenAll(calls).ConfigureAwait(false)).SelectMany(static answer => answer).ToArray();
@@ -89,12 +89,13 @@ internal sealed class OffsetLookup
         : new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {id} has no leader now.");
 
     private async Task<IEnumerable<FoundOffset>> AskAsync(
-        BrokerAddress leader, ListOffsetsPartition[] positions, CancellationToken cancellationToken)
+        ClusterSnapshot snapshot, BrokerAddress leader, ListOffsetsPartition[] positions, CancellationToken cancellationToken)
     {
         try
         {
+            var pinned = Array.ConvertAll(positions, position => position with { TopicId = snapshot.FindTopicId(position.Topic) });
             var response = await _access.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-                leader, new ListOffsetsRequest(positions), cancellationToken).ConfigureAwait(false);
+                leader, new ListOffsetsRequest(pinned), cancellationToken).ConfigureAwait(false);
             return positions.Zip(response.Partitions, (position, listed) => listed.Error == ErrorCode.None
                 ? new FoundOffset(position, listed, null)
                 : Failed(position, new ClusterLogException(

@@ -16,7 +16,7 @@ internal sealed class LeaseDecoder
         error = null;
         var id = new TopicPartition(answer.Topic, answer.Partition);
         var (from, end) = (answer.Leases[0].Offset, answer.Leases[^1].Offset + answer.Leases[^1].Count);
-        var cursor = new PartitionCursor(id, StartPosition.AtOffset(from), end);
+        var cursor = new PartitionCursor(id, StartPosition.AtOffset(from), end) { TopicId = answer.TopicId };
         var records = new List<LeasedRecord>(answer.Leases.Count);
         var lease = 0;
         foreach (var batch in answer.Batches)

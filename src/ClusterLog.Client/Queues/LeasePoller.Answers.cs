@@ -86,7 +86,7 @@ internal sealed partial class LeasePoller
             ];
             await _access.CallAsync<SettleRequest, SettleResponse>(
                 broker,
-                new SettleRequest(_subscription, given.Topic, given.Partition, _access.BrokerTimeoutMs, items),
+                new SettleRequest(_subscription, given.Topic, given.Partition, _access.BrokerTimeoutMs, items) { TopicId = given.TopicId },
                 _access.Stopping,
                 Lane.Workers).ConfigureAwait(false);
         }

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
@@ -212,7 +213,11 @@ internal sealed class LeaseTable(TimeProvider time)
     private long CheckAt(HeldLease lease) => lease.IsExtending ? lease.EndsAt : lease.EndsAt - (2 * Third(lease));
 
     private HeldLease? Find(in LeasedRecord record) =>
-        _held.TryGetValue(KeyOf(record), out var lease) && lease.Record.Token == record.Token ? lease : null;
+        _held.TryGetValue(KeyOf(record), out var lease)
+        && lease.Record.Token == record.Token
+        && !TopicIds.Differ(lease.Record.Record.TopicId, record.Record.TopicId)
+            ? lease
+            : null;
 
     private void Drop(HeldLease lease)
     {

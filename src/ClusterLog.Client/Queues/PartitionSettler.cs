@@ -8,7 +8,8 @@ namespace ClusterLog.Client.Queues;
 /// Tells the leader of one partition what has become of records: one request at a time, and what comes meanwhile goes with the next.
 /// Goes on until each record has its answer. Thread safe.
 /// </summary>
-internal sealed class PartitionSettler(ClusterAccess access, string subscription, TopicPartition partition, CancellationToken stopping)
+internal sealed class PartitionSettler(
+    ClusterAccess access, string subscription, TopicPartition partition, Guid topicId, CancellationToken stopping)
 {
     // As many as a request may name one by one.
     private const int RecordsMax = 10_000;
@@ -133,7 +134,7 @@ internal sealed class PartitionSettler(ClusterAccess access, string subscription
         {
             return await access.CallAsync<SettleRequest, SettleResponse>(
                 leader.Address,
-                new SettleRequest(subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items),
+                new SettleRequest(subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items) { TopicId = topicId },
                 stopping,
                 Lane.Workers).ConfigureAwait(false);
         }

@@ -109,6 +109,12 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
         foreach (var name in _names)
         {
             var (known, count) = (_counts.GetValueOrDefault(name), snapshot.FindTopic(name)?.Partitions.Count ?? 0);
+            if (count == 0 && !IsPattern)
+            {
+                // The partitions of a deleted topic stay, so that polling them fails and the worker does not idle forever.
+                count = Math.Max(known, 1);
+            }
+
             if (count < known)
             {
                 // Another topic of that name.

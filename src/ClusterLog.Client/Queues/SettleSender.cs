@@ -9,10 +9,10 @@ namespace ClusterLog.Client.Queues;
 /// </summary>
 internal sealed class SettleSender : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<TopicPartition, PartitionSettler> _partitions = new();
+    private readonly ConcurrentDictionary<(TopicPartition Partition, Guid TopicId), PartitionSettler> _partitions = new();
     private readonly CancellationTokenSource _stopping;
     private readonly ClusterAccess _access;
-    private readonly Func<TopicPartition, PartitionSettler> _open;
+    private readonly Func<(TopicPartition Partition, Guid TopicId), PartitionSettler> _open;
 
     /// <param name="access">The cluster.</param>
     /// <param name="subscription">The subscription's name.</param>
@@ -21,7 +21,7 @@ internal sealed class SettleSender : IAsyncDisposable
         _access = access;
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         var stopping = _stopping.Token;
-        _open = id => new PartitionSettler(access, subscription, id, stopping);
+        _open = id => new PartitionSettler(access, subscription, id.Partition, id.TopicId, stopping);
     }
 
     /// <summary>Completes when each record of the call has its answer. Does not fail: the call tells what has come of it.</summary>
@@ -34,11 +34,12 @@ internal sealed class SettleSender : IAsyncDisposable
 
         if (call.Records is [var only])
         {
-            _partitions.GetOrAdd(only.Record.Partition, _open).Add([new SettlingRecord(call, 0)]);
+            _partitions.GetOrAdd((only.Record.Partition, only.Record.TopicId), _open).Add([new SettlingRecord(call, 0)]);
             return call.Answered;
         }
 
-        foreach (var part in call.Records.Select((record, i) => (record.Record.Partition, i)).GroupBy(static one => one.Partition))
+        foreach (var part in call.Records.Select((record, i) => (Key: (record.Record.Partition, record.Record.TopicId), i))
+            .GroupBy(static one => one.Key))
         {
             _partitions.GetOrAdd(part.Key, _open).Add(part.Select(one => new SettlingRecord(call, one.i)));
         }

@@ -62,11 +62,12 @@ internal sealed class ReplyReader : IAsyncDisposable
 
     private async Task ProcessAsync()
     {
-        var (partition, end) = await _access.RetryAsync(FindEndAsync, CancellationToken.None).ConfigureAwait(false);
+        var (topicId, partition, end) = await _access.RetryAsync(FindEndAsync, CancellationToken.None).ConfigureAwait(false);
         _partition.SetResult(new TopicPartition(_topic, partition));
         var options = new ConsumeOptions
         {
             Topic = _topic,
+            TopicId = topicId,
             Partitions = [partition],
             FromOffsets = new Dictionary<int, Offset> { [partition] = end },
 
@@ -83,17 +84,17 @@ internal sealed class ReplyReader : IAsyncDisposable
     }
 
     /// <summary>Of any partition: where one has no leader, another attempt may take another.</summary>
-    private async Task<(int Partition, Offset End)> FindEndAsync(CancellationToken cancellationToken)
+    private async Task<(Guid TopicId, int Partition, Offset End)> FindEndAsync(CancellationToken cancellationToken)
     {
         if (_topic == Inbox.Topic)
         {
             await Inbox.EnsureAsync(_access, cancellationToken).ConfigureAwait(false);
         }
 
-        var topic = await _access.Metadata.GetTopicAsync(_topic, cancellationToken).ConfigureAwait(false);
+        var topic = await _access.Metadata.GetCurrentTopicAsync(_topic, cancellationToken).ConfigureAwait(false);
         var partition = _access.Backoff.Choose(topic.Partitions.Count);
         var found = await new OffsetLookup(_access).FindAsync(_topic, [partition], OffsetLookup.Latest, cancellationToken)
             .ConfigureAwait(false);
-        return (partition, new Offset(found[partition].Offset));
+        return (topic.TopicId, partition, new Offset(found[partition].Offset));
     }
 }

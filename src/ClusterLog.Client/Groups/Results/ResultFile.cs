@@ -42,6 +42,9 @@ internal sealed class ResultFile : IDisposable
         }
     }
 
+    /// <summary>The topic that the results belong to; empty if unknown.</summary>
+    public Guid TopicId { get; init; }
+
     /// <summary>Whether a record's result is here.</summary>
     public bool Contains(Offset offset)
     {
@@ -95,7 +98,10 @@ internal sealed class ResultFile : IDisposable
                     _processed.RemoveBefore(next.Value);
                     var last = _position.Current;
                     _position.Write(new ResultPosition(
-                        last.Number + 1, _epoch, Math.Max(last.Next, next.Value), _results.Position, [.. _processed.Runs]));
+                        last.Number + 1, _epoch, Math.Max(last.Next, next.Value), _results.Position, [.. _processed.Runs])
+                    {
+                        TopicId = TopicId == Guid.Empty ? last.TopicId : TopicId,
+                    });
                 }
             });
         }

@@ -14,15 +14,21 @@ namespace ClusterLog.Client.Groups.Results;
 /// at 24  i64  next        records before this offset are processed
 /// at 32  i64  length      bytes of the file of results; what lies behind is not there
 /// at 40  [i64 from, i64 until] x runs    offsets from next on that are processed too
+/// then   16 bytes topic id, u32 CRC32C of all from 4 on    optional; earlier versions neither write nor read it
 /// </code>
 /// </remarks>
 internal sealed record ResultPosition(long Number, long Epoch, long Next, long Length, IReadOnlyList<OffsetRun> Runs)
 {
     public const int HeaderBytes = 40;
     public const int RunBytes = 16;
+    private const int IdBytes = 16;
+    private const int TrailerBytes = IdBytes + sizeof(uint);
 
     /// <summary>Nothing was ever written.</summary>
     public static ResultPosition None { get; } = new(0, 0, 0, 0, []);
+
+    /// <summary>The topic that the offsets belong to; empty if unknown.</summary>
+    public Guid TopicId { get; init; }
 
     public byte[] ToBytes()
     {
@@ -35,6 +41,13 @@ internal sealed record ResultPosition(long Number, long Epoch, long Next, long L
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Compute(bytes.AsSpan(4)));
+        if (TopicId != Guid.Empty)
+        {
+            Array.Resize(ref bytes, bytes.Length + TrailerBytes);
+            TopicId.TryWriteBytes(bytes.AsSpan(^TrailerBytes), bigEndian: true, out _);
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^4), Crc32C.Compute(bytes.AsSpan(4..^4)));
+        }
+
         return bytes;
     }
 
@@ -65,8 +78,17 @@ internal sealed record ResultPosition(long Number, long Epoch, long Next, long L
             BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]),
-            runs);
+            runs)
+        {
+            TopicId = ReadTopicId(bytes, HeaderBytes + (RunBytes * count)),
+        };
     }
+
+    private static Guid ReadTopicId(ReadOnlySpan<byte> bytes, int at) =>
+        bytes.Length >= at + TrailerBytes
+        && Crc32C.Compute(bytes[4..(at + IdBytes)]) == BinaryPrimitives.ReadUInt32LittleEndian(bytes[(at + IdBytes)..])
+            ? new Guid(bytes.Slice(at, IdBytes), bigEndian: true)
+            : Guid.Empty;
 
     private static void WriteAll(Span<byte> bytes, params ReadOnlySpan<long> values)
     {
