@@ -38,4 +38,24 @@ internal sealed partial class StorageEngine
         FoundersFile.Save(Disk, founders);
         _founders = founders;
     }
+
+    /// <summary>The id in the file CLUSTER; 0 if there is none.</summary>
+    public long ClusterId { get; private set; }
+
+    /// <summary>Writes the file CLUSTER if it does not hold this id yet. One thread at a time.</summary>
+    public void SaveClusterId(long id)
+    {
+        try
+        {
+            if (ClusterId != id)
+            {
+                ClusterIdFile.Save(Disk, id);
+                ClusterId = id;
+            }
+        }
+        catch (IOException)
+        {
+            // Only a copy of what the metadata holds, so a full disk must not stop the broker. The next call or start retries.
+        }
+    }
 }

@@ -45,6 +45,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         _recoveredGroups = [.. recovered.Groups.Keys];
         _founders = FoundersFile.Load(disk);
         _joined = JoinedFile.Load(disk);
+        ClusterId = ClusterIdFile.Load(disk);
         foreach (var (id, group) in recovered.Groups)
         {
             Progress.Add(new GroupProgress(id, group.Segments, group.Checkpoints) { Incarnation = group.HardState.Incarnation });

@@ -29,4 +29,7 @@ internal static class StorageLayout
 
     /// <summary>Which cluster the broker has joined, and as whom; only in those that did.</summary>
     public const string JoinedFile = "JOINED";
+
+    /// <summary>The id of the cluster that the directory belongs to.</summary>
+    public const string ClusterIdFile = "CLUSTER";
 }

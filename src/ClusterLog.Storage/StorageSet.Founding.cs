@@ -28,4 +28,10 @@ internal sealed partial class StorageSet
     /// <summary>Remembers the founders, where the metadata is; durable on return.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public void SaveFounders(IReadOnlyDictionary<int, long> founders) => HomeFor(GroupId.Metadata).SaveFounders(founders);
+
+    /// <summary>The cluster id stored in any of the directories; 0 if there is none.</summary>
+    public long ClusterId => Engines.Select(static engine => engine.ClusterId).FirstOrDefault(static id => id != 0);
+
+    /// <summary>Stores the cluster id beside the metadata.</summary>
+    public void SaveClusterId(long id) => HomeOf(GroupId.Metadata)?.SaveClusterId(id);
 }

@@ -31,6 +31,7 @@ internal sealed partial class BrokerParts
         Keeper = new MetadataKeeper(peers, Metadata, MetadataService, Mesh, new IdRandom(), Time, logger);
         Finder = new MemberFinder(
             Options.BrokerId, Metadata, Mesh, () => Mesh.Membership.Members.Keys, LearnMembers, Time, logger);
+        Mesh.Follow(Mesh.Membership with { ClusterId = Storage.ClusterId });
         RecallMembers();
         Metadata.OnUnreadable = Fail;
         events.Greeted = CompareLevels;
@@ -42,6 +43,13 @@ internal sealed partial class BrokerParts
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
     }
+
+    private PeerAdmission? NewPeerAdmission() => Options.JoinToken.Length == 0 ? null : new(Options.JoinToken, DirectoryOf);
+
+    private long? DirectoryOf(int broker) =>
+        Metadata.Snapshot.Brokers.TryGetValue(broker, out var registered) ? registered.DirectoryId
+        : Storage.Founders is { } founders && founders.TryGetValue(broker, out var directory) ? directory
+        : null;
 
     /// <summary>Where the others are, by the settings, or by what is noted of having joined.</summary>
     private void RecallMembers()
@@ -135,6 +143,11 @@ internal sealed partial class BrokerParts
         {
             _followed = snapshot;
             Follow(snapshot);
+        }
+
+        if (snapshot is { FeatureLevel: >= FeatureLevel.Safeguards, ClusterId: not 0 })
+        {
+            Storage.SaveClusterId(snapshot.ClusterId);
         }
 
         if (snapshot.IsRemoved(Options.BrokerId, Storage.DirectoryId))

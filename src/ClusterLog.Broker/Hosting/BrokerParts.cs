@@ -178,7 +178,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             diskLayer);
         RequireMetadata();
         var events = new PeerEvents();
-        var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId);
+        var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with { Admission = NewPeerAdmission() };
         var throttle = new ReadThrottle(
             () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
         Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);

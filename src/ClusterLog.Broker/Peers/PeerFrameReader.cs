@@ -118,7 +118,14 @@ internal static class PeerFrameReader
         }
 
         known++;
-        return hello with { HasChecksums = reader.ReadBoolean() };
+        hello = hello with { HasChecksums = reader.ReadBoolean() };
+        if (count == known)
+        {
+            return hello;
+        }
+
+        known++;
+        return hello with { Proof = reader.ReadBinary().ToArray() };
     }
 
     private static PeerJoin ReadJoin(ref MessagePackReader reader)

@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Peers;
 /// them has its own (<see cref="PeerFrameChecksum"/>).
 /// <code>
 ///  0 Hello            [0, protocolVersion, clusterName, founderIds "1,2,3", brokerId, incarnation, clusterId?, directoryId?,
-///                      levelLowest?, levelHighest?, clusterLevel?, clusterLevelSince?, hasChecksums?]
+///                      levelLowest?, levelHighest?, clusterLevel?, clusterLevelSince?, hasChecksums?, proof?]
 ///  1 Refused          [1, reason, isFinal?]
 ///  2 Ping             [2]
 ///  3 Leaders          [3, [[group, term, leader] ...]]

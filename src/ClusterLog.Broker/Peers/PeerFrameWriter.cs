@@ -188,9 +188,10 @@ internal sealed class PeerFrameWriter : IDisposable
 
     private static void WriteHello(ref MessagePackWriter writer, PeerHello hello)
     {
-        var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums;
+        var hasProof = !hello.Proof.IsEmpty;
+        var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums || hasProof;
         var isNamed = hasLevels || hello.ClusterId != 0 || hello.DirectoryId != 0;
-        WriteHeader(ref writer, hello.HasChecksums ? 13 : hasLevels ? 12 : isNamed ? 8 : 6, PeerFrameType.Hello);
+        WriteHeader(ref writer, hasProof ? 14 : hello.HasChecksums ? 13 : hasLevels ? 12 : isNamed ? 8 : 6, PeerFrameType.Hello);
         writer.Write(hello.ProtocolVersion);
         writer.Write(hello.ClusterName);
         writer.Write(hello.FounderIds);
@@ -210,9 +211,14 @@ internal sealed class PeerFrameWriter : IDisposable
             writer.Write(hello.ClusterLevelSince.Value);
         }
 
-        if (hello.HasChecksums)
+        if (hello.HasChecksums || hasProof)
         {
-            writer.Write(true);
+            writer.Write(hello.HasChecksums);
+        }
+
+        if (hasProof)
+        {
+            writer.WriteBinary(hello.Proof.Span);
         }
     }
 

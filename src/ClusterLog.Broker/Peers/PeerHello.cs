@@ -37,6 +37,9 @@ internal sealed record PeerHello(
     /// <summary>The sender ends frames with their checksums, and expects it, where the other side does so too.</summary>
     public bool HasChecksums { get; init; }
 
+    /// <summary>Shows that the sender has the join token, see <see cref="PeerAdmission"/>; empty if it has none.</summary>
+    public ReadOnlyMemory<byte> Proof { get; init; }
+
     /// <summary>What this broker says of itself.</summary>
     public static PeerHello Of(PeerOptions options, PeerMembership membership) => new(
         CurrentVersion, options.ClusterName, membership.Founders, options.BrokerId, options.Incarnation)
@@ -67,10 +70,9 @@ internal sealed record PeerHello(
                 + $"broker {BrokerId} belongs to cluster '{ClusterName}'";
         }
 
-        if (ClusterId != 0 && own.ClusterId != 0 && ClusterId != own.ClusterId)
+        if (ReasonByCluster(own) is { } otherCluster)
         {
-            return $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}' with id {own.ClusterId:x16}, "
-                + $"broker {BrokerId} to another of that name, with id {ClusterId:x16}";
+            return otherCluster;
         }
 
         if (BrokerId == own.BrokerId)
@@ -86,6 +88,12 @@ internal sealed record PeerHello(
 
         return ReasonByMembership(own, membership) ?? ReasonByDirection(own.BrokerId, dialedId);
     }
+
+    /// <summary>The refusal for a broker of another cluster with the same name; null if the ids are equal or one is unknown.</summary>
+    public string? ReasonByCluster(PeerHello own) => ClusterId != 0 && own.ClusterId != 0 && ClusterId != own.ClusterId
+        ? $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}' with id {own.ClusterId:x16}, "
+            + $"broker {BrokerId} to another of that name, with id {ClusterId:x16}"
+        : null;
 
     /// <summary>Why a broker of these levels cannot be in the cluster as it is by now, in words; null when it can.</summary>
     public string? ReasonByLevel(PeerHello own, PeerMembership membership)

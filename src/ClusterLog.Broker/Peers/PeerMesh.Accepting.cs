@@ -137,7 +137,7 @@ internal sealed partial class PeerMesh
 
         try
         {
-            await PeerHandshake.SendAsync(connection, OwnHello, cancellationToken);
+            await PeerHandshake.SendAsync(connection, HelloTo(link), cancellationToken);
             return null;
         }
         catch (Exception e)

@@ -102,7 +102,7 @@ internal sealed partial class PeerMesh
     {
         using var timeout = new CancellationTokenSource(_options.HandshakeTimeout, _context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-        await PeerHandshake.SendAsync(connection, OwnHello, either.Token);
+        await PeerHandshake.SendAsync(connection, HelloTo(link), either.Token);
         var hello = await PeerHandshake.ReceiveHelloAsync(connection, either.Token);
         var reason = Judge(hello, link.Address.BrokerId);
         if (reason is null)

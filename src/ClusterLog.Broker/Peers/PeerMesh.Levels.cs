@@ -27,7 +27,7 @@ internal sealed partial class PeerMesh
     {
         var membership = _membership;
         var own = PeerHello.Of(_options, membership);
-        if (hello.ReasonToRefuse(own, membership, dialedId) is { } reason)
+        if ((hello.ReasonToRefuse(own, membership, dialedId) ?? _options.Admission?.Refuse(hello, own)) is { } reason)
         {
             return reason;
         }
@@ -51,7 +51,8 @@ internal sealed partial class PeerMesh
     private void CutIfUnfit(PeerConnection connection)
     {
         var membership = _membership;
-        if (connection.Hello.ReasonByLevel(PeerHello.Of(_options, membership), membership) is { } reason)
+        var own = PeerHello.Of(_options, membership);
+        if ((connection.Hello.ReasonByCluster(own) ?? connection.Hello.ReasonByLevel(own, membership)) is { } reason)
         {
             connection.Abort(reason);
         }

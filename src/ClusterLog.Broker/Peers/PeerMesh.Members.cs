@@ -8,8 +8,6 @@ internal sealed partial class PeerMesh
     /// <summary>Who belongs to the cluster, as last told.</summary>
     public PeerMembership Membership => _membership;
 
-    private PeerHello OwnHello => PeerHello.Of(_options, _membership);
-
     /// <summary>
     /// Has links to these members, and dials them there, from now on. The link to one that has left is let go some time
     /// after. Any thread; whoever tells the newest must be the last.
@@ -56,6 +54,12 @@ internal sealed partial class PeerMesh
         }
 
         CutUnfit();
+    }
+
+    private PeerHello HelloTo(PeerLink link)
+    {
+        var hello = PeerHello.Of(_options, _membership);
+        return hello with { Proof = _options.Admission?.Prove(hello, link.Peer.Value) };
     }
 
     private void StartDialing(PeerLink link)

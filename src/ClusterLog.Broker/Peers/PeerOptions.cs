@@ -78,4 +78,7 @@ internal sealed record PeerOptions
 
     /// <summary>The most accepted connections whose handshake is under way. 64. Further ones are closed at once.</summary>
     public int HandshakesMax { get; init; } = 64;
+
+    /// <summary>Checks the join token of peers; null if the broker has no token.</summary>
+    public PeerAdmission? Admission { get; init; }
 }
