@@ -56,8 +56,7 @@ internal sealed record Setting(
             options => get(options.Broker).ToString(CultureInfo.InvariantCulture),
             (options, text) =>
             {
-                var isNumber = int.TryParse(
-                    text.Trim(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+                var isNumber = WholeNumber.TryParse(text, out var number);
                 if (isNumber)
                 {
                     set(options.Broker, number);

@@ -14,6 +14,9 @@ public sealed class ConfigurationInputTests : IDisposable
     [InlineData("Storage.ScrubInterval", "24:00:00", "24 h")]
     [InlineData("Storage.ScrubInterval", "1w", "168 h")]
     [InlineData("Storage.MinFreeBytes", "1Gi", "1 GiB")]
+    [InlineData("Limits.ConnectionsMax", "2500.0", "2500")]
+    [InlineData("Limits.ConnectionsMax", "2,500", "2500")]
+    [InlineData("Limits.ConnectionsMax", "2.5e+03", "2500")]
     [InlineData("Log.Level", "info", "information")]
     [InlineData("Log.Level", "WARN", "warning")]
     [InlineData("ClientListen", "tcp://127.0.0.1:9400", "127.0.0.1:9400")]
@@ -28,6 +31,8 @@ public sealed class ConfigurationInputTests : IDisposable
 
     [Theory]
     [InlineData("Storage.ScrubInterval", "1M", "M is ambiguous")]
+    [InlineData("Limits.ConnectionsMax", "2.000", "a whole number")]
+    [InlineData("Limits.ConnectionsMax", "2,5", "a whole number")]
     [InlineData("ClientListen", "ssl://127.0.0.1:9400", "HOST:PORT")]
     public void Load_MisleadingValue_IsRejected(string path, string text, string expected) =>
         Assert.Contains(expected, Assert.Single(Load(path, text).Errors).Allowed, StringComparison.Ordinal);
