@@ -3,6 +3,7 @@ using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -177,7 +178,8 @@ internal sealed class ConsumeGroupRun : IDisposable
         }
         catch (Exception error) when (error is OperationCanceledException or ClusterLogException)
         {
-            await _context.Console.Error.WriteLineAsync($"warning: What was printed last may be printed again: {error.Message}");
+            await _context.Console.Error.WriteLineAsync(
+                $"warning: What was printed last may be printed again: {PrintableText.Escape(error.Message)}");
         }
     }
 
