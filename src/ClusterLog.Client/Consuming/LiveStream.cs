@@ -11,6 +11,9 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
     // How soon a topic or partition is found that has just been created; what was written to it before that is read too.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
 
+    // Apart from the cursors, which have no id if they were started before the brokers were upgraded.
+    private readonly Dictionary<string, Guid> _topicIds = [];
+
     protected override async Task<FetchLoop> OpenAsync(CancellationToken cancellationToken)
     {
         var known = new Dictionary<string, List<PartitionCursor>>();
@@ -61,7 +64,7 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
             known.Add(topic.Name, cursors = []);
         }
 
-        if (cursors.Exists(cursor => TopicIds.Differ(cursor.TopicId, topic.TopicId)))
+        if (TopicIds.Differ(_topicIds.GetValueOrDefault(topic.Name), topic.TopicId))
         {
             if (Access.Metadata.Current.FindTopicId(topic.Name) != topic.TopicId)
             {
@@ -71,6 +74,11 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
 
             cursors.ForEach(loop.Remove);
             cursors.Clear();
+        }
+
+        if (topic.TopicId != Guid.Empty)
+        {
+            _topicIds[topic.Name] = topic.TopicId;
         }
 
         while (cursors.Count < topic.Partitions.Count)

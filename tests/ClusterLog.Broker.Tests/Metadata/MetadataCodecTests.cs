@@ -50,6 +50,8 @@ public sealed class MetadataCodecTests
         (new ReachDurabilityCommand(new GroupId(3), new LogIndex(300)), "93" + "29" + "03" + "cd012c"),
         (new AlterTopicCommand("ab", new TopicConfigChange { RetentionMs = 1000, Cleanup = CleanupPolicy.Compact }),
             "93" + "07" + "a26162" + "95" + "02" + "c0" + "cd03e8" + "c0" + "c0"),
+        (new DeleteTopicCommand("a") { Guard = new("a", new Guid("00010203-0405-0607-0809-0a0b0c0d0e0f")) },
+            "94" + "3c" + "a161" + "c410000102030405060708090a0b0c0d0e0f" + "9203a161"),
         (new AllocateProducerIdsCommand(1000), "92" + "04" + "cd03e8"),
         (new AssignReplicasCommand(new GroupId(9), [3, 1]), "93" + "05" + "09" + "920301"),
         (new CancelMoveCommand(new GroupId(9)), "92" + "1f" + "09"),
