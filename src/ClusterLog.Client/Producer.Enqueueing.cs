@@ -57,7 +57,7 @@ public sealed partial class Producer
             return AcceptUntracedAsync(record with { Delivery = record.Delivery.WithHashOf(key.Span) }, handler, cancellationToken);
         }
 
-        var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers);
+        var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
         var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
         if (bytesMax > Options.RecordBytesMax)
         {
@@ -117,7 +117,7 @@ public sealed partial class Producer
         }
 
         var topic = FindTopic(record.Topic) ?? await AddTopicAsync(record.Topic, cancellationToken).ConfigureAwait(false);
-        var headers = RecordHeaders.ToWire(record.Headers);
+        var headers = RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
         var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
         while (waiting.TryClaim())
         {

@@ -72,6 +72,12 @@ public sealed class ProducerOptions
     /// <summary>The most bytes of one encoded record; default 1 MiB. A larger one fails in the call.</summary>
     public int RecordBytesMax { get; set; } = ProtocolLimits.RecordBytesMax;
 
+    /// <summary>
+    /// Whether a record may repeat a header name; default false, and such a record throws <see cref="ArgumentException"/>.
+    /// For copying records unchanged. Brokers keep all of the headers in order, but a lookup by name sees only one.
+    /// </summary>
+    public bool AllowDuplicateHeaders { get; set; }
+
     /// <summary>What the producer calls itself in brokers' logs.</summary>
     public string Name { get; set; } = "producer";
 

@@ -6,8 +6,8 @@ namespace ClusterLog.Client.Producing;
 /// <summary>Headers as the wire has them, and what a record takes at most.</summary>
 internal static class RecordHeaders
 {
-    /// <summary>Turns a record's headers into those of the wire. A name must be there, and only once.</summary>
-    public static WireHeader[] ToWire(IReadOnlyList<RecordHeader>? headers)
+    /// <summary>Turns a record's headers into those of the wire. A name must be there, and only once unless duplicates are allowed.</summary>
+    public static WireHeader[] ToWire(IReadOnlyList<RecordHeader>? headers, bool allowDuplicates = false)
     {
         if (headers is null or { Count: 0 })
         {
@@ -20,7 +20,7 @@ internal static class RecordHeaders
         {
             var (name, value) = headers[i];
             ArgumentNullException.ThrowIfNull(name, nameof(headers));
-            if (!names.Add(name))
+            if (!allowDuplicates && !names.Add(name))
             {
                 throw new ArgumentException($"The header '{name}' is there more than once.", nameof(headers));
             }
