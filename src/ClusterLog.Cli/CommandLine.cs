@@ -7,6 +7,7 @@ using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 using HelpAction = ClusterLog.Cli.Commands.HelpAction;
 
 namespace ClusterLog.Cli;
@@ -56,7 +57,12 @@ internal sealed class CommandLine
     }
 
     /// <summary>Parses the arguments; errors are in the result.</summary>
-    public ParseResult Parse(IReadOnlyList<string> arguments) => _root.Parse(arguments);
+    public ParseResult Parse(IReadOnlyList<string> arguments)
+    {
+        // The library reads "@name" as a file of arguments. Without such a file it is a value: a key, or a Unix time.
+        var hasResponseFile = arguments.Any(word => word.StartsWith('@') && Path.Exists(word[1..]));
+        return _root.Parse(arguments, hasResponseFile ? null : new ParserConfiguration { ResponseFileTokenReplacer = null });
+    }
 
     /// <summary>Runs what the arguments ask for.</summary>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
@@ -66,6 +72,11 @@ internal sealed class CommandLine
         var isVerbose = parse.GetResult(GlobalOptions.Verbose) is { Implicit: false };
         try
         {
+            if (parse.Action is not HelpAction && MisplacedOptions.Find(parse, arguments) is { } misplaced)
+            {
+                throw new UsageException(misplaced);
+            }
+
             return parse.Action is ParseErrorAction
                 ? await RefuseAsync(parse, arguments, cancellationToken)
                 : await InvokeAsync(parse, cancellationToken);
@@ -77,7 +88,7 @@ internal sealed class CommandLine
         catch (Exception e)
         {
             var exitCode = await ReportAsync(e, cancellationToken);
-            await _host.Console.Error.WriteLineAsync(e.ToString());
+            await _host.Console.Error.WriteAsync(PrintableText.EscapeIndented(e.ToString()));
             return exitCode;
         }
     }

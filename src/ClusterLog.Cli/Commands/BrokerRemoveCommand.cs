@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -14,24 +15,25 @@ internal static class BrokerRemoveCommand
     {
         var id = BrokerCommand.Id();
         var yes = Confirmation.Option();
+        var ifExists = Existence.IfExists("broker");
         var command = new CliCommand(
             "remove",
-            "Take an empty broker out of the cluster",
-            new("Asks first", "clusterlog broker remove 3"),
-            new("In a script", "clusterlog broker remove 3 --yes"))
+            "Remove an empty broker from the cluster",
+            new("Ask for confirmation", "clusterlog broker remove 3"),
+            new("In a script", "clusterlog broker remove 3 --yes --if-exists"))
         {
-            id, yes,
+            id, yes, ifExists,
         };
-        command.Details = "Refused, with a list, while the broker holds replicas: drain it first. It may join again only "
+        command.Details = "Fails while the broker holds replicas: drain it first. It can rejoin only "
             + "with an empty data directory.";
         command.Aliases.Add("rm");
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(id), parse.GetValue(yes), cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(id), parse.GetValue(yes), parse.GetValue(ifExists), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, int id, bool confirmed, CancellationToken cancellationToken)
+        CommandContext context, int id, bool confirmed, bool ifExists, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
             context, confirmed, $"Removing broker {id}", $"Remove broker {id} from the cluster", "Nothing was removed.", cancellationToken))
@@ -40,10 +42,11 @@ internal static class BrokerRemoveCommand
         }
 
         await using var cluster = context.Connect();
-        await cluster.RemoveBrokerAsync(id, cancellationToken);
+        var existed = await Existence.TryAsync(
+            () => cluster.RemoveBrokerAsync(id, cancellationToken), ErrorCode.UnknownBroker, ifExists);
         var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(new BrokerRemovedJson(id))
-            : $"Removed broker {id}.\n";
+            ? CliJson.Write(new BrokerRemovedJson(existed ? id : null))
+            : existed ? $"Removed broker {id}.\n" : $"Broker {id} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

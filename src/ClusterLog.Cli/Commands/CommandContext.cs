@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -48,6 +49,10 @@ internal sealed class CommandContext
 
     /// <summary>Seed of generated payloads.</summary>
     public int RandomSeed => _host.RandomSeed;
+
+    /// <summary>Writes a warning to standard error, over the progress line if there is one.</summary>
+    public void Warn(string message) =>
+        Console.Error.WriteLine($"{(Console.IsErrorTerminal ? "\r" : "")}warning: {PrintableText.Escape(message)}");
 
     /// <summary>A connection to the cluster, which opens with its first call.</summary>
     public ICluster Connect() => _host.Connect(_clientOptions);

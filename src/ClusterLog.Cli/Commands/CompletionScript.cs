@@ -54,7 +54,7 @@ internal static class CompletionScript
     public static IReadOnlyList<string> Shells { get; } = ["bash", "zsh", "fish"];
 
     /// <summary>The script of a shell; null for one that is not known.</summary>
-    public static string? For(string shell) => shell switch
+    public static string? For(string shell) => shell.ToLowerInvariant() switch
     {
         "bash" => Bash,
         "zsh" => Zsh,

@@ -7,7 +7,7 @@ internal static class Confirmation
 {
     /// <summary>The option that answers before the question.</summary>
     public static Option<bool> Option() =>
-        new("--yes", "-y") { Description = "Do not ask; needed where standard input is no terminal" };
+        new("--yes", "-y") { Description = "Do not ask for confirmation. Required if standard input is not a terminal" };
 
     /// <summary>Whether the user agrees; says so where not.</summary>
     /// <param name="context">Where to ask.</param>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Commands;
@@ -14,28 +15,29 @@ internal static class ConsumeCommand
     {
         var topic = TopicArgument.Existing(host);
         var group = GroupArgument.Option(
-            host, "Consume as a member of this group: what it has not processed yet, shared with its other members");
+            host, "Join this consumer group and continue from its committed offsets");
         var from = PositionOption.Create(
             host,
             "--from",
-            "earliest, latest, an offset, a time (2026-01-31T12:00:00Z) or a time before now (-5m); "
-            + "earliest when left out");
+            "Start at earliest, latest, an offset, or a time (2026-01-31T12:00:00Z, @1769860800, -5m). Default: earliest");
+        var last = Options.Integer("--last", "Start with the last N records of each partition", 1).WithAlias("--tail");
         var until = NewUntil();
         var follow =
-            new Option<bool>("--follow", "-f") { Description = "Go on with new records as they come, until Ctrl-C" };
-        var partition = Options.Integer("--partition", "Only this partition", 0);
-        var max = Options.Long("--max", "Stop after so many records", 1);
+            new Option<bool>("--follow", "-f") { Description = "Wait for new records until Ctrl-C" };
+        var partition = Options.Integer("--partition", "Read only this partition", 0).WithAlias("-p");
+        var max = Options.Long("--max", "Stop after N records", 1).WithAlias("--limit");
         var reset = NewReset();
-        var separator = Options.Text("--key-separator", "TEXT", "Print a record's key and TEXT before its value");
+        var separator = KeySeparatorOption.ForOutput();
         var metadata = new Option<bool>("--show-metadata")
         {
             Description = "Print partition, offset and time before each record, with a tab after each",
         };
-        var command = new CliCommand("consume", "Print the records of a topic, a line each", Examples)
+        var command = new CliCommand("consume", "Print the records of a topic, one per line", Examples)
         {
-            topic, group, from, until, follow, partition, max, reset, separator, metadata,
+            topic, group, from, last, until, follow, partition, max, reset, separator, metadata,
         };
         command.Validators.Add(result => Validate(result, group, from, partition, follow, until));
+        command.Validators.Add(result => ValidateLast(result, last, from, group));
         command.Details = Details;
         command.SetAction((parse, cancellationToken) =>
         {
@@ -52,7 +54,11 @@ internal static class ConsumeCommand
             var recordsMax = parse.GetValue(max) ?? long.MaxValue;
             return parse.GetValue(group) is { } name
                 ? ConsumeGroupRun.RunAsync(context, name, options, layout, recordsMax, cancellationToken)
-                : new ConsumeRun(context, options, layout, recordsMax).RunAsync(cancellationToken);
+                : new ConsumeRun(context, options, layout, recordsMax)
+                {
+                    Last = parse.GetValue(last),
+                    StartOffset = PositionOption.OffsetOf(parse, from),
+                }.RunAsync(cancellationToken);
         });
         return command;
     }
@@ -80,11 +86,27 @@ internal static class ConsumeCommand
             result.AddError("The members of a group share all partitions: --group does not go with --partition.");
         }
 
-        if (result.GetValue(from) is { } start && start != StartPosition.Earliest && start != StartPosition.Latest)
+        // GetValue would throw for an invalid position, which the option reports itself.
+        if (result.GetResult(from)?.Tokens is [var token] && StartPositionParser.TryParse(token.Value, DateTimeOffset.UnixEpoch, out var start)
+            && start != StartPosition.Earliest && start != StartPosition.Latest)
         {
             result.AddError(
-                "With --group, --from is earliest or latest, and counts where the group has committed nothing; "
-                + "`clusterlog group reset` has a group go on elsewhere.");
+                "With --group, --from is earliest or latest, and applies to partitions without a committed offset. "
+                + "To move a group, use `clusterlog group reset`.");
+        }
+    }
+
+    private static void ValidateLast(CommandResult result, Option last, Option<StartPosition?> from, Option group)
+    {
+        if (result.GetResult(last) is not null && (result.GetResult(from) ?? result.GetResult(group)) is { } other)
+        {
+            result.AddError($"--last and {other.Option.Name} both say where to start; use one of them.");
+        }
+
+        // kcat and rpk read a negative offset as a count; here it could also be a duration that lacks its unit.
+        if (result.GetResult(from)?.Tokens is [{ Value: ['-', .. var digits] }] && uint.TryParse(digits, out var count))
+        {
+            result.AddError($"--from must be {StartPositionParser.Expected}. For the last {count} records, use --last {count}.");
         }
     }
 
@@ -92,10 +114,10 @@ internal static class ConsumeCommand
     {
         var until = new Option<string?>("--until")
         {
-            Description = "Stop at the end as it is when the command begins; implied unless --follow is given",
+            Description = "Stop at the current end of the topic. This is the default without --follow",
             HelpName = UntilEnd,
             CustomParser = result =>
-                Options.Read(result, "'end'", (string text, out string? value) => (value = text) == UntilEnd),
+                Options.Read(result, "'end'", (string text, out string? value) => (value = text.ToLowerInvariant()) == UntilEnd),
         };
         until.CompletionSources.Add(UntilEnd);
         return until;
@@ -103,25 +125,25 @@ internal static class ConsumeCommand
 
     private static Option<OffsetResetPolicy> NewReset() => Options.Choice(
         "--reset",
-        "Where to go on when records were deleted before they were read: the first or the last there are, or not at all",
+        "Where to continue if an offset is out of range, for example after retention",
         OffsetResetPolicy.Fail);
 
     private const string Details =
-        "Prints what is there and stops, or goes on with --follow. Each record is its value's bytes and "
-        + "\\n, unchanged; with --output json an object a line, with valueBase64 instead of value where the "
-        + "bytes are no UTF-8. Records of one partition come in order; those of different partitions come "
-        + "as they arrive. With --follow, Ctrl-C is the normal end (exit code 0); before the end it was "
-        + "asked for, it exits with 130. With --group, offsets are committed once the lines are written, so that "
-        + "the next run goes on there.";
+        "Prints each value unchanged, followed by a newline, and stops at the current end of the topic. Records are in order "
+        + "within a partition, but not across partitions. With -o json, each line is a complete record, which "
+        + "`produce --format json` can read.\n\n"
+        + "With --group, offsets are committed after the lines are written. Ctrl-C exits with 0 under --follow, and with 130 "
+        + "otherwise.";
 
     private static readonly CommandExample[] Examples =
     [
-        new("All there is", "clusterlog consume orders > orders.jsonl"),
-        new("What is new, as it comes", "clusterlog consume orders --from latest --follow"),
-        new("The last five minutes of one partition", "clusterlog consume orders --from -5m --partition 2"),
-        new("Ten records with all that is known of them", "clusterlog consume orders --max 10 --output json"),
-        new("Keys as they were produced", "clusterlog consume orders --key-separator :"),
-        new("What has come since the last time", "clusterlog consume orders --group nightly > new.jsonl"),
-        new("Over a gap, where retention was quicker", "clusterlog consume orders --follow --reset earliest"),
+        new("Print the whole topic", "clusterlog consume orders > orders.jsonl"),
+        new("Print new records as they arrive", "clusterlog consume orders --from latest --follow"),
+        new("Print the last 10 records of each partition", "clusterlog consume orders --last 10"),
+        new("Print the last five minutes of one partition", "clusterlog consume orders --from -5m --partition 2"),
+        new("Print 10 records with keys, headers and timestamps", "clusterlog consume orders --max 10 --output json"),
+        new("Print keys and values", "clusterlog consume orders --key-separator :"),
+        new("Continue where the previous run stopped", "clusterlog consume orders --group nightly > new.jsonl"),
+        new("Skip records that retention has deleted", "clusterlog consume orders --follow --reset earliest"),
     ];
 }

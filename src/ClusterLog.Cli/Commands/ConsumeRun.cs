@@ -2,6 +2,7 @@ using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -25,6 +26,12 @@ internal sealed class ConsumeRun
         _layout = layout;
         _output = new OutputBuffer(context.Console.Output);
     }
+
+    /// <summary>How many records before its end each partition starts, or null.</summary>
+    public int? Last { get; init; }
+
+    /// <summary>The start position if it is an offset, or null.</summary>
+    public long? StartOffset { get; init; }
 
     /// <summary>Prints until the end that was asked for, or until the token fires.</summary>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
@@ -58,8 +65,17 @@ internal sealed class ConsumeRun
 
     private async Task ProcessAsync(ICluster cluster, IRecordWriter writer, CancellationToken cancellationToken)
     {
+        await CheckStartAsync(cluster, cancellationToken);
+        var tail = Last is { } last ? await TopicTail.FindAsync(cluster, _options, last, cancellationToken) : null;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var records = cluster.ConsumeAsync(_options, ending.Token).GetAsyncEnumerator(ending.Token);
+        var source = cluster.ConsumeAsync(_options with { FromOffsets = tail?.Starts }, ending.Token);
+        if (tail is not null && _options.UntilEnd)
+        {
+            // Records that arrived during the search would exceed the count.
+            source = source.Where(record => record.Offset.Value < tail.Ends.GetValueOrDefault(record.Partition.Partition));
+        }
+
+        await using var records = source.GetAsyncEnumerator(ending.Token);
         for (long count = 0; count < _recordsMax && await MoveNextAsync(records, ending); count++)
         {
             writer.Write(records.Current);
@@ -70,6 +86,18 @@ internal sealed class ConsumeRun
         }
 
         await _output.FlushAsync(cancellationToken);
+    }
+
+    private async Task CheckStartAsync(ICluster cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await StartOffsetCheck.RequireAsync(cluster, _options.Topic, _options.Partitions, StartOffset, cancellationToken);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.OffsetOutOfRange && _options.WhenOutOfRange != OffsetResetPolicy.Fail)
+        {
+            _context.Warn(error.Message);
+        }
     }
 
     /// <summary>

@@ -13,7 +13,7 @@ internal static class DeadLetterPeekCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var limit = Options.Long("--limit", $"Stop after so many letters; {LimitDefault} when left out", 1);
+        var limit = Options.Long("--limit", $"Stop after N dead letters. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "peek",
             "Print dead letters that are left, and leave them as they are",

@@ -14,7 +14,7 @@ internal static class DeadLetterRedriveCommand
         var rate = Options.Rate("How many a second at most; as fast as brokers take them when left out");
         var where = Options.Create<KeyValuePair<string, string>?>(
             "--where", "HEADER=VALUE", "Only letters with this header", "HEADER=VALUE, such as tenant=7", TryParseHeader);
-        var limit = Options.Long("--limit", "Stop after so many, the oldest letters first", 1);
+        var limit = Options.Long("--limit", "Redrive at most N dead letters, oldest first", 1).WithAlias("--max");
         var copies = new Option<bool>("--copies")
         {
             Description = "Produce the records anew, for originals that retention has deleted; all who read the topic get them",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -11,25 +12,25 @@ internal static class GroupDeleteCommand
     {
         var group = GroupArgument.Create(host);
         var yes = Confirmation.Option();
+        var ifExists = Existence.IfExists("group");
         var command = new CliCommand(
             "delete",
             "Delete a group and its offsets",
-            new("Asks first", "clusterlog group delete billing"),
-            new("In a script", "clusterlog group delete billing --yes"))
+            new("Ask for confirmation", "clusterlog group delete billing"),
+            new("In a script", "clusterlog group delete billing --yes --if-exists"))
         {
-            group, yes,
+            group, yes, ifExists,
         };
         command.Details =
-            "Refused while the group has members. Topics and their records stay. A group that nobody uses is deleted by itself, "
-            + "after 7 days unless the brokers are told otherwise.";
+            "Fails while the group has members. Topics and their records are kept. An unused group expires after 7 days by default.";
         command.Aliases.Add("rm");
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(group), parse.GetValue(yes), cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(group), parse.GetValue(yes), parse.GetValue(ifExists), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, bool confirmed, CancellationToken cancellationToken)
+        CommandContext context, string name, bool confirmed, bool ifExists, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
             context, confirmed, $"Deleting group '{name}'", $"Delete group '{name}' and its offsets", "Nothing was deleted.", cancellationToken))
@@ -38,10 +39,11 @@ internal static class GroupDeleteCommand
         }
 
         await using var cluster = context.Connect();
-        await cluster.DeleteGroupAsync(name, cancellationToken);
+        var existed = await Existence.TryAsync(
+            () => cluster.DeleteGroupAsync(name, cancellationToken), ErrorCode.UnknownGroup, ifExists);
         var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(new ConsumerGroupDeletedJson(name))
-            : $"Deleted group {name}.\n";
+            ? CliJson.Write(new ConsumerGroupDeletedJson(existed ? name : null))
+            : existed ? $"Deleted group {name}.\n" : $"Group {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

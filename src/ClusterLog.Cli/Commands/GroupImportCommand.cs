@@ -10,26 +10,26 @@ internal static class GroupImportCommand
     public static Command Create(CliHost host)
     {
         var group = GroupArgument.Create(host);
-        var file = Options.Text("--file", "FILE", "Read from this file; from standard input when left out or '-'");
+        var file = Options.Text("--file", "FILE", "Read from this file. Default: standard input ('-')");
         var byTime = new Option<bool>("--by-time")
         {
-            Description = "Go by each line's time, and not by its offset: for a copy of a topic, whose offsets are others",
+            Description = "Use each entry's time instead of its offset, for a copy of a topic with different offsets",
         };
         var dryRun = GroupResetCommand.DryRun();
         var command = new CliCommand(
             "import",
             "Set a group's offsets to those that `group export` wrote",
-            new("Back to where it was", "clusterlog group import billing --file billing.jsonl"),
-            new("In another cluster", "clusterlog group import billing --file billing.jsonl --by-time --bootstrap new:9400"),
-            new("Is all of it there?", "clusterlog group import billing --file billing.jsonl --dry-run"))
+            new("Restore saved offsets", "clusterlog group import billing --file billing.jsonl"),
+            new("Move a group to another cluster", "clusterlog group import billing --file billing.jsonl --by-time --bootstrap new:9400"),
+            new("Check the file without changing anything", "clusterlog group import billing --file billing.jsonl --dry-run"))
         {
             group, file, byTime, dryRun,
         };
         command.Details =
-            "Makes the group if there is none; one that there is must have no members. Offsets of partitions that are not in the "
-            + "file stay. Nothing is changed if one of the partitions does not exist, or does not hold its offset. By time a "
-            + "partition goes on at its first record of that time or later, so that records of one time may be processed twice; "
-            + "where all was processed, it goes on at its end.";
+            "Reads JSON objects with topic, partition and offset: one per line, pretty-printed or in an array, in UTF-8 or UTF-16.\n\n"
+            + "Creates the group if necessary; an existing group must have no members. Partitions that are not in the file keep "
+            + "their offsets. Nothing changes if a partition does not exist or an offset is out of range. With --by-time, each "
+            + "partition resumes at its first record at or after the time, so records with that timestamp may be processed twice.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(group),

@@ -7,7 +7,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Cli.Commands;
 
 /// <summary>
-/// Moves lines from a reader into a producer, one after the other, so that each partition keeps the order of the input.
+/// Moves records from a reader into a producer, one after the other, so that each partition keeps the order of the input.
 /// A line that is too large for a record is counted and left out; any other failure ends the reading, because what
 /// follows would only fail as well, or leave a gap that nobody notices.
 /// </summary>
@@ -36,18 +36,21 @@ internal sealed class LinePump
     /// <summary>The first line, counted from 1, that was too large; 0 when none was.</summary>
     public long FirstRefusedLine { get; private set; }
 
+    /// <summary>The bad input that stopped the reading, or null. The records before it were flushed.</summary>
+    public Exception? InputError { get; private set; }
+
     /// <summary>
     /// Reads to the end and flushes; after a cancellation or a failure it flushes for a bounded time only.
     /// </summary>
     /// <returns>Whether the whole input was read and answered.</returns>
-    public async Task<bool> RunAsync(LineReader lines, CancellationToken cancellationToken)
+    public async Task<bool> RunAsync(IRecordReader reader, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _tally.FailureToken);
         try
         {
-            await ProcessAsync(lines, stop.Token);
+            InputError = await ReadAsync(reader, stop.Token);
             await _producer.FlushAsync(stop.Token);
-            return true;
+            return InputError is null;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -62,12 +65,30 @@ internal sealed class LinePump
         return false;
     }
 
-    private async Task ProcessAsync(LineReader lines, CancellationToken cancellationToken)
+    private async Task<Exception?> ReadAsync(IRecordReader reader, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ProcessAsync(reader, cancellationToken);
+            return null;
+        }
+        catch (FormatException e)
+        {
+            return new InvalidDataException($"Line {reader.Line}: {e.Message.TrimEnd('.')}. Nothing was sent from there on.", e);
+        }
+        catch (Exception e) when (e is InvalidDataException or LineTooLongException)
+        {
+            return e;
+        }
+    }
+
+    private async Task ProcessAsync(IRecordReader reader, CancellationToken cancellationToken)
     {
         var pacer = _request.Rate is { } rate ? new Pacer(rate, _time) : null;
-        do
+        long number = 0;
+        while (await reader.FillAsync(cancellationToken))
         {
-            while (lines.TryReadLine(out var line))
+            while (reader.TryRead(out var record, out var bytes))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 if (pacer is not null)
@@ -75,26 +96,31 @@ internal sealed class LinePump
                     await pacer.WaitAsync(Records, cancellationToken);
                 }
 
-                await SendAsync(line, lines.Lines, cancellationToken);
+                _request.Complete(ref record, ++number);
+                await SendAsync(record, bytes, reader.Line, cancellationToken);
             }
         }
-        while (await lines.FillAsync(cancellationToken));
+
+        if (number == 0 && _request.NamesTombstone)
+        {
+            var tombstone = _request.Template;
+            _request.Complete(ref tombstone, 1);
+            await SendAsync(tombstone, 0, 1, cancellationToken);
+        }
     }
 
-    private ValueTask SendAsync(ReadOnlyMemory<byte> line, long number, CancellationToken cancellationToken)
+    private ValueTask SendAsync(in ProducerRecord record, int bytes, long number, CancellationToken cancellationToken)
     {
-        (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte> Value) parts = _request.Keys?.Split(line) ?? (null, line);
-        var record = _request.ToRecord(parts.Key, parts.Value, number);
         try
         {
             var pending = _producer.EnqueueAsync(record, _tally.Handler, cancellationToken);
             if (pending.IsCompletedSuccessfully)
             {
-                Count(line);
+                Count(bytes);
                 return pending;
             }
 
-            return AwaitAsync(pending, line, number);
+            return AwaitAsync(pending, bytes, number);
         }
         catch (ClusterLogException e) when (e.Code == ErrorCode.RecordTooLarge)
         {
@@ -103,12 +129,12 @@ internal sealed class LinePump
         }
     }
 
-    private async ValueTask AwaitAsync(ValueTask pending, ReadOnlyMemory<byte> line, long number)
+    private async ValueTask AwaitAsync(ValueTask pending, int bytes, long number)
     {
         try
         {
             await pending;
-            Count(line);
+            Count(bytes);
         }
         catch (ClusterLogException e) when (e.Code == ErrorCode.RecordTooLarge)
         {
@@ -116,10 +142,10 @@ internal sealed class LinePump
         }
     }
 
-    private void Count(ReadOnlyMemory<byte> line)
+    private void Count(int bytes)
     {
         Records++;
-        Bytes += line.Length;
+        Bytes += bytes;
     }
 
     private void Refuse(ClusterLogException error, long number)

@@ -96,25 +96,25 @@ internal static class Options
         "Acknowledged when on the disks of a majority (all), on the leader's (leader), or as soon as received (none)",
         Protocol.Acks.All);
 
-    /// <summary>One of the names of an enumeration, in lower case.</summary>
+    /// <summary>One of the names of an enumeration, in any case.</summary>
     public static Option<T> Choice<T>(string name, string description, T defaultValue, params string[] aliases)
         where T : struct, Enum
     {
         string[] names = [.. Enum.GetNames<T>().Select(name => name.ToLowerInvariant()).Order(StringComparer.Ordinal)];
         var option = new Option<T>(name, aliases)
         {
-            Description = $"{description}; {defaultValue.ToString().ToLowerInvariant()} when left out",
+            Description = $"{description}. Default: {defaultValue.ToString().ToLowerInvariant()}",
             HelpName = string.Join('|', names),
             Arity = ArgumentArity.ExactlyOne,
             DefaultValueFactory = _ => defaultValue,
             CustomParser = result => Read(result, "one of " + string.Join(", ", names), (string text, out T value) =>
             {
                 value = default;
-                return names.Contains(text, StringComparer.Ordinal) && Enum.TryParse(text, ignoreCase: true, out value);
+                return names.Contains(text, StringComparer.OrdinalIgnoreCase) && Enum.TryParse(text, ignoreCase: true, out value);
             }),
         };
 
-        // The library offers the names as they are written in C#, which are not accepted here.
+        // The library offers the names as they are written in C#; the help shows them in lower case.
         option.CompletionSources.Clear();
         option.CompletionSources.Add(names);
         return option;
@@ -131,6 +131,13 @@ internal static class Options
             CustomParser = result => Read(result, expected, parse),
         };
 
+    /// <summary>Gives the option another name.</summary>
+    public static Option<T> WithAlias<T>(this Option<T> option, string alias)
+    {
+        option.Aliases.Add(alias);
+        return option;
+    }
+
     /// <summary>Runs the parser and reports what it refuses.</summary>
     public static T? Read<T>(ArgumentResult result, string expected, TryParse<T> parse)
     {
@@ -140,10 +147,14 @@ internal static class Options
             return value;
         }
 
-        var option = (result.Parent as OptionResult)?.Option.Name ?? result.Argument.Name;
+        var option = result.Parent is OptionResult parent ? NameOf(parent) : result.Argument.Name;
         result.AddError($"{option} must be {expected}; found '{text}'.");
         return default;
     }
+
+    // The long name that was typed, since some options have two.
+    private static string NameOf(OptionResult result) =>
+        result.IdentifierToken?.Value is ['-', '-', ..] typed ? typed : result.Option.Name;
 
     private static string Range(string what, long min, long max) => max is int.MaxValue or long.MaxValue
         ? string.Create(CultureInfo.InvariantCulture, $"{what}, {min} or more")

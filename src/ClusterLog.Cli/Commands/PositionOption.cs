@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
 
@@ -24,4 +25,10 @@ internal static class PositionOption
         option.CompletionSources.Add("earliest", "latest", "-5m", "-1h");
         return option;
     }
+
+    /// <summary>The option's value if it is an offset; otherwise null.</summary>
+    public static long? OffsetOf(ParseResult parse, Option<StartPosition?> option) =>
+        parse.GetResult(option)?.Tokens is [var token] && long.TryParse(token.Value, CultureInfo.InvariantCulture, out var offset)
+            ? offset
+            : null;
 }

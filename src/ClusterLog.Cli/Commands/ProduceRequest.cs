@@ -1,41 +1,45 @@
-using System.Globalization;
 using ClusterLog.Cli.Records;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Commands;
 
 /// <summary>What `produce` was asked for.</summary>
-/// <param name="Topic">Where to.</param>
-/// <param name="Partition">The one partition; null to spread.</param>
-/// <param name="Keys">Takes the key off a line; null for records without keys.</param>
+/// <param name="Template">The topic, and the fields that the command line gives for all records.</param>
+/// <param name="Format">How the input is read.</param>
 /// <param name="Rate">Records a second; null for no bound.</param>
 /// <param name="Options">How the producer works.</param>
-internal sealed record ProduceRequest(
-    string Topic, int? Partition, KeySplitter? Keys, double? Rate, ProducerOptions Options)
+internal sealed record ProduceRequest(ProducerRecord Template, InputFormat Format, double? Rate, ProducerOptions Options)
 {
-    /// <summary>How urgent the records are as work.</summary>
-    public byte Priority { get; init; }
+    /// <summary>The target topic.</summary>
+    public string Topic => Template.Topic;
 
-    /// <summary>For how long each is no work yet; null for not at all.</summary>
-    public TimeSpan? DeliverAfter { get; init; }
+    /// <summary>Splits the key off a line, or null.</summary>
+    public KeySplitter? Keys { get; init; }
 
-    /// <summary>What subscriptions choose them by, or null.</summary>
-    public string? RoutingKey { get; init; }
+    /// <summary>Where message ids come from, or null.</summary>
+    public MessageIdSource? Ids { get; init; }
 
-    /// <summary>What the first record is known by, and each further one with its number behind it; null for nothing.</summary>
-    public string? MessageId { get; init; }
+    /// <summary>Whether an empty value that has a key is sent as null.</summary>
+    public bool EmptyIsTombstone { get; init; }
 
-    /// <summary>One of the records.</summary>
-    /// <param name="key">Its key, or null.</param>
-    /// <param name="value">Its value.</param>
-    /// <param name="number">The number of its line, from 1.</param>
-    public ProducerRecord ToRecord(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte> value, long number) => new(Topic, value)
+    /// <summary>Whether JSON records go to the partitions that they name.</summary>
+    public bool KeepPartitions { get; init; }
+
+    /// <summary>Whether the command line alone describes a tombstone, which is sent if there is no input.</summary>
+    public bool NamesTombstone => EmptyIsTombstone && Keys is null && Format != InputFormat.Json;
+
+    /// <summary>Applies the options that depend on a record's content or its number, counted from 1.</summary>
+    public void Complete(ref ProducerRecord record, long number)
     {
-        Key = key,
-        Partition = Partition,
-        Priority = Priority,
-        DeliverAfter = DeliverAfter,
-        RoutingKey = RoutingKey,
-        MessageId = MessageId is null || number == 1 ? MessageId : string.Create(CultureInfo.InvariantCulture, $"{MessageId}/{number}"),
-    };
+        if (EmptyIsTombstone && record is { Key: not null, Value.IsEmpty: true })
+        {
+            record = record with { Value = null };
+        }
+
+        if (Ids is not null)
+        {
+            // Ids are compared within a partition, so the id has to choose it unless the user did.
+            record = record with { MessageId = Ids.IdOf(record, number), Partition = KeepPartitions ? record.Partition : Template.Partition };
+        }
+    }
 }

@@ -34,10 +34,10 @@ internal sealed class ProduceRun
         var cluster = _context.Connect();
         try
         {
-            await CheckTopicAsync(cluster, cancellationToken);
-            var summary = await ProduceAsync(cluster, input, cancellationToken);
+            var partitionCount = await CheckTopicAsync(cluster, cancellationToken);
+            var summary = await ProduceAsync(cluster, input, partitionCount, cancellationToken);
             await ReportAsync(summary);
-            return summary.ExitCode;
+            return summary.InputError is { } error ? throw error : summary.ExitCode;
         }
         finally
         {
@@ -48,23 +48,29 @@ internal sealed class ProduceRun
     /// <summary>
     /// Says what is wrong with the topic before anything was read, rather than once for every record.
     /// </summary>
-    private async Task CheckTopicAsync(ICluster cluster, CancellationToken cancellationToken)
+    /// <returns>The number of partitions.</returns>
+    private async Task<int> CheckTopicAsync(ICluster cluster, CancellationToken cancellationToken)
     {
         var topic = await cluster.DescribeTopicAsync(_request.Topic, cancellationToken);
-        if (_request.Partition is { } partition && partition >= topic.Partitions.Count)
+        if (_request.Template.Partition is { } partition && partition >= topic.Partitions.Count)
         {
             throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
                 $"Topic '{topic.Name}' has the partitions 0 to {topic.Partitions.Count - 1}; "
                 + $"there is no partition {partition}.");
         }
+
+        return topic.Partitions.Count;
     }
 
     private async Task<ProduceSummary> ProduceAsync(
-        ICluster cluster, InputFile input, CancellationToken cancellationToken)
+        ICluster cluster, InputFile input, int partitionCount, CancellationToken cancellationToken)
     {
         await using var tally = new DeliveryTally();
-        var lines = new LineReader(input.Stream);
+        var lines = new LineReader(await OpenAsync(input, cancellationToken)) { SplitsAtReturn = _request.Format == InputFormat.Text };
+        IRecordReader reader = _request.Format == InputFormat.Json
+            ? new JsonRecordReader(new JsonObjectReader(lines), _request.Template, partitionCount, _request.KeepPartitions)
+            : new LineRecordReader(lines, _request.Format, _request.Template, _request.Keys, _context.Warn);
         var producer = cluster.CreateProducer(_request.Options);
         var pump = new LinePump(producer, _request, tally, _context.Time);
         var started = _context.Time.GetTimestamp();
@@ -72,13 +78,12 @@ internal sealed class ProduceRun
         var isComplete = false;
         try
         {
-            await InviteAsync();
             await using (new ProgressLine(
                 _context.Console,
                 _context.Time,
                 () => Progress(lines, input, tally, _context.Time.GetElapsedTime(started))))
             {
-                isComplete = await pump.RunAsync(lines, cancellationToken);
+                isComplete = await pump.RunAsync(reader, cancellationToken);
             }
 
             elapsed = _context.Time.GetElapsedTime(started);
@@ -86,6 +91,13 @@ internal sealed class ProduceRun
         finally
         {
             await Closing.DisposeAsync(producer, _context.Time);
+        }
+
+        if (_request.Ids is { IsPositional: true } && tally.Duplicates > 0 && tally.Duplicates < tally.Acknowledged)
+        {
+            _context.Warn(
+                $"Dropped {HumanFormat.Count(tally.Duplicates, "record")} as already sent, judging by position. If lines were inserted "
+                + "or changed since then, they were not stored. For files that change, use --message-id-from.");
         }
 
         return new ProduceSummary(
@@ -98,14 +110,33 @@ internal sealed class ProduceRun
             !isComplete && cancellationToken.IsCancellationRequested)
         {
             FirstRefusedLine = pump.FirstRefusedLine,
+            InputError = pump.InputError,
         };
     }
 
-    private async Task InviteAsync()
+    private async Task<Stream> OpenAsync(InputFile input, CancellationToken cancellationToken)
     {
-        if (_path is null && _context.Console is { IsInputTerminal: true, IsErrorTerminal: true })
+        var isTyped = _path is null && _context.Console.IsInputTerminal;
+        if (isTyped && _request.NamesTombstone)
+        {
+            return Stream.Null;
+        }
+
+        if (isTyped && _context.Console.IsErrorTerminal)
         {
             await _context.Console.Error.WriteLineAsync("Type records, a line each; Ctrl-D ends.");
+        }
+
+        try
+        {
+            return _request.Format == InputFormat.Raw
+                ? input.Stream
+                : await InputEncoding.ToUtf8Async(input.Stream, isText: _request.Format != InputFormat.Lines, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The pump sees the same cancellation, and the summary reports it.
+            return Stream.Null;
         }
     }
 

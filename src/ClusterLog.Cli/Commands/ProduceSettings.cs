@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using ClusterLog.Cli.Records;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -19,13 +20,13 @@ internal sealed class ProduceSettings
     private readonly TimeSpan _defaultLinger;
 
     private readonly Option<int?> _batchBytes = Options.Size(
-        "--batch-bytes", "Size at which a batch leaves; 256KiB when left out", BatchBytesMin, BatchBytesMax);
+        "--batch-bytes", "Maximum batch size. Default: 256KiB", BatchBytesMin, BatchBytesMax);
 
     private readonly Option<CompressionType> _compression = Options.Choice(
-        "--compression", "How batches are compressed; lz4 and zstd need native libraries", CompressionType.None);
+        "--compression", "Batch compression; lz4 and zstd need native libraries", CompressionType.None);
 
     private readonly Option<TimeSpan?> _deliveryTimeout = Options.Duration(
-        "--delivery-timeout", "How long a record is retried before it counts as failed; 2m when left out");
+        "--delivery-timeout", "How long a record is retried before it counts as failed. Default: 2m");
 
     /// <summary>The options, with what they are when left out.</summary>
     public ProduceSettings(double? rate = null, TimeSpan? linger = null)
@@ -33,10 +34,10 @@ internal sealed class ProduceSettings
         _defaultRate = rate;
         _defaultLinger = linger ?? new ProducerOptions().Linger;
         _rate = Options.Rate(
-            $"At most so many records a second; {rate?.ToString(CultureInfo.InvariantCulture) ?? "as fast as it goes"} when left out");
+            $"Maximum records per second. Default: {rate?.ToString(CultureInfo.InvariantCulture) ?? "unlimited"}");
         _linger = Options.Milliseconds(
             "--linger",
-            $"How long a batch waits for more records; {_defaultLinger.TotalMilliseconds} when left out",
+            $"How long a batch waits for more records. Default: {_defaultLinger.TotalMilliseconds}ms",
             LingerMillisecondsMax);
     }
 
@@ -45,6 +46,20 @@ internal sealed class ProduceSettings
 
     /// <summary>Records a second, or no bound.</summary>
     public double? Rate(ParseResult parse) => parse.GetValue(_rate) ?? _defaultRate;
+
+    /// <summary>The producer's options for an input format.</summary>
+    public ProducerOptions ProducerOptions(ParseResult parse, InputFormat format)
+    {
+        var options = ProducerOptions(parse);
+        if (format == InputFormat.Json)
+        {
+            // Whatever a broker stored has to be copied. The client overestimates sizes and does not know the broker's limit.
+            options.RecordBytesMax = ProtocolLimits.FrameBytesMax - (2 * ProtocolLimits.ProduceOverheadBytesMax);
+            options.AllowDuplicateHeaders = true;
+        }
+
+        return options;
+    }
 
     /// <summary>The producer's options.</summary>
     public ProducerOptions ProducerOptions(ParseResult parse, long? bufferBytes = null)

@@ -43,6 +43,9 @@ internal sealed class ProduceSummary
     /// <summary>The first line that was too large for a record; 0 when none was.</summary>
     public long FirstRefusedLine { get; init; }
 
+    /// <summary>The bad input that stopped the reading, or null.</summary>
+    public Exception? InputError { get; init; }
+
     /// <summary>Success only if every line of the input was acknowledged.</summary>
     public int ExitCode => (_failed, _isInterrupted, _unacknowledged) switch
     {

@@ -10,26 +10,26 @@ internal static class SubscriptionConsumeCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var limit = Options.Long("--limit", "Stop after so many records", 1);
+        var limit = Options.Long("--limit", "Stop after N records", 1).WithAlias("--max");
         var lease = Options.DurationFromZero(
-            "--lease", "How long records stay with this command if it is killed; the subscription's when left out", hoursMax: 12);
-        var follow = new Option<bool>("--follow", "-f") { Description = "Go on with new records as they come, until Ctrl-C" };
-        var separator = Options.Text("--key-separator", "TEXT", "Print a record's key and TEXT before its value");
+            "--lease", "Time until records are redelivered if this command is killed. Default: the subscription's lease", hoursMax: 12);
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new records until Ctrl-C" };
+        var separator = KeySeparatorOption.ForOutput();
         var metadata = new Option<bool>("--show-metadata")
         {
             Description = "Print partition, offset and time before each record, with a tab after each",
         };
         var command = new CliCommand(
             "consume",
-            "Print the records that are to be worked on, a line each; they are done then",
-            new("One record, to look into it", "clusterlog subscription consume mails --limit 1"),
-            new("Work of a script", "clusterlog subscription consume mails --follow | while read -r mail; do ./send \"$mail\"; done"))
+            "Print and acknowledge a subscription's records, one per line",
+            new("Take one record", "clusterlog subscription consume mails --limit 1"),
+            new("Feed a script", "clusterlog subscription consume mails --follow | while read -r mail; do ./send \"$mail\"; done"))
         {
             subscription, limit, lease, follow, separator, metadata,
         };
         command.Details =
-            "Records are done once their lines are written, and nobody else gets them. What a reader of the lines does with them is its "
-            + "own matter: where that may fail, write a worker with a client.";
+            "A record is acknowledged as soon as its line is written, and is not delivered again. If processing can fail, "
+            + "write a worker with a client library instead.";
         command.SetAction((parse, cancellationToken) =>
         {
             var context = new CommandContext(host, parse);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -12,19 +13,20 @@ internal static class SubscriptionCreateCommand
     {
         var subscription = SubscriptionArgument.New();
         var topic = TopicArgument.PatternOption(host);
-        var from = PositionOption.Create(host, "--from", "Where it begins: all records from there on are work; default earliest");
+        var from = PositionOption.Create(host, "--from", "Where to start, as in `consume --from`. Default: earliest");
         var config = SubscriptionConfigOption.New();
+        var ifNotExists = Existence.IfNotExists("subscription");
         var command = new CliCommand(
             "create",
-            "Create a subscription to a topic, or to all whose names a pattern describes",
-            new("All that is there, and what comes", "clusterlog subscription create mails --topic orders"),
-            new("All topics of such names, also later ones", "clusterlog subscription create audit --topic 'orders.*'"),
-            new("Only what comes, for slow work", "clusterlog subscription create mails --topic orders --from latest --config lease=10m"))
+            "Create a subscription to a topic, or to all topics that match a pattern",
+            new("Existing and new records", "clusterlog subscription create mails --topic orders"),
+            new("All matching topics, including future ones", "clusterlog subscription create audit --topic 'orders.*'"),
+            new("New records only, with a long lease", "clusterlog subscription create mails --topic orders --from latest --config lease=10m"))
         {
-            subscription, topic, from, config,
+            subscription, topic, from, config, ifNotExists,
         };
         command.Details = SubscriptionConfigOption.Settings
-            + ". The topic for the dead letters, NAME.dead unless set, is created where it is missing.";
+            + ". The dead-letter topic (default: NAME.dead) is created if it does not exist.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),
@@ -34,19 +36,28 @@ internal static class SubscriptionCreateCommand
                 From = parse.GetValue(from) ?? StartPosition.Earliest,
                 Settings = parse.GetValue(config) ?? [],
             },
+            parse.GetValue(ifNotExists),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, string topic, SubscriptionOptions options, CancellationToken cancellationToken)
+        CommandContext context, string name, string topic, SubscriptionOptions options, bool ifNotExists, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        await cluster.CreateSubscriptionAsync(name, topic, options, cancellationToken);
+        var isNew = await Existence.TryAsync(
+            () => cluster.CreateSubscriptionAsync(name, topic, options, cancellationToken), ErrorCode.SubscriptionAlreadyExists, ifNotExists);
         var created = await cluster.DescribeSubscriptionAsync(name, cancellationToken);
+        if (!isNew && created.Topic != topic)
+        {
+            context.Warn($"The existing subscription {name} reads {created.Topic}, not {topic}.");
+        }
+
+        var label = $"{name} to {SubscriptionText.Topics(created)}";
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(SubscriptionJson.From(created))
-            : $"Created subscription {name} to {SubscriptionText.Topics(created)}: {TopicText.Settings(created.Settings)}\n";
+            : (isNew ? $"Created subscription {label}" : $"Subscription {label} already exists and was not changed")
+                + $": {TopicText.Settings(created.Settings)}\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

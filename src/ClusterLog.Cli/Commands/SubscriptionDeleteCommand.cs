@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -14,23 +15,24 @@ internal static class SubscriptionDeleteCommand
     {
         var subscription = SubscriptionArgument.Existing(host);
         var yes = Confirmation.Option();
+        var ifExists = Existence.IfExists("subscription");
         var command = new CliCommand(
             "delete",
-            "Delete a subscription, and what is known of its records",
-            new("Asks first", "clusterlog subscription delete mails"),
-            new("In a script", "clusterlog subscription delete mails --yes"))
+            "Delete a subscription and its delivery state",
+            new("Ask for confirmation", "clusterlog subscription delete mails"),
+            new("In a script", "clusterlog subscription delete mails --yes --if-exists"))
         {
-            subscription, yes,
+            subscription, yes, ifExists,
         };
-        command.Details = "The topic and its records stay, and so do the dead letters.";
+        command.Details = "The topic, its records and the dead letters are kept.";
         command.Aliases.Add("rm");
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(yes), cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(yes), parse.GetValue(ifExists), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, bool confirmed, CancellationToken cancellationToken)
+        CommandContext context, string name, bool confirmed, bool ifExists, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
             context, confirmed, $"Deleting subscription '{name}'", $"Delete subscription '{name}' and what is known of its records", "Nothing was deleted.", cancellationToken))
@@ -39,10 +41,11 @@ internal static class SubscriptionDeleteCommand
         }
 
         await using var cluster = context.Connect();
-        await cluster.DeleteSubscriptionAsync(name, cancellationToken);
+        var existed = await Existence.TryAsync(
+            () => cluster.DeleteSubscriptionAsync(name, cancellationToken), ErrorCode.UnknownSubscription, ifExists);
         var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(new SubscriptionDeletedJson(name))
-            : $"Deleted subscription {name}.\n";
+            ? CliJson.Write(new SubscriptionDeletedJson(existed ? name : null))
+            : existed ? $"Deleted subscription {name}.\n" : $"Subscription {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

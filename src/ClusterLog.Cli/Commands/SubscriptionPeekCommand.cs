@@ -17,7 +17,7 @@ internal static class SubscriptionPeekCommand
         var subscription = SubscriptionArgument.Existing(host);
         var state = Options.Choice(
             "--state", "Those that workers get next, are not due yet, are with a worker, come again, or hold back their key", WorkState.Ready);
-        var limit = Options.Integer("--limit", $"Stop after so many records; {LimitDefault} when left out", 1);
+        var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "peek",
             "Print records of a subscription, and leave them as they are",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -13,22 +14,23 @@ internal static class TopicDeleteCommand
     {
         var topic = TopicArgument.Existing(host);
         var yes = Confirmation.Option();
+        var ifExists = Existence.IfExists("topic");
         var command = new CliCommand(
             "delete",
             "Delete a topic and all of its records",
-            new("Asks first", "clusterlog topic delete orders"),
-            new("In a script", "clusterlog topic delete orders --yes"))
+            new("Ask for confirmation", "clusterlog topic delete orders"),
+            new("In a script", "clusterlog topic delete orders --yes --if-exists"))
         {
-            topic, yes,
+            topic, yes, ifExists,
         };
         command.Aliases.Add("rm");
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(topic), parse.GetValue(yes), cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(topic), parse.GetValue(yes), parse.GetValue(ifExists), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, bool confirmed, CancellationToken cancellationToken)
+        CommandContext context, string name, bool confirmed, bool ifExists, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
             context, confirmed, $"Deleting topic '{name}'", $"Delete topic '{name}' and all of its records", "Nothing was deleted.", cancellationToken))
@@ -37,10 +39,11 @@ internal static class TopicDeleteCommand
         }
 
         await using var cluster = context.Connect();
-        await cluster.DeleteTopicAsync(name, cancellationToken);
+        var existed = await Existence.TryAsync(
+            () => cluster.DeleteTopicAsync(name, cancellationToken), ErrorCode.UnknownTopic, ifExists);
         var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(new TopicDeletedJson(name))
-            : $"Deleted topic {name}.\n";
+            ? CliJson.Write(new TopicDeletedJson(existed ? name : null))
+            : existed ? $"Deleted topic {name}.\n" : $"Topic {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

@@ -46,4 +46,4 @@ internal sealed record ListedBrokerJson(
 internal sealed record BrokerAddJson(int FreeId, string ClusterName, IReadOnlyList<string> Join);
 
 /// <summary>What `broker remove` writes.</summary>
-internal sealed record BrokerRemovedJson(int Removed);
+internal sealed record BrokerRemovedJson(int? Removed);

@@ -104,4 +104,4 @@ internal sealed record ConsumerGroupPartitionJson(
 }
 
 /// <summary>What `group delete` writes.</summary>
-internal sealed record ConsumerGroupDeletedJson(string Deleted);
+internal sealed record ConsumerGroupDeletedJson(string? Deleted);

@@ -23,7 +23,10 @@ internal static class HelpText
         if ((command as CliCommand)?.Details is { } details)
         {
             text.Append('\n');
-            AppendWrapped(text, details, string.Empty, width);
+            foreach (var paragraph in details.Split('\n'))
+            {
+                AppendWrapped(text, paragraph, string.Empty, width, paragraph.StartsWith('-') ? "  " : null);
+            }
         }
 
         text.Append('\n').Append(palette.Paint(Tone.Strong, "Usage:"))
@@ -99,8 +102,10 @@ internal static class HelpText
         var column = Math.Min(all.Max(row => row.Name.Length), FirstColumnMax) + GapColumns;
         foreach (var (name, description) in all)
         {
-            var first = "  " + name.PadRight(column);
-            AppendWrapped(text, description, first, width, new string(' ', column + 2));
+            var indent = new string(' ', column + 2);
+            var fits = name.Length <= FirstColumnMax;
+            text.Append(fits ? string.Empty : $"  {name}\n");
+            AppendWrapped(text, description, fits ? "  " + name.PadRight(column) : indent, width, indent);
         }
     }
 

@@ -1,20 +1,15 @@
-using System.Text.Json.Serialization;
-
 namespace ClusterLog.Cli.Output;
 
 /// <summary>How far a group is in a partition, as `group export` writes it and `group import` reads it.</summary>
 internal sealed record OffsetLineJson
 {
     /// <summary>The topic's name.</summary>
-    [JsonRequired]
     public string Topic { get; init; } = string.Empty;
 
     /// <summary>The partition's number.</summary>
-    [JsonRequired]
     public int Partition { get; init; }
 
     /// <summary>The first offset that is not processed.</summary>
-    [JsonRequired]
     public long Offset { get; init; }
 
     /// <summary>

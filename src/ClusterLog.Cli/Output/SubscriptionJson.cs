@@ -101,4 +101,4 @@ internal sealed record SubscriptionListJson(IReadOnlyList<SubscriptionJson> Subs
 internal sealed record SubscriptionAlteredJson(string Name, IReadOnlyDictionary<string, string> Config);
 
 /// <summary>What `subscription delete` writes.</summary>
-internal sealed record SubscriptionDeletedJson(string Deleted);
+internal sealed record SubscriptionDeletedJson(string? Deleted);

@@ -52,4 +52,4 @@ internal sealed record TopicAlteredJson(string Name, IReadOnlyDictionary<string,
 internal sealed record TopicResizedJson(string Name, int? Partitions, int? Replicas);
 
 /// <summary>What `topic delete` writes.</summary>
-internal sealed record TopicDeletedJson(string Deleted);
+internal sealed record TopicDeletedJson(string? Deleted);

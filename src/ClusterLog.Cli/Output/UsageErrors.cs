@@ -30,7 +30,8 @@ internal static class UsageErrors
         return string.Join(' ', words) + " --help";
     }
 
-    private static string Unmatched(Command command, string word)
+    /// <summary>The error for an unknown word, with the nearest known one.</summary>
+    public static string Unmatched(Command command, string word)
     {
         var candidates = word.StartsWith('-')
             ? OptionsOf(command)
@@ -47,7 +48,8 @@ internal static class UsageErrors
         return $"'{word}' is not {kind} here." + (nearest is null ? string.Empty : $" Did you mean '{nearest}'?");
     }
 
-    private static IEnumerable<Option> OptionsOf(Command command)
+    /// <summary>The options of a command, including inherited ones.</summary>
+    public static IEnumerable<Option> OptionsOf(Command command)
     {
         var inherited = command.Parents.OfType<Command>().SelectMany(OptionsOf).Where(option => option.Recursive);
         return command.Options.Concat(inherited);

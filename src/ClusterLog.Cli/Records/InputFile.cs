@@ -1,4 +1,5 @@
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Records;
 
@@ -26,6 +27,12 @@ internal sealed class InputFile : IDisposable
         if (path is null or "-")
         {
             return new InputFile(console.Input, null, owned: false);
+        }
+
+        path = HomePath.Expand(path);
+        if (Directory.Exists(path))
+        {
+            throw new IOException($"'{path}' is a directory, not a file.");
         }
 
         var stream = new FileStream(

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace ClusterLog.Cli.Records;
 
 /// <summary>
@@ -22,7 +24,7 @@ internal sealed class LineReader
     private int _start;
     private int _scanned;
     private int _end;
-    private bool _ended;
+    private bool _isAfterReturn;
 
     /// <summary>Reads from the stream, which stays the caller's.</summary>
     /// <param name="source">Read in large pieces; needs no buffer of its own.</param>
@@ -41,13 +43,38 @@ internal sealed class LineReader
     /// <summary>Lines given out so far.</summary>
     public long Lines { get; private set; }
 
+    /// <summary>Whether CR and CRLF end a line too.</summary>
+    public bool SplitsAtReturn { get; init; }
+
+    /// <summary>Whether the source has no more bytes than those that are buffered.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>The unread bytes in memory, for a caller whose items span lines.</summary>
+    public ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_start, _end - _start);
+
+    /// <summary>Consumes buffered bytes and counts the lines that end in them.</summary>
+    public void Skip(int count)
+    {
+        Lines += Buffered[..count].Count((byte)'\n');
+        _scanned = _start += count;
+    }
+
     /// <summary>The next line that is already in memory. It is valid until the next <see cref="FillAsync"/>.</summary>
     /// <returns>False when more must be read first.</returns>
     public bool TryReadLine(out ReadOnlyMemory<byte> line)
     {
-        var newline = _buffer.AsSpan(_scanned, _end - _scanned).IndexOf((byte)'\n');
+        if (_isAfterReturn && _start < _end)
+        {
+            // The LF of a CRLF may arrive in a later read than its CR.
+            _scanned = _start += _buffer[_start] == '\n' ? 1 : 0;
+            _isAfterReturn = false;
+        }
+
+        var unscanned = _buffer.AsSpan(_scanned, _end - _scanned);
+        var newline = SplitsAtReturn ? unscanned.IndexOfAny((byte)'\n', (byte)'\r') : unscanned.IndexOf((byte)'\n');
         if (newline >= 0)
         {
+            _isAfterReturn = unscanned[newline] == '\r';
             line = _buffer.AsMemory(_start, _scanned + newline - _start);
             _start = _scanned = _scanned + newline + 1;
             Lines++;
@@ -55,7 +82,7 @@ internal sealed class LineReader
         }
 
         _scanned = _end;
-        if (_ended && _start < _end)
+        if (HasEnded && _start < _end)
         {
             line = _buffer.AsMemory(_start, _end - _start);
             _start = _end;
@@ -74,18 +101,28 @@ internal sealed class LineReader
     /// <returns>False when the source has ended and every line has been given out.</returns>
     public async ValueTask<bool> FillAsync(CancellationToken cancellationToken)
     {
-        if (_ended)
+        if (HasEnded)
         {
             return _start < _end;
         }
 
         MakeRoom();
-        var pending = _source.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
-        var count = pending.IsCompleted ? await pending : await pending.AsTask().WaitAsync(cancellationToken);
+        int count;
+        try
+        {
+            var pending = _source.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
+            count = pending.IsCompleted ? await pending : await pending.AsTask().WaitAsync(cancellationToken);
+        }
+        catch (DecoderFallbackException error)
+        {
+            throw new InvalidDataException(
+                $"The input starts as UTF-16 or UTF-32, but is invalid or truncated at or after line {Lines + 1}.", error);
+        }
+
         BytesRead += count;
         _end += count;
-        _ended = count == 0;
-        return !_ended || _start < _end;
+        HasEnded = count == 0;
+        return !HasEnded || _start < _end;
     }
 
     private void MakeRoom()

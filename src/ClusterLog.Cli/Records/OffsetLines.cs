@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -46,59 +45,52 @@ internal static class OffsetLines
         Stream source, bool byTime, CancellationToken cancellationToken)
     {
         var positions = new Dictionary<TopicPartition, GroupPosition>();
-        var lines = new LineReader(source);
-        do
+        var objects = new JsonObjectReader(new LineReader(await InputEncoding.ToUtf8Async(source, isText: true, cancellationToken)));
+        try
         {
-            while (lines.TryReadLine(out var line))
+            while (await objects.FillAsync(cancellationToken))
             {
-                if (line.Span.Trim(" \t\r"u8).IsEmpty)
+                while (objects.Read() is { } next)
                 {
-                    continue;
-                }
-
-                var position = Read(line.Span, lines.Lines, byTime);
-                if (!positions.TryAdd(position.Partition, position))
-                {
-                    throw Wrong(lines.Lines, $"{position.Partition} has an offset already");
+                    using var document = next;
+                    var position = Read(document.RootElement, byTime);
+                    if (!positions.TryAdd(position.Partition, position))
+                    {
+                        throw new FormatException($"{position.Partition} has an offset already");
+                    }
                 }
             }
         }
-        while (await lines.FillAsync(cancellationToken));
+        catch (FormatException error)
+        {
+            throw new InvalidDataException($"Line {objects.Line}: {error.Message.TrimEnd('.')}. No offsets were changed.", error);
+        }
+
         return positions.Count > 0
             ? positions.Values
             : throw new InvalidDataException("There are no offsets to set: the input is empty.");
     }
 
-    private static GroupPosition Read(ReadOnlySpan<byte> line, long number, bool byTime)
+    private static GroupPosition Read(JsonElement json, bool byTime)
     {
-        OffsetLineJson? read;
-        try
+        var topic = json.Text("topic") ?? throw JsonFields.Missing("topic");
+        if (!TopicName.IsValid(topic))
         {
-            read = JsonSerializer.Deserialize(line, CliJson.Default.OffsetLineJson);
-        }
-        catch (JsonException error)
-        {
-            throw Wrong(number, error.Message);
+            throw new FormatException($"'{JsonFields.Shorten(topic)}' is not the name of a topic");
         }
 
-        return read switch
-        {
-            null => throw Wrong(number, "it is null"),
-            _ when !TopicName.IsValid(read.Topic) => throw Wrong(number, $"'{read.Topic}' is not the name of a topic"),
-            { Partition: < 0 } or { Offset: < 0 } => throw Wrong(number, "partition and offset are 0 or higher"),
-            _ => new GroupPosition(
-                new TopicPartition(read.Topic, read.Partition),
-                byTime ? ToTime(read, number) : StartPosition.AtOffset(read.Offset),
-                read.Metadata ?? string.Empty),
-        };
+        var partition = new TopicPartition(topic, (int?)json.Integer("partition", int.MaxValue) ?? throw JsonFields.Missing("partition"));
+        var position = byTime
+            ? ReadTime(json, partition)
+            : StartPosition.AtOffset(json.Integer("offset", long.MaxValue) ?? throw JsonFields.Missing("offset"));
+        return new GroupPosition(partition, position, json.Text("metadata") ?? string.Empty);
     }
 
-    private static StartPosition ToTime(OffsetLineJson line, long number) =>
-        line.Time is { } time && StartPositionParser.TryParse(time, DateTimeOffset.UnixEpoch, out var position)
-            ? position
-            : throw Wrong(number, $"{line.Topic}/{line.Partition} has no time, so it can be set by its offset only");
-
-    private static InvalidDataException Wrong(long number, string reason) => new(string.Create(
-        CultureInfo.InvariantCulture,
-        $"Line {number} is no offset as `{CommandLine.ProgramName} group export` writes it: {reason}"));
+    private static StartPosition ReadTime(JsonElement json, TopicPartition partition) => json.Text("time")?.ToLowerInvariant() switch
+    {
+        null => throw new FormatException($"{partition} has no time, so it can be set by its offset only"),
+        Latest => StartPosition.Latest,
+        "earliest" => StartPosition.Earliest,
+        _ => StartPosition.AtTimestamp(json.Time("time")!.Value),
+    };
 }

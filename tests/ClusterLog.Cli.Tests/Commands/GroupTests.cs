@@ -234,7 +234,7 @@ public sealed class GroupTests
 
         using var partly = new CommandRunner { Cluster = export.Cluster, Input = Text(export.Output) };
         Assert.Equal(ExitCode.Failed, await partly.RunAsync("group", "import", "copy", "--by-time"));
-        Assert.Contains("Line 4 is no offset", partly.Error, StringComparison.Ordinal);
+        Assert.Contains("Line 4: ", partly.Error, StringComparison.Ordinal);
         Assert.Contains("payments/0 has no time", partly.Error, StringComparison.Ordinal);
 
         var orders = string.Join('\n', export.Output.Split('\n').Take(2));
@@ -247,11 +247,11 @@ public sealed class GroupTests
 
     [Theory]
     [InlineData("", "There are no offsets to set: the input is empty.")]
-    [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":1}\nhello", "Line 2 is no offset as `clusterlog group export` writes it")]
-    [InlineData("{\"topic\":\"a\",\"partition\":0}", "Line 1 is no offset")]
+    [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":1}\nhello", "Line 2: expected a JSON object")]
+    [InlineData("{\"topic\":\"a\",\"partition\":0}", "Line 1: the field 'offset' is missing")]
     [InlineData("{\"topic\":\"a/b\",\"partition\":0,\"offset\":1}", "'a/b' is not the name of a topic")]
-    [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":-1}", "partition and offset are 0 or higher")]
-    [InlineData("null", "Line 1 is no offset")]
+    [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":-1}", "the field 'offset' must be a whole number, 0 or more; found -1")]
+    [InlineData("null", "Line 1: expected a JSON object")]
     [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":1}\n{\"topic\":\"a\",\"partition\":0,\"offset\":2}", "a/0 has an offset already")]
     public async Task Import_OfSomethingElse_FailsAndNamesTheLine(string input, string expected)
     {

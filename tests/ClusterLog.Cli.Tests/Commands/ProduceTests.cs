@@ -20,7 +20,7 @@ public sealed class ProduceTests
             "Acknowledged (acks all) after p50 2.00 ms, p99 4.00 ms, max 4.00 ms; 1 retry",
             runner.Output,
             StringComparison.Ordinal);
-        Assert.Empty(runner.Error);
+        Assert.Matches(@"^warning: Line 1 has a carriage return.*--format text.*\n$", runner.Error);
     }
 
     [Fact]

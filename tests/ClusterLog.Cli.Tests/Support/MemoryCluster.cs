@@ -41,8 +41,9 @@ internal sealed partial class MemoryCluster : ICluster
             throw new ClusterLogException(ErrorCode.BrokerNotEmpty, $"Broker {broker} cannot be removed while it holds 1 replica: a/0.");
         }
 
-        Brokers.RemoveAll(known => known.Id.Value == broker);
-        return Task.CompletedTask;
+        return Brokers.RemoveAll(known => known.Id.Value == broker) > 0
+            ? Task.CompletedTask
+            : throw new ClusterLogException(ErrorCode.UnknownBroker, $"Broker {broker} is not in the cluster.");
     }
 
     /// <summary>Decides which record's delivery fails, by its number from 0 over all producers.</summary>
@@ -231,9 +232,9 @@ internal sealed partial class MemoryCluster : ICluster
 
             var list = lists[partition.Partition];
             var offset = new Offset(list.Count);
-            var time = DateTimeOffset.UnixEpoch + TimeSpan.FromSeconds(number);
+            var time = record.Timestamp ?? DateTimeOffset.UnixEpoch + TimeSpan.FromSeconds(number);
             // The caller may reuse its bytes after the call: what is kept must be a copy.
-            list.Add(new ConsumedRecord(partition, offset, time, Copy(record.Key), Copy(record.Value), [])
+            list.Add(new ConsumedRecord(partition, offset, time, Copy(record.Key), Copy(record.Value), record.Headers ?? [])
             {
                 Priority = record.Priority,
                 DeliverAt = record.DeliverAfter is { } delay ? time + delay : record.DeliverAt,

@@ -6,7 +6,7 @@ namespace ClusterLog.Cli.Tests.Support;
 internal sealed class SilentStream(string first) : Stream
 {
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool _given;
+    private ReadOnlyMemory<byte> _unread = System.Text.Encoding.UTF8.GetBytes(first);
 
     /// <summary>Completes when somebody waits for more.</summary>
     public Task Asked => _asked.Task;
@@ -23,10 +23,12 @@ internal sealed class SilentStream(string first) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (!_given)
+        if (!_unread.IsEmpty)
         {
-            _given = true;
-            return System.Text.Encoding.UTF8.GetBytes(first, buffer.Span);
+            var count = Math.Min(buffer.Length, _unread.Length);
+            _unread[..count].CopyTo(buffer);
+            _unread = _unread[count..];
+            return count;
         }
 
         _asked.TrySetResult();
