@@ -134,14 +134,17 @@ public sealed partial class Producer
 
     private async Task<TopicProducer> AddTopicAsync(string name, CancellationToken cancellationToken)
     {
-        var found = await _access.Metadata.GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
+        var found = await _access.Metadata.GetCurrentTopicAsync(name, cancellationToken).ConfigureAwait(false);
         var count = found.Partitions.Count;
         var sticky = new StickyPartition(name, _access.Backoff.Choose(count), _access.Metadata, _access.Time);
         var topic = new TopicProducer(
-            name, count, sticky, _access.Metadata, Options.Partitioner, (partition, onBatchClosed) =>
+            found, _identities, sticky, _access.Metadata, Options.Partitioner, (partition, binding, onBatchClosed) =>
             {
                 var sender = new PartitionSender(
-                    _access, Options, _counters, _unheard, _identities, _budget, _loop, partition, onBatchClosed);
+                    _access, Options, _counters, _unheard, _identities, _budget, _loop, partition, onBatchClosed)
+                {
+                    Topic = binding,
+                };
                 _loop.Add(sender);
                 return sender;
             });

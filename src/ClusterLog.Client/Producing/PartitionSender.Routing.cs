@@ -20,8 +20,25 @@ internal sealed partial class PartitionSender
     private ClusterLogException? _lastError;
     private long _pausedUntil;
     private int _failures;
+    private ClusterSnapshot? _observed;
+    private Guid? _topicId;
 
-    private PartitionLeader? Leader => _route.LeaderIn(_access.Metadata.Current);
+    private PartitionLeader? Leader => TopicId is null ? null : _route.LeaderIn(_observed!);
+
+    /// <summary>Null once the topic has been replaced.</summary>
+    private Guid? TopicId
+    {
+        get
+        {
+            var snapshot = _access.Metadata.Current;
+            if (snapshot != _observed)
+            {
+                (_observed, _topicId) = (snapshot, Topic.Observe(snapshot));
+            }
+
+            return _topicId;
+        }
+    }
 
     /// <summary>Whether it waits for a leader that can be reached, so that news of another may end that.</summary>
     public bool AwaitsLeader(long now) => now < _pausedUntil || _connecting is not null;
@@ -182,4 +199,11 @@ internal sealed partial class PartitionSender
 
     private ClusterLogException NoLeader() =>
         new(ErrorCode.LeaderNotAvailable, $"Partition {_partition} has no leader that is known.");
+
+    private ClusterLogException TopicRecreated(bool wasSent) => new(
+        ErrorCode.TopicRecreated,
+        $"Records for {_partition} were not delivered: the topic was deleted and created again. Later records go to the new topic.")
+    {
+        IsOutcomeUnknown = wasSent,
+    };
 }

@@ -75,6 +75,9 @@ internal sealed partial class PartitionSender
     /// <summary>Where the partition's records are collected.</summary>
     public BatchAccumulator Accumulator { get; }
 
+    /// <summary>The topic that it sends to.</summary>
+    public required TopicBinding Topic { private get; init; }
+
     /// <summary>When the loop is to call <see cref="Advance"/> again; kept by the loop.</summary>
     public long ScheduledAt { get; set; } = long.MaxValue;
 
@@ -95,6 +98,12 @@ internal sealed partial class PartitionSender
         while (_returned.TryDequeue(out var exchange))
         {
             Settle(exchange, now);
+        }
+
+        if (TopicId is null)
+        {
+            FailAll(TopicRecreated);
+            return long.MaxValue;
         }
 
         if (_isRecovering)
@@ -213,6 +222,7 @@ internal sealed partial class PartitionSender
             new ReadOnlySequence<byte>(batch.Bytes))
         {
             Backlog = _options.ReportBacklog,
+            TopicId = _topicId!.Value,
         };
         connection.Send(exchange, isAlone);
     }

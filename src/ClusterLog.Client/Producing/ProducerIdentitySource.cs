@@ -9,6 +9,7 @@ internal sealed class ProducerIdentitySource
     private readonly ClusterAccess _access;
     private readonly string _name;
     private Task<ProducerIdentity>? _current;
+    private bool _isRetired;
 
     public ProducerIdentitySource(ClusterAccess access, string name)
     {
@@ -22,13 +23,23 @@ internal sealed class ProducerIdentitySource
         lock (_gate)
         {
             var isUsable = _current is { IsCompleted: false }
-                || (_current is { IsCompletedSuccessfully: true } && !_current.Result.Equals(spent));
+                || (_current is { IsCompletedSuccessfully: true } && !_isRetired && !_current.Result.Equals(spent));
+            _isRetired = false;
             if (!isUsable)
             {
                 _current = AskAsync();
             }
 
             return _current!;
+        }
+    }
+
+    /// <summary>Ensures that senders that start from now on get an identity under which nothing was sent yet.</summary>
+    public void Retire()
+    {
+        lock (_gate)
+        {
+            _isRetired = true;
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class StickyPartition(string topic, int first, MetadataCache met
     /// <param name="partitionCount">How many partitions records can be sent to.</param>
     public void OnBatchClosed(int closed, bool isDue, int partitionCount)
     {
-        if (Partition != closed || (isDue && time.GetElapsedTime(Volatile.Read(ref _since)) < TurnMin))
+        if (Partition != closed || closed >= partitionCount || (isDue && time.GetElapsedTime(Volatile.Read(ref _since)) < TurnMin))
         {
             return;
         }
@@ -45,5 +45,12 @@ internal sealed class StickyPartition(string topic, int first, MetadataCache met
 
         Volatile.Write(ref _since, time.GetTimestamp());
         Interlocked.CompareExchange(ref _partition, next, closed);
+    }
+
+    /// <summary>Moves to partition 0 and returns it, for a topic that was created again with fewer partitions.</summary>
+    public int Restart()
+    {
+        Volatile.Write(ref _partition, 0);
+        return 0;
     }
 }

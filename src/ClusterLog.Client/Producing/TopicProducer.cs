@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Producing;
 
@@ -11,35 +12,41 @@ internal sealed class TopicProducer
     private readonly MetadataCache _metadata;
     private readonly Partitioner? _partitioner;
     private readonly StickyPartition _sticky;
-    private readonly Func<TopicPartition, BatchClosed, PartitionSender> _makeSender;
+    private readonly Func<TopicPartition, TopicBinding, BatchClosed, PartitionSender> _makeSender;
+    private readonly ProducerIdentitySource _identities;
+    private TopicBinding _binding;
     private volatile PartitionSender[] _senders = [];
+    private volatile PartitionSender[] _allSenders = [];
     private volatile ClusterSnapshot? _seen;
 
-    /// <param name="name">The topic.</param>
-    /// <param name="partitionCount">How many partitions it has at least.</param>
+    /// <param name="topic">The topic.</param>
+    /// <param name="identities">The source of the producer's ids.</param>
     /// <param name="sticky">Where records without a key go.</param>
     /// <param name="metadata">Tells which partitions there are.</param>
     /// <param name="partitioner">The caller's choice of partitions, or null.</param>
     /// <param name="makeSender">Makes a partition's sender, which is told what to call when a batch is closed.</param>
     public TopicProducer(
-        string name,
-        int partitionCount,
+        MetadataTopic topic,
+        ProducerIdentitySource identities,
         StickyPartition sticky,
         MetadataCache metadata,
         Partitioner? partitioner,
-        Func<TopicPartition, BatchClosed, PartitionSender> makeSender)
+        Func<TopicPartition, TopicBinding, BatchClosed, PartitionSender> makeSender)
     {
-        Name = name;
+        Name = topic.Name;
+        _binding = new TopicBinding(Name, topic.TopicId);
+        _identities = identities;
         _metadata = metadata;
         _partitioner = partitioner;
         _makeSender = makeSender;
         _sticky = sticky;
-        Grow(partitionCount);
+        Grow([], topic.Partitions.Count);
     }
 
     public string Name { get; }
 
-    public IReadOnlyList<PartitionSender> Senders => _senders;
+    /// <summary>Includes the senders of earlier topics of this name, whose failures a flush must wait for.</summary>
+    public IReadOnlyList<PartitionSender> Senders => _allSenders;
 
     /// <summary>
     /// The partition that the record names, or the partitioner, or that of its key's hash, or of its message id's, or, without any of
@@ -53,7 +60,7 @@ internal sealed class TopicProducer
         {
             { Key: { } key } => KeyHash.PartitionOf(key.Span, senders.Length),
             { MessageId: { } id } => KeyHash.PartitionOf(Encoding.UTF8.GetBytes(id), senders.Length),
-            _ => _sticky.Partition,
+            _ => _sticky.Partition is var sticky && sticky < senders.Length ? sticky : _sticky.Restart(),
         };
         return (uint)partition < (uint)senders.Length
             ? senders[partition].Accumulator
@@ -64,33 +71,36 @@ internal sealed class TopicProducer
 
     private void FollowMetadata()
     {
-        var snapshot = _metadata.Current;
-        if (!ReferenceEquals(snapshot, _seen))
+        if (ReferenceEquals(_metadata.Current, _seen))
         {
-            Grow(snapshot.FindTopic(Name)?.Partitions.Count ?? 0);
+            return;
+        }
+
+        lock (_gate)
+        {
+            var snapshot = _metadata.Current;
+            var count = snapshot.FindTopic(Name)?.Partitions.Count ?? 0;
+            if (_binding.Observe(snapshot) is null && count > 0)
+            {
+                // Sequences restart at 0, and the topic may know the current producer id: a restore brings earlier topics back.
+                _identities.Retire();
+                _binding = new TopicBinding(Name, snapshot.FindTopicId(Name));
+                Grow([], count);
+            }
+            else if (count > _senders.Length)
+            {
+                Grow(_senders, count);
+            }
+
             _seen = snapshot;
         }
     }
 
-    // Topics never get fewer partitions.
-    private void Grow(int partitionCount)
+    private void Grow(PartitionSender[] kept, int partitionCount)
     {
-        lock (_gate)
-        {
-            if (partitionCount <= _senders.Length)
-            {
-                return;
-            }
-
-            var senders = new PartitionSender[partitionCount];
-            _senders.CopyTo(senders, 0);
-            for (var i = _senders.Length; i < partitionCount; i++)
-            {
-                var partition = i;
-                senders[i] = _makeSender(new TopicPartition(Name, i), isDue => _sticky.OnBatchClosed(partition, isDue, _senders.Length));
-            }
-
-            _senders = senders;
-        }
+        PartitionSender[] added = [.. Enumerable.Range(kept.Length, partitionCount - kept.Length).Select(partition => _makeSender(
+            new TopicPartition(Name, partition), _binding, isDue => _sticky.OnBatchClosed(partition, isDue, _senders.Length)))];
+        _allSenders = [.. _allSenders, .. added];
+        _senders = [.. kept, .. added];
     }
 }
