@@ -21,7 +21,7 @@ internal static class GroupExportCommand
             group, file,
         };
         command.Details =
-            "A JSON object a line for each partition: topic, partition, offset (the first one that is not processed), time (that of "
+            "A JSON object a line for each partition: topic, topicId, partition, offset (the first one that is not processed), time (that of "
             + "the record there, or 'latest' where there is none yet) and metadata (the note that came with the offset). A file is "
             + "written once all is known.";
         command.SetAction((parse, cancellationToken) => RunAsync(

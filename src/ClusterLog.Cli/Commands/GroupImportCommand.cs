@@ -15,6 +15,10 @@ internal static class GroupImportCommand
         {
             Description = "Use each entry's time instead of its offset, for a copy of a topic with different offsets",
         };
+        var ignoreIds = new Option<bool>("--ignore-topic-ids")
+        {
+            Description = "Accept offsets exported from another topic, for a copy with the same offsets",
+        };
         var dryRun = GroupResetCommand.DryRun();
         var command = new CliCommand(
             "import",
@@ -23,7 +27,7 @@ internal static class GroupImportCommand
             new("Move a group to another cluster", "clusterlog group import billing --file billing.jsonl --by-time --bootstrap new:9400"),
             new("Check the file without changing anything", "clusterlog group import billing --file billing.jsonl --dry-run"))
         {
-            group, file, byTime, dryRun,
+            group, file, byTime, ignoreIds, dryRun,
         };
         command.Details =
             "Reads JSON objects with topic, partition and offset: one per line, pretty-printed or in an array, in UTF-8 or UTF-16.\n\n"
@@ -35,16 +39,22 @@ internal static class GroupImportCommand
             parse.GetRequiredValue(group),
             parse.GetValue(file),
             parse.GetValue(byTime),
+            parse.GetValue(ignoreIds),
             parse.GetValue(dryRun),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, string? file, bool byTime, bool dryRun, CancellationToken cancellationToken)
+        CommandContext context, string name, string? file, bool byTime, bool ignoreIds, bool dryRun, CancellationToken cancellationToken)
     {
         using var input = InputFile.Open(file, context.Console);
         var positions = await OffsetLines.ReadAsync(input.Stream, byTime, cancellationToken);
+        if (byTime || ignoreIds)
+        {
+            positions = [.. positions.Select(static position => position with { TopicId = Guid.Empty })];
+        }
+
         await using var cluster = context.Connect();
         var changes = await cluster.SetGroupOffsetsAsync(name, positions, dryRun, cancellationToken);
         return await GroupResetCommand.ShowAsync(context, name, changes, cancellationToken);

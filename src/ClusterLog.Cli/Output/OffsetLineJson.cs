@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterLog.Cli.Output;
 
 /// <summary>How far a group is in a partition, as `group export` writes it and `group import` reads it.</summary>
@@ -20,4 +22,8 @@ internal sealed record OffsetLineJson
 
     /// <summary>The note that came with the offset.</summary>
     public string? Metadata { get; init; }
+
+    /// <summary>The id of the topic that the offset belongs to; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Guid TopicId { get; init; }
 }

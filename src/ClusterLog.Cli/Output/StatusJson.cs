@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Output;
@@ -14,6 +15,10 @@ internal sealed record StatusJson(
     int GroupsLeftOut,
     IReadOnlyList<string> Unanswered)
 {
+    /// <summary>The cluster's unique id; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? UniqueId { get; init; }
+
     /// <summary>Takes over what the client told, with the verdict.</summary>
     public static StatusJson From(ClusterStatus status, ClusterHealth health, StatusSelection selection) => new(
         status.ClusterId,
@@ -24,7 +29,10 @@ internal sealed record StatusJson(
         [.. status.Brokers.Select(BrokerJson.From)],
         [.. selection.Groups.Select(group => GroupJson.From(group, health.Conditions[group.GroupId]))],
         selection.LeftOut,
-        [.. status.Unanswered.Take(StatusSelection.GroupsMax).Select(static partition => partition.ToString())]);
+        [.. status.Unanswered.Take(StatusSelection.GroupsMax).Select(static partition => partition.ToString())])
+    {
+        UniqueId = status.UniqueId,
+    };
 }
 
 /// <summary>The partitions, counted; times are null where there is none, or nobody tells.</summary>

@@ -20,6 +20,7 @@ internal static class StatusText
             .Append(health.IsHealthy
                 ? palette.Paint(Tone.Good, "healthy")
                 : palette.Paint(Tone.Bad, string.Join(", ", health.Problems)))
+            .Append(status.UniqueId is { } id ? $"\nId: {id}" : string.Empty)
             .Append("\n\n");
         AppendTotals(text, status.Totals);
         Brokers(status).AppendTo(text, palette);

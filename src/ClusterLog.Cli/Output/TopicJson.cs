@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Output;
@@ -10,6 +11,10 @@ internal sealed record TopicJson(
     IReadOnlyList<PartitionJson> Partitions,
     IReadOnlyDictionary<string, string> Config)
 {
+    /// <summary>The topic's unique id; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Guid Id { get; init; }
+
     /// <summary>Takes over what the client told.</summary>
     public static TopicJson From(TopicDescription topic) => new(
         topic.Name,
@@ -24,7 +29,10 @@ internal sealed record TopicJson(
                 partition.EarliestOffset?.Value,
                 partition.LatestOffset?.Value)),
         ],
-        new Dictionary<string, string>(topic.Config));
+        new Dictionary<string, string>(topic.Config))
+    {
+        Id = topic.Id,
+    };
 }
 
 /// <summary>A partition of a topic; the latest offset is that of the next record.</summary>

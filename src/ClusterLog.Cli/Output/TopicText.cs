@@ -31,6 +31,11 @@ internal static class TopicText
             text.Append(Settings(topic.Config)).Append('\n');
         }
 
+        if (topic.Id != Guid.Empty)
+        {
+            text.Append("Id: ").Append(topic.Id).Append('\n');
+        }
+
         text.Append('\n');
         var table = new TextTable(">PARTITION", "LEADER", ">TERM", "REPLICAS", ">EARLIEST", ">LATEST", ">RECORDS");
         foreach (var partition in topic.Partitions)

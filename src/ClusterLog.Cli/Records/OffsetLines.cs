@@ -30,6 +30,7 @@ internal static class OffsetLines
                         ? Latest
                         : partition.OldestTimestamp?.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture),
                     Metadata = partition.Metadata,
+                    TopicId = partition.TopicId,
                 }));
             }
         }
@@ -83,8 +84,13 @@ internal static class OffsetLines
         var position = byTime
             ? ReadTime(json, partition)
             : StartPosition.AtOffset(json.Integer("offset", long.MaxValue) ?? throw JsonFields.Missing("offset"));
-        return new GroupPosition(partition, position, json.Text("metadata") ?? string.Empty);
+        return new GroupPosition(partition, position, json.Text("metadata") ?? string.Empty) { TopicId = ReadTopicId(json) };
     }
+
+    private static Guid ReadTopicId(JsonElement json) =>
+        json.Text("topicId") is not { Length: > 0 } text ? Guid.Empty
+        : Guid.TryParse(text, out var id) ? id
+        : throw new FormatException($"topicId '{JsonFields.Shorten(text)}' is not a UUID");
 
     private static StartPosition ReadTime(JsonElement json, TopicPartition partition) => json.Text("time")?.ToLowerInvariant() switch
     {

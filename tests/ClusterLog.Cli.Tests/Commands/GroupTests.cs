@@ -226,6 +226,19 @@ public sealed class GroupTests
         }
     }
 
+    [Theory]
+    [InlineData("--dry-run", true)]
+    [InlineData("--by-time", false)]
+    [InlineData("--ignore-topic-ids", false)]
+    public async Task Import_WithATopicId_RequiresItUnlessTheTopicIsACopy(string option, bool isRequired)
+    {
+        var id = Guid.NewGuid();
+        var exported = Cli.Records.OffsetLines.Write(new("billing", default, 0, [], [Partitions[0] with { TopicId = id }]));
+        using var import = new CommandRunner { Cluster = NewCluster(), Input = Text(exported) };
+        Assert.Equal(0, await import.RunAsync("group", "import", "copy", option));
+        Assert.Equal(isRequired ? id : Guid.Empty, Assert.Single(import.Cluster.SetPositions).TopicId);
+    }
+
     [Fact]
     public async Task Import_ByTime_GoesByTheTimeOfTheNextRecord()
     {
