@@ -86,9 +86,7 @@ internal static class ConsumeCommand
             result.AddError("The members of a group share all partitions: --group does not go with --partition.");
         }
 
-        // GetValue would throw for an invalid position, which the option reports itself.
-        if (result.GetResult(from)?.Tokens is [var token] && StartPositionParser.TryParse(token.Value, DateTimeOffset.UnixEpoch, out var start)
-            && start != StartPosition.Earliest && start != StartPosition.Latest)
+        if (PositionOption.Peek(result, from) is { } start && start != StartPosition.Earliest && start != StartPosition.Latest)
         {
             result.AddError(
                 "With --group, --from is earliest or latest, and applies to partitions without a committed offset. "

@@ -16,7 +16,7 @@ internal static class GlobalOptions
     public static Option<string[]?> Bootstrap { get; } = new("--bootstrap", "-b")
     {
         Description =
-            $"Brokers to begin with, as a comma list; {BootstrapVariable}, else {DefaultBootstrap}, when left out",
+            $"Comma-separated broker addresses. Default: {BootstrapVariable}, else {DefaultBootstrap}",
         HelpName = "HOST:PORT,...",
         Recursive = true,
         Arity = ArgumentArity.ExactlyOne,
@@ -25,16 +25,16 @@ internal static class GlobalOptions
 
     /// <summary>For people or for programs.</summary>
     public static Option<OutputFormat> Output { get; } =
-        Options.Choice("--output", "How results are written", OutputFormat.Text, "-o");
+        Options.Choice("--output", "Output format", OutputFormat.Text, "-o");
 
     /// <summary>The bound on each request.</summary>
     public static Option<TimeSpan?> Timeout { get; } =
-        Options.Duration("--timeout", "How long a request may take, retries included; 30s when left out");
+        Options.Duration("--timeout", "Timeout of each request, including retries. Default: 30s");
 
     /// <summary>Log lines of the client library.</summary>
     public static Option<bool> Verbose { get; } = new("--verbose", "-v")
     {
-        Description = "Show on standard error what the client does, and stack traces of failures",
+        Description = "Print client logs and stack traces to standard error",
         Recursive = true,
     };
 

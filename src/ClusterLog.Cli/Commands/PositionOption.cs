@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
@@ -25,6 +26,12 @@ internal static class PositionOption
         option.CompletionSources.Add("earliest", "latest", "-5m", "-1h");
         return option;
     }
+
+    /// <summary>The option's value for a validator: null if it is invalid, where GetValue would throw.</summary>
+    public static StartPosition? Peek(CommandResult result, Option<StartPosition?> option) =>
+        result.GetResult(option)?.Tokens is [var token] && StartPositionParser.TryParse(token.Value, DateTimeOffset.UnixEpoch, out var position)
+            ? position
+            : null;
 
     /// <summary>The option's value if it is an offset; otherwise null.</summary>
     public static long? OffsetOf(ParseResult parse, Option<StartPosition?> option) =>

@@ -31,7 +31,7 @@ internal static class SubscriptionSeekCommand
             + "is, unless --skip-earlier is given. Workers may go on meanwhile: what they have of these records comes again.";
         command.Validators.Add(result =>
         {
-            if (result.GetValue(to) == StartPosition.Latest && !result.GetValue(skip))
+            if (PositionOption.Peek(result, to) == StartPosition.Latest && !result.GetValue(skip))
             {
                 result.AddError("--to latest needs --skip-earlier: behind the last record there is nothing to work on again.");
             }

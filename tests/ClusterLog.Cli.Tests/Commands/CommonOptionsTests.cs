@@ -29,7 +29,21 @@ public sealed class CommonOptionsTests
         Assert.All(command.Options, option => Assert.Contains("   " + option.Description, help, StringComparison.Ordinal));
     });
 
+    [Fact]
+    public void EveryOption_InvalidOrRepeatedValue_DoesNotCrashTheParser()
+    {
+        using var runner = new CommandRunner();
+        var line = runner.CommandLine;
+        Assert.All(Commands(), one => Assert.All(one.Command.Options, option =>
+        {
+            string[] start = [.. one.Path, .. one.Command.Arguments.Select(_ => "1"), option.Name];
+            Assert.Null(Record.Exception(() => line.Parse([.. start, "?"])));
+            Assert.Null(Record.Exception(() => line.Parse([.. start, "1", option.Name, "2"])));
+        }));
+    }
+
     [Theory]
+    [InlineData("bench consume -t T --from 9", 1, "past the end")]
     [InlineData("topic create -- --foo", 0, "Created topic --foo")]
     [InlineData("topic create -x", 2, "'-x' is not an option")]
     [InlineData("get T -Nx3", 1, "KeyNotFound")]

@@ -49,7 +49,8 @@ internal static class BenchConsumeCommand
                 parse.GetValue(duration) ?? Timeout.InfiniteTimeSpan,
                 parse.GetValue(connections) ?? 1,
                 parse.GetValue(svg),
-                parse.GetValue(warmUp) ?? TimeSpan.Zero);
+                parse.GetValue(warmUp) ?? TimeSpan.Zero,
+                PositionOption.OffsetOf(parse, from));
             return new BenchConsumeRun(new CommandContext(host, parse), request).RunAsync(cancellationToken);
         });
         return command;

@@ -9,5 +9,6 @@ namespace ClusterLog.Cli.Commands.Bench;
 /// <param name="Connections">How many consumers; those without a partition of their own are left out.</param>
 /// <param name="Svg">Where charts are written; null for nowhere.</param>
 /// <param name="WarmUp">How long the same is read before, again and again.</param>
+/// <param name="StartOffset">The start position if it is an offset, or null.</param>
 internal sealed record BenchConsumeRequest(
-    ConsumeOptions Options, long RecordsMax, TimeSpan DurationMax, int Connections, string? Svg, TimeSpan WarmUp);
+    ConsumeOptions Options, long RecordsMax, TimeSpan DurationMax, int Connections, string? Svg, TimeSpan WarmUp, long? StartOffset);

@@ -25,6 +25,7 @@ internal sealed class BenchConsumeRun
         try
         {
             var topic = await clusters[0].DescribeTopicAsync(_request.Options.Topic, cancellationToken);
+            await StartOffsetCheck.RequireAsync(clusters[0], topic.Name, null, _request.StartOffset, cancellationToken);
             var setup = await BenchSetup.ReadAsync(clusters[0], topic, cancellationToken);
             var consumers = Math.Min(_request.Connections, topic.Partitions.Count);
             clusters.AddRange(Enumerable.Range(1, consumers - 1).Select(_ => _context.Connect()));
