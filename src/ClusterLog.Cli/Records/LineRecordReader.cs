@@ -24,7 +24,7 @@ internal sealed class LineRecordReader(
     /// <inheritdoc/>
     public bool TryRead(out ProducerRecord record, out int bytes)
     {
-        if (!lines.TryReadLine(out var line))
+        if (!TryReadLine(out var line))
         {
             (record, bytes) = (default, 0);
             return false;
@@ -49,6 +49,20 @@ internal sealed class LineRecordReader(
 
     /// <inheritdoc/>
     public ValueTask<bool> FillAsync(CancellationToken cancellationToken) => lines.FillAsync(cancellationToken);
+
+    // In a text file of keys and values a blank line is no record, and a compacted topic would reject its whole batch.
+    private bool TryReadLine(out ReadOnlyMemory<byte> line)
+    {
+        while (lines.TryReadLine(out line))
+        {
+            if (format != InputFormat.Text || keys is null || !WithoutMark(line).Span.Trim(" \t"u8).IsEmpty)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     // Concatenated files have marks at the start of later lines too.
     private static ReadOnlyMemory<byte> WithoutMark(ReadOnlyMemory<byte> line) =>

@@ -16,6 +16,7 @@ public sealed class ProduceInputTests
     [InlineData("a\t1\nb\nc", @"--key-separator \t", "a=1 null=b null=c", "Line 2 has no key separator")]
     [InlineData("a\u001f1", @"--key-separator \x1f", "a=1", null)]
     [InlineData(@"a\1", @"--key-separator \", "a=1", null)]
+    [InlineData("a:1\r\r \rb:2\r\r", "--key-separator : --format text", "a=1 b=2", null)]
     [InlineData("a:1\n2", "--key-separator : -k @b", "a=1 @b=2", null)]
     [InlineData("a:\r\nb:2\r\n", "--key-separator : -Z", "a=null b=2", null)]
     [InlineData("\n", "--key a", "a=", null)]
