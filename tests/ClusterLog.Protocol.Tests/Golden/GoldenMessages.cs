@@ -11,6 +11,8 @@ internal static partial class GoldenMessages
     private const string Topic = "orders";
     private const string Group = "billing";
 
+    private static readonly Guid TopicId = new("00010203-0405-0607-0809-0a0b0c0d0e0f");
+
     public static IReadOnlyList<GoldenMessage> All { get; } =
     [
         new GoldenRequest<HandshakeRequest>("HandshakeRequest", 1, new("golden", "0.1.0")),
@@ -113,6 +115,33 @@ internal static partial class GoldenMessages
         new GoldenRequest<DeleteGroupRequest>("DeleteGroupRequest", 26, new(Group, 30000)),
         Response(ApiKey.DeleteGroup, 26, new DeleteGroupResponse()),
         .. Subscriptions(),
+        new GoldenRequest<HandshakeRequest>("HandshakeRequest.Ids", 1, new("golden", "0.1.0") { WantsIds = true }),
+        new GoldenRequest<DeleteTopicRequest>("DeleteTopicRequest.Ids", 1, new(Topic, 5) { TopicId = TopicId }),
+        new GoldenRequest<AlterTopicRequest>("AlterTopicRequest.Ids", 1, new(Topic, 5, []) { TopicId = TopicId }),
+        new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids", 1, new(Topic, 2, 3, 5) { TopicId = TopicId }),
+        new GoldenRequest<GetRequest>("GetRequest.Ids", 1, new(Topic, 3, new([107]), 5) { TopicId = TopicId }),
+        new GoldenRequest<SettleRequest>("SettleRequest.Ids", 1, new(Mails, Topic, 3, 5, []) { TopicId = TopicId }),
+        new GoldenRequest<ProduceRequest>("ProduceRequest.Backlog.Ids", 1, new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { TopicId = TopicId }),
+        new GoldenRequest<FetchRequest>("FetchRequest.Ids", 1, new(5, 1, 9, [new(Topic, 3, 7, 9) { TopicId = TopicId }])),
+        Response(
+            ApiKey.DescribeTopic,
+            1,
+            new DescribeTopicResponse(Topic, 1, []) { TopicId = TopicId },
+            "DescribeTopicResponse.Config.Ids"),
+        Response(
+            ApiKey.Receive,
+            1,
+            new ReceiveResponse(Topic, 3, 5, [], []) { TopicId = TopicId },
+            "ReceiveResponse.None.Ids"),
+        Response(
+            ApiKey.WatchMetadata,
+            1,
+            new WatchMetadataResponse(1, 2, true, new(Cluster, 3, 4, [], [new(Topic, ErrorCode.None, 1, []) { TopicId = TopicId }]))
+            {
+                ClusterUniqueId = 7,
+                UptimeMs = 8,
+            },
+            "WatchMetadataResponse.Ids"),
         new GoldenResponse<ErrorBody>(
             "ErrorBody",
             null,

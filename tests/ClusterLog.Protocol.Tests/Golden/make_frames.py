@@ -14,6 +14,7 @@ import msgpack
 import snappy
 import zstandard
 
+TOPIC_ID = bytes(range(16))
 TOPIC = "orders"
 MAX_U64 = 2**64 - 1
 
@@ -192,6 +193,17 @@ FRAMES = {
     "TraceRecordRequest": [35, 1, 36, "mails", TOPIC, 3, 41, 2**33],
     "TraceRecordResponse": [36, 0, [[2**33, 9, 1700000000000, 2**33, 1700000030000, 1, "me@10.0.0.7"],
                                     [2**33 + 1, 3, 1700000001000, 2**33, 1700000002000, 0, "no answer"]], 2**33 + 2],
+    "HandshakeRequest.Ids": [0, 1, 1, "golden", "0.1.0", True],
+    "DeleteTopicRequest.Ids": [3, 1, 1, TOPIC, 5, TOPIC_ID],
+    "AlterTopicRequest.Ids": [11, 1, 1, TOPIC, 5, {}, TOPIC_ID],
+    "ResizeTopicRequest.Ids": [18, 1, 1, TOPIC, 2, 3, 5, TOPIC_ID],
+    "GetRequest.Ids": [10, 1, 1, TOPIC, 3, b"k", 5, TOPIC_ID],
+    "SettleRequest.Ids": [32, 1, 1, "mails", TOPIC, 3, 5, [], TOPIC_ID],
+    "ProduceRequest.Backlog.Ids": [5, 1, 1, TOPIC, 3, 2, 5, ONE, False, TOPIC_ID],
+    "FetchRequest.Ids": [6, 1, 1, 5, 1, 9, [[TOPIC, 3, 7, 9, TOPIC_ID]]],
+    "DescribeTopicResponse.Config.Ids": [1, 0, TOPIC, 1, [], {}, TOPIC_ID],
+    "ReceiveResponse.None.Ids": [1, 0, TOPIC, 3, 5, [], [], TOPIC_ID],
+    "WatchMetadataResponse.Ids": [1, 0, 1, 2, True, ["cluster-1", 3, 4, [], [[TOPIC, 0, 1, [], 0, TOPIC_ID]]], 7, 8],
     "ErrorBody": [12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 50],
     "ErrorBody.Leader": [
         12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 0, [2, 7, "10.0.0.2", 9400]],
