@@ -28,6 +28,9 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     private readonly Backoff _backoff;
     private readonly BrokerAddress[] _bootstrap;
     private readonly MetadataWatch _watch;
+
+    // Topics that producers, consumers or workers may be running on. They stay watched while they are deleted.
+    private readonly HashSet<string> _used = [];
     private ImmutableHashSet<string> _topics = [];
     private volatile ClusterSnapshot _current = ClusterSnapshot.Empty;
     private Task<ClusterSnapshot>? _refresh;
@@ -125,6 +128,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         lock (_gate)
         {
             _topics = _topics.Add(topic);
+            _used.Add(topic);
         }
 
         _watch.Follow(topic);
@@ -154,7 +158,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
                     : (await RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false)).FindTopic(name);
                 if (topic is { Error: ErrorCode.None, Partitions.Count: > 0 })
                 {
-                    _watch.Follow(name);
+                    Watch(name);
                     return topic;
                 }
 
@@ -223,6 +227,11 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     {
         lock (_gate)
         {
+            if (_used.Contains(name))
+            {
+                return;
+            }
+
             _topics = _topics.Remove(name);
             _current = _current.Without(name);
             Restart();

@@ -149,7 +149,9 @@ public sealed class RecreatedTopicTests
 
         await client.Admin.DeleteTopicAsync("t", Cancel);
 
-        await FailsAsync(ErrorCode.UnknownTopic, working);
+        // A failed lookup on the same client must not end the watch that the worker relies on.
+        await FailsAsync(ErrorCode.UnknownTopic, client.GetAsync("t", "a"u8.ToArray(), Cancel));
+        await FailsAsync(ErrorCode.UnknownTopic, working.WaitAsync(TimeSpan.FromMinutes(1), Cancel));
     }
 
     [Fact]
