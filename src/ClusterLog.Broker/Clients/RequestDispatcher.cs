@@ -93,7 +93,7 @@ internal sealed partial class RequestDispatcher
         {
             request.Fail(
                 ErrorCode.TooManyConnections,
-                $"This broker takes at most {_services.Options.Limits.ConnectionsMax} connections.",
+                $"This broker takes at most {_services.Options.Limits.ConnectionsMax} connections, or as many as its open-file limit allows.",
                 retryAfterMs: 1000);
             return false;
         }

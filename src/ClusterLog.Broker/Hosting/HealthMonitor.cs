@@ -74,7 +74,10 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
 
     /// <inheritdoc/>
     public bool IsReady =>
-        IsLive && IsRegistered && !IsStopping && CatchUp.IsDone && IsSettled && Replicas.Failed == 0 && Repairing() == 0 && !_keys.IsDown;
+        IsLive && IsRegistered && !IsStopping && CatchUp.IsDone && IsSettled && Replicas.Failed == 0 && Repairing() == 0 && !IsKeyIndexDown;
+
+    // The index is in the first data directory. If that has failed, the broker stays ready to serve from the others.
+    private bool IsKeyIndexDown => _keys.IsDown && _storage.Engines[0].Failure is null;
 
     private bool IsSettled => _settling.IsSettled;
 
