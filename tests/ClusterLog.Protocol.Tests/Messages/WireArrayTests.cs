@@ -12,19 +12,20 @@ public class WireArrayTests
     [Fact]
     public void Read_OfEntriesWithMoreOrFewerFields_SkipsMoreAndRefusesFewer()
     {
+        var id = new Guid("00112233-4455-6677-8899-aabbccddeeff");
         Hold(new ApiVersionRange(ApiKey.Fetch, 1, 2));
         Hold(new MetadataBroker(1, "h", 2));
         Hold(new MetadataPartition(0, 1, 2, [3, 4]));
         Hold(new DescribedPartition(0, 1, 2, [3, 4], 5, 6));
-        Hold(new FetchPartition("t", 1, 2, 3));
+        HoldAppended(new FetchPartition("t", 1, 2, 3), plain => plain with { TopicId = id });
         Hold(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]));
-        Hold(new ListOffsetsPartition("t", 1, 2));
+        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id });
         Hold(new ListedOffset("t", 1, ErrorCode.None, 2, 3));
         Hold(new StatusFollower(1, true, false, 2, 3));
         Hold(new StatusHealth(false, ["r"], 2));
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
-            plain => plain with { CreatedAt = 4 });
+            plain => plain with { CreatedAt = 4, TopicId = id });
         HoldAppended(
             new StatusBroker(1, "h", 2, "p", "q", true),
             plain => plain with { Rack = "r", IsDraining = true });
