@@ -92,7 +92,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(partition);
         cancellationToken.ThrowIfCancellationRequested();
         var path = Path.Combine(_directory, string.Create(CultureInfo.InvariantCulture, $"{partition.Partition.Topic}-{partition.Partition.Partition}"));
-        if (new FileInfo(path + ".results") is { Exists: true, Length: > 0 } && !File.Exists(path + ".position"))
+        var hasResults = new FileInfo(path + ".results") is { Exists: true, Length: > 0 };
+        if (hasResults && !File.Exists(path + ".position"))
         {
             throw new InvalidDataException($"'{path}.position' is missing. Restore it, or move '{path}.results' away.");
         }
@@ -109,7 +110,7 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         ResultFile? file = null;
         try
         {
-            position.Recover();
+            position.Recover(hasResults && partition.CommittedOffset?.Value > 0);
             file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile) { TopicId = partition.TopicId };
             SyncDirectory();
             _files[partition.Partition] = file;

@@ -32,18 +32,19 @@ public sealed class ResultFileFailureTests : IDisposable
     [InlineData("t-0.position")]
     public async Task Flush_FsyncFailsOnce_KeepsFailingUntilReopened(string name)
     {
-        var calls = 0;
+        var (calls, isOpen) = (0, false);
         await using var files = new ResultFiles(_folder.FullName)
         {
             SyncFile = (_, path) =>
             {
-                if (path == PathOf(name) && ++calls == 1)
+                if (isOpen && path == PathOf(name) && ++calls == 1)
                 {
                     throw new IOException("EIO");
                 }
             },
         };
         await files.OpenAsync(Grant, Token);
+        isOpen = true;
         await Assert.ThrowsAsync<IOException>(() => WriteAsync(files, 0));
         await Assert.ThrowsAsync<IOException>(() => files.FlushAsync(Partition, new Offset(1), Token).AsTask());
         await files.CloseAsync(Partition);
@@ -57,11 +58,13 @@ public sealed class ResultFileFailureTests : IDisposable
     }
 
     [Theory]
-    [InlineData("t-0.results", false)]
-    [InlineData("t-0.results", true)]
-    [InlineData("t-0.position", false)]
-    [InlineData("t-0.position", true)]
-    public async Task Open_FileTruncatedOrMissing_FailsAndWorksOnceRestored(string name, bool isMissing)
+    [InlineData("t-0.results", 3)]
+    [InlineData("t-0.results", null)]
+    [InlineData("t-0.position", 0)]
+    [InlineData("t-0.position", 512 * 1024)]
+    [InlineData("t-0.position", (1024 * 1024) + 20)]
+    [InlineData("t-0.position", null)]
+    public async Task Open_FileTruncatedOrMissing_FailsAndWorksOnceRestored(string name, int? length)
     {
         await using var files = new ResultFiles(_folder.FullName);
         await files.OpenAsync(Grant, Token);
@@ -73,12 +76,13 @@ public sealed class ResultFileFailureTests : IDisposable
         await files.CloseAsync(Partition);
         var bytes = await File.ReadAllBytesAsync(PathOf(name), Token);
         File.Delete(PathOf(name));
-        if (!isMissing)
+        if (length is not null)
         {
-            await File.WriteAllBytesAsync(PathOf(name), bytes.AsMemory(0, bytes.Length / 2), Token);
+            await File.WriteAllBytesAsync(PathOf(name), bytes.AsMemory(0, length.Value), Token);
         }
 
-        var error = await Assert.ThrowsAsync<InvalidDataException>(() => files.OpenAsync(Grant, Token).AsTask());
+        var committed = Grant with { CommittedOffset = new Offset(3) };
+        var error = await Assert.ThrowsAsync<InvalidDataException>(() => files.OpenAsync(committed, Token).AsTask());
         Assert.Contains(name, error.Message, StringComparison.Ordinal);
 
         await File.WriteAllBytesAsync(PathOf(name), bytes, Token);

@@ -42,19 +42,20 @@ internal sealed class PositionFile : IDisposable
     }
 
     /// <summary>Rewrites the position that was read: after a crash or a failed fsync it may exist only in the page cache.</summary>
+    /// <param name="hasResults">Whether results exist that may have been committed, so that the file cannot be new.</param>
     /// <exception cref="InvalidDataException">The file was truncated, so a newer position may be missing.</exception>
-    public void Recover()
+    public void Recover(bool hasResults)
     {
         var length = RandomAccess.GetLength(_file);
-        if (length is > 0 and < PlaceBytes || (Current.Number > 0 && length < PlaceBytes + ResultPosition.HeaderBytes))
+
+        // A file gets its full length before any result is written. In earlier versions it ended with its second position.
+        if (length == 0 ? hasResults : length < 2 * PlaceBytes && Read(1) is null)
         {
             throw new InvalidDataException($"'{_path}' was truncated to {length} bytes. Restore it, or move it and its results away.");
         }
 
-        if (Current.Number > 0)
-        {
-            Write(Current);
-        }
+        RandomAccess.SetLength(_file, 2 * PlaceBytes);
+        Write(Current);
     }
 
     /// <summary>Writes a position; it lasts when this returns.</summary>
