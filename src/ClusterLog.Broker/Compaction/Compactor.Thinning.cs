@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
@@ -7,7 +8,7 @@ using ClusterLog.Storage.Compaction;
 
 namespace ClusterLog.Broker.Compaction;
 
-/// <content>Topics with <c>cleanup=acked</c>: gives back the space of records that are freed behind those that are not done.</content>
+/// <content>Gives back the space of deleted records where the log cannot be cut.</content>
 internal sealed partial class Compactor
 {
     private Dictionary<GroupId, LogThinner> _thinners = [];
@@ -16,7 +17,7 @@ internal sealed partial class Compactor
     {
         var known = _thinners;
         _thinners = [];
-        foreach (var partition in _metadata().ByGroup.Values.Where(partition => partition.Config.DeletesAcked && MayRewrite(partition)))
+        foreach (var partition in _metadata().ByGroup.Values.Where(partition => MayRewrite(partition) && !IsCompacted(partition)))
         {
             var group = partition.Group;
             if (_storage.CompactionOf(group, _pace) is { SealedOffset: > 0 } log
@@ -28,10 +29,20 @@ internal sealed partial class Compactor
         }
     }
 
-    private static Thinning? FindThinning(Shard shard, GroupId group) =>
-        shard.Find(group) is { IsStopped: false, Machine: Partition { Freed.IsEmpty: false } partition }
-            ? new Thinning(partition.Freed, partition.ThinnableTo)
-            : null;
+    private static Thinning? FindThinning(Shard shard, GroupId group)
+    {
+        if (shard.Find(group) is not { IsStopped: false, Machine: Partition partition } replica)
+        {
+            return null;
+        }
+
+        // A log is cut at a checkpoint. Without retention it keeps few, so a manual trim may leave most of it on disk.
+        var isUncut = !partition.Address.Config.HasRetention
+            && replica.Log.FirstOffset < partition.StartOffset
+            && replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
+        var deleted = isUncut ? partition.Freed.With([(0, partition.StartOffset)]) : partition.Freed;
+        return deleted.IsEmpty ? null : new Thinning(deleted, partition.ThinnableTo);
+    }
 
     private async Task ThinAsync(PartitionInfo partition, LogCompaction log, Thinning thinning, CancellationToken cancellationToken)
     {

@@ -45,8 +45,8 @@ internal sealed partial class MessageIdIndex
             return;
         }
 
-        // What retention has deleted is known no more.
-        _knownTo = Math.Max(_knownTo, _partition.FirstOffset);
+        // The log keeps the batches of deleted records while their ids count.
+        _knownTo = Math.Max(_knownTo, Replica.Log.FirstOffset);
         var (from, upTo, entries) = (_knownTo, Replica.Applied, new List<LogEntry>());
         if (IsWhole)
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Partitions;
@@ -27,8 +28,8 @@ internal sealed class DepthGate(Partition partition)
         var (topic, subscriptions) = (partition.Address.Config.Depth, partition.Address.ServedSubscriptions);
         _limited =
         [
-            .. subscriptions.Where(static known => known.Settings.Depth.Guards).Select(static known => new Limited(known.Settings.Depth, known)),
-            .. topic.Guards ? [new Limited(topic, null)] : Array.Empty<Limited>(),
+            .. subscriptions.Where(static known => known.Settings.Depth.Guards).Select(known => Limit(known.Settings.Depth, known)),
+            .. topic.Guards ? [Limit(topic, null)] : Array.Empty<Limited>(),
         ];
         if (subscriptions.Any(static known => known.Settings.Depth.Sheds))
         {
@@ -105,6 +106,9 @@ internal sealed class DepthGate(Partition partition)
 
     private static long WeightOf(ProduceWork work) => work.Batch.Length + OverheadBytes;
 
+    private Limited Limit(DepthLimits limits, SubscriptionInfo? subscription) =>
+        new(limits, subscription, limits.AgeMs == DepthLimits.Unlimited ? null : new AgeLimit(partition, subscription, limits.AgeMs));
+
     private bool TryHold(ProduceWork work)
     {
         if (!partition.Replica.Services.BytesHeld.TryTake(WeightOf(work)))
@@ -153,7 +157,7 @@ internal sealed class DepthGate(Partition partition)
     {
         foreach (var limited in _limited)
         {
-            if (IsFull(limited.Limits, WaitingOf(limited), unixNow))
+            if (IsFull(limited.Limits, limited.Age, WaitingOf(limited), unixNow))
             {
                 return limited;
             }
@@ -171,10 +175,10 @@ internal sealed class DepthGate(Partition partition)
             : new WaitingRecords(partition.Freed.CountKept(partition.StartOffset, end), partition.StartOffset);
     }
 
-    private bool IsFull(DepthLimits limits, WaitingRecords waiting, long unixNow) => waiting.Count > 0
+    private bool IsFull(DepthLimits limits, AgeLimit? age, WaitingRecords waiting, long unixNow) => waiting.Count > 0
         && ((limits.Records != DepthLimits.Unlimited && waiting.Count >= limits.Records)
             || (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) >= limits.Bytes)
-            || (limits.AgeMs != DepthLimits.Unlimited && partition.TimeAt(waiting.First) < unixNow - limits.AgeMs));
+            || (age is not null && age.IsExceeded(waiting.First, unixNow)));
 
     private long UnixNow => partition.UnixNow;
 
@@ -188,5 +192,6 @@ internal sealed class DepthGate(Partition partition)
 
     /// <param name="Limits">Which hold.</param>
     /// <param name="Subscription">Whose queue they are of; null for all that the partition holds.</param>
-    private sealed record Limited(DepthLimits Limits, SubscriptionInfo? Subscription);
+    /// <param name="Age">Checks the age limit; null without one.</param>
+    private sealed record Limited(DepthLimits Limits, SubscriptionInfo? Subscription, AgeLimit? Age);
 }

@@ -6,13 +6,13 @@ using ClusterLog.Storage.Payloads;
 namespace ClusterLog.Broker.Partitions;
 
 /// <summary>Reads committed entries of one partition, from an offset on: once, and without waiting for more.</summary>
-internal sealed class FetchWork(PartitionInfo address, long offset, int bytesMax) : IShardWork
+internal sealed class FetchWork(PartitionInfo address, long offset, int bytesMax, bool isForWork = false) : IShardWork
 {
     private readonly Promise<PartitionRead> _read = new();
 
     public Task<PartitionRead> Read => _read.Task;
 
-    private PartitionQuestion Question => new(address, offset, bytesMax);
+    private PartitionQuestion Question => new(address, offset, bytesMax) { IsForWork = isForWork };
 
     public void Run(Shard shard)
     {

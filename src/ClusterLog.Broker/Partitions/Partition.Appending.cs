@@ -43,6 +43,7 @@ internal sealed partial class Partition
         work.BaseOffset = Replica.Log.NextOffset;
         RecordBatchHeader.PatchBaseOffset(batch.Span, work.BaseOffset);
         RecordBatchHeader.PatchTerm(batch.Span, Replica.Term.Value);
+        Ages.OnAppending(work.BaseOffset, work.Header.MaxTimestamp);
         Replica.Propose(work, EntryKind.Data, recordCount, work.Header.MaxTimestamp, batch);
         if (!work.IsAnswered && !work.Header.Attributes.HasDeliveries)
         {

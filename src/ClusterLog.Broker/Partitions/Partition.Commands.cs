@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Partitions;
@@ -29,7 +30,15 @@ internal sealed partial class Partition
                 Queues.Table.Free(free.Ranges, Queues.Bounds);
                 break;
             case MessageIdClockCommand clock:
+                var idsFrom = MessageIdsFrom;
                 MessageIds.Apply(clock);
+                _isTrimDue |= idsFrom < StartOffset && MessageIdsFrom > idsFrom;
+                break;
+            case AppendTimeCommand mark:
+                Ages.Apply(mark);
+                break;
+            case ExpireCommand expire:
+                ApplyExpire(expire);
                 break;
             case DuplicatesCommand duplicates:
                 ApplyDuplicates(duplicates);

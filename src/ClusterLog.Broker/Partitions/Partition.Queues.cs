@@ -17,19 +17,24 @@ internal sealed partial class Partition
     /// <summary>Made when they are first needed: most partitions have none.</summary>
     public PartitionQueues Queues => _queues ??= new PartitionQueues(this);
 
-    /// <summary>The records behind the start that are deleted, since all subscriptions were done with them. Replicated.</summary>
+    /// <summary>The queues that exist, without creating <see cref="Queues"/>.</summary>
+    public IReadOnlyCollection<PartitionQueue> OpenQueues => _queues?.Table.Queues ?? [];
+
+    /// <summary>The records behind the start that are deleted: all subscriptions were done with them, or they expired. Replicated.</summary>
     public FreedOffsets Freed => _queues?.Table.Freed ?? FreedOffsets.None;
 
     /// <summary>
     /// Below this offset they may be taken out of the log. Not where message ids count still, which are read from there after a start.
     /// </summary>
-    public long ThinnableTo => _messageIds?.Span is { IsEmpty: false } ids ? Math.Min(ids.From, Freed.End) : Freed.End;
+    public long ThinnableTo => Math.Min(MessageIdsFrom, Math.Max(StartOffset, Freed.End));
 
     /// <summary>How many records have come in the last minute, while there were subscriptions.</summary>
     public long ProducedLastMinute => _arrivals?.LastMinute(UnixNow) ?? 0;
 
     /// <summary>The time of day, in Unix milliseconds.</summary>
     public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private long MessageIdsFrom => _messageIds?.Span is { IsEmpty: false } ids ? ids.From : long.MaxValue;
 
     private void CountArrivals(int records, long timestamp)
     {

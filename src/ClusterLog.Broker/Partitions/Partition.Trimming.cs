@@ -1,3 +1,6 @@
+using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -8,6 +11,18 @@ namespace ClusterLog.Broker.Partitions;
 /// <content>Where the partition begins: who asks for it, what the command does, and what it frees.</content>
 internal sealed partial class Partition
 {
+    /// <summary>
+    /// How far retention has come while <see cref="ScheduledWork"/> keeps <see cref="StartOffset"/> behind; else 0. Replicated.
+    /// </summary>
+    public long ExpiredTo { get; private set; }
+
+    /// <summary>The oldest offset that consumers can read.</summary>
+    public long FirstOffset => Math.Max(FirstWorkOffset, ExpiredTo);
+
+    public RecordAges Ages { get; }
+
+    public DelayIndex Delays { get; private set; }
+
     /// <summary>Judges a trim and proposes it.</summary>
     public void ProposeTrim(TrimWork work)
     {
@@ -49,16 +64,24 @@ internal sealed partial class Partition
     {
         if (StartOffset > 0)
         {
-            log.TrimToOffset(StartOffset);
+            // Message ids are read from the log after a restart, so their batches stay on disk as far as retention.bytes allows.
+            var config = Address.Config;
+            var idsFrom = config.DeduplicationMs == 0 ? StartOffset : MessageIdsFrom;
+            if (idsFrom < StartOffset && config.RetentionBytes != TopicConfig.Unlimited)
+            {
+                idsFrom = Math.Max(idsFrom, log.OffsetOfLastBytes(config.RetentionBytes));
+            }
+
+            log.TrimToOffset(Math.Min(StartOffset, idsFrom));
         }
     }
 
     private void Trim()
     {
         Replica.Trim();
-        if (Address.Config.HasRetention && StartOffset == HighWatermark && Replica.Log.FirstOffset < StartOffset)
+        if (StartOffset == HighWatermark && Replica.Log.FirstOffset < StartOffset)
         {
-            // Everything is too old, and perhaps nothing more will come: no later checkpoint would let it go.
+            // Everything is deleted, and perhaps nothing more will come: no later checkpoint would let it go.
             Replica.SaveCheckpoint();
         }
     }
@@ -71,6 +94,18 @@ internal sealed partial class Partition
             StartOffset = start;
             _isTrimDue = true;
             _queues?.OnTrimmed(start);
+            Ages.Times?.TrimTo(start);
+            ExpiredTo = ExpiredTo > start ? ExpiredTo : 0;
+        }
+    }
+
+    private void ApplyExpire(ExpireCommand expire)
+    {
+        var end = Math.Min(expire.End, HighWatermark);
+        if (end > StartOffset)
+        {
+            ExpiredTo = expire.Subscription == LogIndex.Zero ? Math.Max(ExpiredTo, end) : ExpiredTo;
+            Queues.Expire(expire.Subscription, OffsetRanges.Intersect(expire.Ranges, [(StartOffset, end)]));
         }
     }
 }

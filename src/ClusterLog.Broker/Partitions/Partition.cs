@@ -29,6 +29,7 @@ internal sealed partial class Partition : IPartitionMachine
         _durability = new PartitionDurability(this);
         _parked = new Parking<ProduceWork>(Produce);
         _gate = new DepthGate(this);
+        (Ages, Delays) = (new RecordAges(this), new DelayIndex(this));
     }
 
     /// <inheritdoc/>
@@ -48,6 +49,7 @@ internal sealed partial class Partition : IPartitionMachine
         _durability.LookSoon();
         _queues?.OnChanged();
         _gate.Configure();
+        Ages.Configure();
     }
 
     /// <inheritdoc/>
@@ -62,6 +64,7 @@ internal sealed partial class Partition : IPartitionMachine
             _messageIds?.Start();
             PublishHorizon();
             _gate.Configure();
+            Ages.Configure();
         }
     } = null!;
 
@@ -75,10 +78,10 @@ internal sealed partial class Partition : IPartitionMachine
     public long StartOffset { get; private set; }
 
     /// <summary>
-    /// The oldest offset that can be read. On a replica that began with another's snapshot the log itself may start
+    /// The oldest offset that workers can read. On a replica that began with another's snapshot the log itself may start
     /// later than what it has applied says, until it has applied the command that trimmed the other's log.
     /// </summary>
-    public long FirstOffset => Math.Max(StartOffset, Replica.Log.FirstOffset);
+    public long FirstWorkOffset => Math.Max(StartOffset, Replica.Log.FirstOffset);
 
     /// <summary>
     /// CRC32C over what identifies every applied batch (<see cref="CompactedBatch.WriteIdentity"/>), chained. Equal on all
@@ -176,7 +179,11 @@ internal sealed partial class Partition : IPartitionMachine
             _durability.Noted,
             _queues?.Table,
             DeliveriesFrom,
-            _messageIds?.Span));
+            _messageIds?.Span)
+        {
+            ExpiredTo = ExpiredTo,
+            AppendTimes = Ages.Times,
+        });
 
     /// <inheritdoc/>
     public void Restore(RaftSnapshot snapshot)
@@ -193,6 +200,7 @@ internal sealed partial class Partition : IPartitionMachine
         _durability.Restore(state.Durability);
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
+        (ExpiredTo, Ages.Times, Delays) = (state.ExpiredTo, state.AppendTimes, new DelayIndex(this));
         _deduplication = new Deduplication(_producers);
         PublishHorizon();
     }
@@ -223,6 +231,7 @@ internal sealed partial class Partition : IPartitionMachine
         // What was appended and not committed belongs to a term in which this replica led, if it did.
         _deduplication.Clear();
         _retention.OnLeaderChanged(leads);
+        Ages.OnLeaderChanged();
         _durability.LookSoon();
         WakeWaiters();
         _queues?.OnLeaderChanged();
@@ -232,6 +241,7 @@ internal sealed partial class Partition : IPartitionMachine
     /// <inheritdoc/>
     public void OnDue(long nowMilliseconds)
     {
+        Ages.OnDue(nowMilliseconds);
         _retention.OnDue(nowMilliseconds);
         _durability.OnDue(nowMilliseconds);
         _queues?.OnDue(nowMilliseconds);
@@ -259,6 +269,7 @@ internal sealed partial class Partition : IPartitionMachine
         SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
         Checksum = Crc32C.Append(Checksum, identity);
         _retention.Count(batch.Length);
+        Delays.OnApplied(entry, header);
         HighWatermark = entry.NextOffset;
         var producedCount = header.Attributes.HasDeliveries ? ApplyDeliveries(entry, header) : header.OffsetCount;
         if (header.ProducerId >= 0)

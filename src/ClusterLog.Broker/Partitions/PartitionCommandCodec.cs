@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.MessagePack;
 using ClusterLog.Raft;
 
@@ -18,6 +19,7 @@ namespace ClusterLog.Broker.Partitions;
 /// 6 MessageIdClock [6, clockMs, keepMs]
 /// 7 Duplicates [7, producerId, epoch, baseSequence, recordCount, baseOffset]
 /// 8 Free       [8, [gap, count ...]]
+/// 11, 12       <see cref="RetentionCodec"/>
 /// </code>
 /// </summary>
 internal static partial class PartitionCommandCodec
@@ -61,11 +63,12 @@ internal static partial class PartitionCommandCodec
             return queues;
         }
 
-        if (kind is MessageIdClock or Duplicates or Free)
+        if (kind is MessageIdClock or Duplicates or Free or RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind)
         {
             IPartitionCommand command = kind == MessageIdClock ? ReadMessageIdClock(ref reader, count)
                 : kind == Duplicates ? ReadDuplicates(ref reader, count)
-                : ReadFree(ref reader, count);
+                : kind == Free ? ReadFree(ref reader, count)
+                : RetentionCodec.ReadCommand(ref reader, kind, count);
             error = reader.Error;
             return reader.Ok ? command : null;
         }
@@ -105,7 +108,8 @@ internal static partial class PartitionCommandCodec
             : new TrimCommand(first);
     }
 
-    private static ReadOnlyMemory<byte> Encode(int kind, params ReadOnlySpan<long> fields)
+    /// <summary>Encodes a command whose fields are all numbers.</summary>
+    public static ReadOnlyMemory<byte> Encode(int kind, params ReadOnlySpan<long> fields)
     {
         var output = new ArrayBufferWriter<byte>(initialCapacity: 24);
         var writer = new MessagePackWriter(output);

@@ -12,6 +12,9 @@ namespace ClusterLog.Broker.Partitions;
 /// </summary>
 internal readonly struct PartitionQuestion(PartitionInfo address, long offset, int bytesMax, int minBytes = 0, FetchWait? wait = null)
 {
+    /// <summary>Whether it may read the records below <see cref="Partition.ExpiredTo"/> that are kept for workers.</summary>
+    public bool IsForWork { get; init; }
+
     /// <summary>The answer where the shard has stopped.</summary>
     public PartitionRead Abandoned() => PartitionRead.Failed(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
@@ -33,7 +36,7 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
                 $"{address} is led by broker {replica.Leader} in term {replica.Term}.");
         }
 
-        var (first, end) = (partition.FirstOffset, partition.HighWatermark);
+        var (first, end) = (IsForWork ? partition.FirstWorkOffset : partition.FirstOffset, partition.HighWatermark);
         if (offset < first || offset > end)
         {
             return PartitionRead.Failed(

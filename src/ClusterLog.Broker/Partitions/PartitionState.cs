@@ -1,5 +1,6 @@
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Partitions;
@@ -30,4 +31,11 @@ internal readonly record struct PartitionState(
     DurabilityCommand Durability = default,
     QueueTable? Queues = null,
     long DeliveriesFrom = long.MaxValue,
-    MessageIdSpan? MessageIds = null);
+    MessageIdSpan? MessageIds = null)
+{
+    /// <summary>See <see cref="Partition.ExpiredTo"/>.</summary>
+    public long ExpiredTo { get; init; }
+
+    /// <summary>When records were appended; null if that is not tracked.</summary>
+    public AppendTimes? AppendTimes { get; init; }
+}

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.MessagePack;
 
 namespace ClusterLog.Broker.Partitions;
@@ -30,7 +31,12 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithFreed)
         {
-            QueueRangesCodec.Write(ref writer, state.Queues!.Freed.Ranges, state.StartOffset);
+            QueueRangesCodec.Write(ref writer, state.Queues?.Freed.Ranges ?? [], state.StartOffset);
+        }
+
+        if (count >= FieldCountWithRetention)
+        {
+            RetentionCodec.WriteState(ref writer, state);
         }
     }
 
@@ -68,6 +74,12 @@ internal static partial class PartitionStateCodec
             }
 
             known = FieldCountWithFreed;
+        }
+
+        if (count >= FieldCountWithRetention)
+        {
+            state = RetentionCodec.ReadState(ref reader, state);
+            known = FieldCountWithRetention;
         }
 
         return state;

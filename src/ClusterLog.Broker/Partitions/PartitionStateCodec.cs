@@ -21,7 +21,8 @@ namespace ClusterLog.Broker.Partitions;
 ///  deliveriesFrom,                                          absent where there is no such batch, unless more follows
 ///  messageIds,                                              <see cref="MessageIds.MessageIdSpanCodec"/>; absent where none counts, or nil
 ///                                                           where more follows
-///  [gap, count ...]]                                        <see cref="QueueTable.Freed"/>; absent where none are
+///  [gap, count ...],                                        <see cref="QueueTable.Freed"/>; absent where none are, unless more follows
+///  retention]                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty
 /// </code>
 /// </summary>
 internal static partial class PartitionStateCodec
@@ -37,6 +38,7 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithDeliveries = 13;
     private const int FieldCountWithMessageIds = 14;
     private const int FieldCountWithFreed = 15;
+    private const int FieldCountWithRetention = 16;
     private const int ProducerFieldCount = 3;
     private const int BatchFieldCount = 3;
     private const int BatchFieldCountWithSkipped = 4;
@@ -45,13 +47,15 @@ internal static partial class PartitionStateCodec
     {
         var output = new StateWriter();
         var writer = new MessagePackWriter(output);
-        var hasFreed = state.Queues is { Freed.IsEmpty: false };
+        var hasRetention = state.ExpiredTo > 0 || state.AppendTimes is not null;
+        var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        var count = hasFreed ? FieldCountWithFreed
+        var count = hasRetention ? FieldCountWithRetention
+            : hasFreed ? FieldCountWithFreed
             : hasMessageIds ? FieldCountWithMessageIds
             : hasDeliveries ? FieldCountWithDeliveries
             : hasQueues ? FieldCountWithQueues

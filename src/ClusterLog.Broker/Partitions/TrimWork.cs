@@ -45,7 +45,7 @@ internal sealed class TrimWork(PartitionInfo address, long startOffset) : Propos
     public void Abandon() =>
         Fail(CodeWhenOutcomeUnknown, $"{Address} stopped on this broker before the trim was known to be committed.");
 
-    protected override void OnCompleted() => _done.TrySetResult(_partition!.StartOffset);
+    protected override void OnCompleted() => _done.TrySetResult(_partition!.FirstOffset);
 
     protected override void OnFailed(ErrorCode code, string message) =>
         _done.TrySetException(new BrokerException(code, message));

@@ -1,8 +1,8 @@
 namespace ClusterLog.Broker.Queues;
 
 /// <summary>
-/// The records behind a partition's start that are deleted since all subscriptions were done with them. They are nobody's work ever
-/// again, whether a replica still has their bytes or not. Replicated. Immutable: any thread may read it.
+/// The records behind a partition's start that are deleted since they expired or all subscriptions were done with them. They are nobody's
+/// work ever again, whether a replica still has their bytes or not. Replicated. Immutable: any thread may read it.
 /// </summary>
 internal sealed class FreedOffsets
 {

@@ -69,7 +69,7 @@ internal sealed class LeaseReader(
     public async Task<(long Start, IReadOnlyList<LogEntry> Entries)> ReadFromAsync(
         PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory)
     {
-        var work = new FetchWork(partition, offset, bytesMax);
+        var work = new FetchWork(partition, offset, bytesMax, isForWork: true);
         if (!shards.Post(partition.Group, work))
         {
             work.Abandon();

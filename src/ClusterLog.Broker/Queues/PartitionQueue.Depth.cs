@@ -20,6 +20,39 @@ internal sealed partial class PartitionQueue
             .Concat(Aside.Ranges.Take(rangesMax))
             .OrderDescending());
 
+    /// <summary>Those of them below both <see cref="Next"/> and an offset, as ascending ranges.</summary>
+    public IEnumerable<(long First, long End)> PassedAndWaiting(long end)
+    {
+        var retries = Runs.InOrder.Where(static run => run.State == RunState.Waiting).Select(static run => (run.First, run.End));
+        var others = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Aside.Ranges), Runs.Waiting > 0 ? retries : []);
+        return OffsetRanges.Except([(0, end)], others);
+    }
+
+    /// <summary>Drops the waiting records of a range. New ones are dropped only if the range includes <see cref="Next"/>.</summary>
+    public void Shed(long first, long end)
+    {
+        var before = WaitingBelow(end).Count;
+        List<QueueRun> runs = [];
+        Runs.Peek(first, end, runs);
+        foreach (var run in runs.Where(static run => run.State == RunState.Waiting))
+        {
+            Runs.Remove(run.First, run.End);
+        }
+
+        Aside.Remove(first, end);
+        Next = first <= Next ? Math.Max(Next, end) : Next;
+        _counts += new QueueCounts(Shed: before - WaitingBelow(end).Count);
+    }
+
+    /// <summary>Forgets a range of records in any state. The caller adds it to <see cref="Freed"/>.</summary>
+    public void Expire(long first, long end)
+    {
+        var before = Runs.Records + Aside.Count;
+        Runs.Remove(first, end);
+        Aside.Remove(first, end);
+        _counts += new QueueCounts(Trimmed: before - Runs.Records - Aside.Count + Freed.CountKept(Math.Max(first, Next), end));
+    }
+
     /// <summary>Gives up the oldest of them, as far as they are committed.</summary>
     public void Shed(ShedChange change, long highWatermark)
     {

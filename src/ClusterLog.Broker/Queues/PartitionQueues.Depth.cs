@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
@@ -9,11 +8,7 @@ namespace ClusterLog.Broker.Queues;
 /// <content>How much waits, for those who bound it or want to know.</content>
 internal sealed partial class PartitionQueues
 {
-    /// <summary>After a look that has found nothing the next one is no sooner: what is known of times is about right only.</summary>
-    private const long LookAgainMilliseconds = 1_000;
-
     private readonly Dictionary<LogIndex, QueueTrend> _trends = [];
-    private UnattendedProposal? _shedding;
 
     // Where the last entry stands that has records come again.
     private LogIndex _goesBackAt;
@@ -45,6 +40,8 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public bool IsGoingBack => Replica.Applied < _goesBackAt;
 
+    private QueueShedder Shedder => field ??= new QueueShedder(_partition);
+
     /// <summary>The ranges behind <see cref="DoneTo"/> that every subscription is done with, also those that have no queue yet.</summary>
     public List<(long First, long End)> FindDoneBehind() => Table.FindDone(
         DoneTo,
@@ -65,6 +62,14 @@ internal sealed partial class PartitionQueues
 
         var first = FirstOf(subscription);
         return new WaitingRecords(Table.Freed.CountKept(first, end), first);
+    }
+
+    /// <summary>The records below any offset that wait for a worker of a subscription, as ascending ranges.</summary>
+    public IEnumerable<(long First, long End)> WaitingRanges(SubscriptionInfo subscription, long end)
+    {
+        var queue = Table.Find(subscription.Id);
+        var fresh = OffsetRanges.Except([(queue?.Next ?? FirstOf(subscription), end)], Table.Freed.Ranges);
+        return queue is null ? fresh : queue.PassedAndWaiting(end).Concat(fresh);
     }
 
     /// <summary>What waits for the subscription that is furthest behind; null where there is none.</summary>
@@ -95,104 +100,14 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>Has this called again when a queue that drops its oldest records has any to drop.</summary>
-    public void LookForExcess() => LookForExcess(waitMin: 0);
+    public void LookForExcess() => Shedder.Schedule();
 
-    private void LookForExcess(long waitMin)
+    /// <inheritdoc cref="QueueTable.Expire"/>
+    public void Expire(LogIndex subscription, IEnumerable<(long First, long End)> ranges)
     {
-        if (!IsServing || _shedding is { IsAnswered: false })
-        {
-            return;
-        }
-
-        var dueAt = long.MaxValue;
-        foreach (var subscription in _partition.Address.ServedSubscriptions)
-        {
-            if (subscription.Settings.Depth.Sheds)
-            {
-                dueAt = Math.Min(dueAt, ExcessDueAt(subscription));
-            }
-        }
-
-        if (dueAt < long.MaxValue && Math.Max(waitMin, dueAt - UnixNow) is var wait)
-        {
-            if (wait <= 0)
-            {
-                Replica.CallSoon();
-            }
-            else
-            {
-                Replica.CallAt(Replica.NowMilliseconds + wait);
-            }
-        }
-    }
-
-    /// <summary>Where this replica leads: has queues give up what is beyond their limits. Nobody waits for that.</summary>
-    private void ShedExcess(long nowMilliseconds)
-    {
-        List<QueueChange> changes = [];
-        if (IsServing && _shedding is not { IsAnswered: false })
-        {
-            foreach (var subscription in _partition.Address.ServedSubscriptions)
-            {
-                if (subscription.Settings.Depth.Sheds && FindExcess(subscription) is { } excess)
-                {
-                    changes.Add(new OpenChange(subscription.Id, subscription.StartOf(_partition.Address)));
-                    changes.Add(excess);
-                }
-            }
-        }
-
-        if (changes.Count > 0)
-        {
-            _shedding = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + QueueWork.CommitMilliseconds };
-            Propose(_shedding, changes);
-        }
-        else
-        {
-            LookForExcess(LookAgainMilliseconds);
-        }
-    }
-
-    /// <summary>When there will be anything to give up, in Unix milliseconds: the past where there is by now.</summary>
-    private long ExcessDueAt(SubscriptionInfo subscription)
-    {
-        if (FindExcess(subscription) is not null)
-        {
-            return 0;
-        }
-
-        var (age, waiting) = (subscription.Settings.Depth.AgeMs, WaitingOf(subscription, _partition.HighWatermark));
-        return age != DepthLimits.Unlimited && waiting.Count > 0 && _partition.TimeAt(waiting.First) is { } oldest
-            ? oldest + age + 1
-            : long.MaxValue;
-    }
-
-    private ShedChange? FindExcess(SubscriptionInfo subscription)
-    {
-        var (limits, waiting) = (subscription.Settings.Depth, WaitingOf(subscription, _partition.HighWatermark));
-        if (waiting.Count == 0)
-        {
-            return null;
-        }
-
-        var below = limits.AgeMs == DepthLimits.Unlimited ? 0 : _partition.PassOlder(waiting.First, UnixNow - limits.AgeMs);
-        var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
-        if (limits.Bytes != DepthLimits.Unlimited && _partition.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
-        {
-            if (_partition.Address.Config.DeletesAcked || !Table.Freed.IsEmpty)
-            {
-                // What is given up is deleted here, and those that wait may be far smaller than the average.
-                var ranges = Table.Find(subscription.Id)?.WaitingBackwards(_partition.HighWatermark, Partition.RangesWeighedMax)
-                    ?? Table.Freed.KeptBackwards(waiting.First, _partition.HighWatermark);
-                below = Math.Max(below, _partition.PassExcess(ranges, limits.Bytes));
-            }
-            else
-            {
-                max = Math.Min(max, (long)((double)waiting.Count * limits.Bytes / bytes));
-            }
-        }
-
-        return below > waiting.First || waiting.Count > max ? new ShedChange(subscription.Id, below, max) : null;
+        Table.Expire(subscription, ranges);
+        FreeKeys();
+        Count();
     }
 
     private long FirstOf(SubscriptionInfo subscription) =>

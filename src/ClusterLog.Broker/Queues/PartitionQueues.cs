@@ -120,7 +120,7 @@ internal sealed partial class PartitionQueues
     /// <summary>Where this replica leads: drops the queues whose subscriptions are deleted.</summary>
     public void OnDue(long nowMilliseconds)
     {
-        ShedExcess(nowMilliseconds);
+        Shedder.Shed();
         QueueChange[] gone = [.. Table.Queues.Where(queue => IsGone(queue.Subscription)).Select(static queue => new CloseChange(queue.Subscription))];
         if (gone.Length == 0 || !Replica.Leads)
         {

@@ -1,3 +1,5 @@
+using ClusterLog.Raft;
+
 namespace ClusterLog.Broker.Queues;
 
 /// <content>Records that all queues are done with, behind others that some are not.</content>
@@ -34,6 +36,34 @@ internal sealed partial class QueueTable
 
         var outstanding = Queues.SelectMany(static queue => queue.Runs.InOrder).Select(static run => (run.First, run.End)).Order();
         return [.. OffsetRanges.Except(OffsetRanges.Except([(first, end)], aside.Ranges), outstanding).Take(FreedOffsets.RangesMax)];
+    }
+
+    /// <summary>Applies an <see cref="Retention.ExpireCommand"/>.</summary>
+    /// <param name="subscription">The subscription that drops the records; zero to free them, done or not.</param>
+    /// <param name="ranges">Ascending, within the partition's bounds.</param>
+    public void Expire(LogIndex subscription, IEnumerable<(long First, long End)> ranges)
+    {
+        Forget();
+        if (subscription == LogIndex.Zero)
+        {
+            var admitted = Freed.Admit(ranges).ToList();
+            foreach (var queue in Queues)
+            {
+                admitted.ForEach(range => queue.Expire(range.First, range.End));
+                Note(queue);
+            }
+
+            Freed = Freed.With(admitted);
+        }
+        else if (Find(subscription) is { } queue)
+        {
+            foreach (var (first, end) in ranges)
+            {
+                queue.Shed(first, end);
+            }
+
+            Note(queue);
+        }
     }
 
     /// <summary>Frees records, as far as all queues are done with them still: some may have gone back, or begun, since that was seen.</summary>

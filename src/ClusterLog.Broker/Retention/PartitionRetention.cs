@@ -1,12 +1,11 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
 
 namespace ClusterLog.Broker.Retention;
 
 /// <summary>
-/// Gives up the oldest records of one partition by size and age. The leader finds the new start from what its segments
-/// hold, by its own clock, and proposes it; every replica cuts its log when it applies that. The leader looks when enough
+/// Gives up the oldest records of one partition by size and age. The leader finds the new start from its segments and
+/// <see cref="RecordAges"/>, and proposes it; every replica cuts its log when it applies that. The leader looks when enough
 /// has been written since the last time, and when the oldest records become too old: never without a reason, so that a
 /// partition that nobody writes to costs nothing until then. Where records go once they are done, it looks a little after that.
 /// Owned by the group's shard.
@@ -27,14 +26,15 @@ internal sealed class PartitionRetention(Partition partition)
 
     private readonly DoneSweeper _sweeper = new(partition);
     private RetentionPace _pace = RetentionPace.None;
-    private UnattendedProposal? _trim;
+    private ExcessDeleter _deleter = new(partition);
     private DepthTrimmer? _depth;
     private long _bytesUnseen;
     private (long Offset, long At) _done;
 
     private TopicConfig Config => partition.Address.Config;
 
-    private bool IsOn => Config.HasRetention;
+    // Records that were spared still have to go after the limit is removed.
+    private bool IsOn => Config.HasRetention || partition.ExpiredTo > 0;
 
     /// <summary>How often the replica captures its state.</summary>
     public RetentionPace Pace => _pace;
@@ -79,16 +79,31 @@ internal sealed class PartitionRetention(Partition partition)
             partition.Replica.CallAt(partition.Replica.NowMilliseconds + _pace.StepMilliseconds);
         }
 
-        _depth?.OnApplied();
+        if (_depth is null)
+        {
+            return;
+        }
+
+        if (!_deleter.CanDeleteNow)
+        {
+            LookSoon();
+        }
+        else if (_depth.StartBySize() > partition.FirstOffset)
+        {
+            partition.Replica.CallSoon();
+        }
+        else
+        {
+            CallWhenNextIsDue(partition.FirstOffset, AgeCutoff());
+        }
     }
 
     /// <summary>Another replica leads, or this one.</summary>
     public void OnLeaderChanged(bool leads)
     {
-        _trim = null;
+        _deleter = new ExcessDeleter(partition);
         _done = default;
         _sweeper.Reset();
-        _depth?.Reset();
         if (leads)
         {
             LookSoon();
@@ -120,30 +135,27 @@ internal sealed class PartitionRetention(Partition partition)
         }
 
         _bytesUnseen = 0;
-        var unixNow = partition.UnixNow;
-        var start = Math.Min(Math.Max(Math.Max(StartBySize(), StartByAge(unixNow)), StartByAcks(nowMilliseconds)), partition.HighWatermark);
-        if (start > partition.StartOffset)
-        {
-            Propose(start, nowMilliseconds);
-        }
-
-        CallWhenNextIsDue(Math.Max(start, partition.StartOffset), nowMilliseconds, unixNow);
+        var (first, cutoff) = (Math.Max(partition.StartOffset, partition.ExpiredTo), AgeCutoff());
+        var excess = new Excess(
+            Math.Min(Math.Max(StartBySize(first), _depth?.StartBySize() ?? 0), partition.HighWatermark),
+            cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(first, cutoff) : first,
+            cutoff);
+        var doneTo = Math.Min(StartByAcks(nowMilliseconds), partition.HighWatermark);
+        _deleter.Delete(doneTo, excess);
+        CallWhenNextIsDue(Math.Max(doneTo, excess.End), cutoff);
         LookOnceAcked();
-        _depth?.OnDue(nowMilliseconds);
     }
 
-    private long StartBySize()
+    private long StartBySize(long first)
     {
-        var bytes = Config.RetentionBytes;
-        var log = partition.Replica.Log;
-        return bytes == TopicConfig.Unlimited || log.OffsetOfLastBytes(bytes) <= partition.StartOffset
-            ? 0
-            : log.OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
+        var (bytes, log) = (Config.RetentionBytes, partition.Replica.Log);
+        var start = bytes == TopicConfig.Unlimited || !Config.HasRetention ? 0 : log.OffsetOfLastBytes(bytes);
+        return start <= first ? start : log.OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
     }
 
-    private long StartByAge(long unixNow) => Config.RetentionMs == TopicConfig.Unlimited
-        ? 0
-        : partition.Replica.Log.OffsetOfOlderThan(unixNow - Math.Min(Config.RetentionMs, unixNow));
+    private long AgeCutoff() => Math.Max(
+        Config.HasRetention ? Excess.CutoffOf(Config.RetentionMs, partition.UnixNow) : Excess.NoCutoff,
+        Config.Depth.Sheds ? Excess.CutoffOf(Config.Depth.AgeMs, partition.UnixNow) : Excess.NoCutoff);
 
     /// <summary>
     /// Up to where all subscriptions were done when this was last looked at, some time ago, and are now; 0 while records are about to come
@@ -172,36 +184,17 @@ internal sealed class PartitionRetention(Partition partition)
         }
     }
 
-    private void Propose(long start, long nowMilliseconds)
-    {
-        if (_trim is { IsAnswered: false })
-        {
-            return;
-        }
-
-        partition.Replica.Services.Logger.RetentionTrims(partition.Address.ToString(), partition.StartOffset, start);
-        _trim = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + TrimTimeoutMilliseconds };
-        partition.ProposeStart(_trim, start);
-    }
-
     /// <summary>Only age needs a clock: size is looked at when something is written.</summary>
-    private void CallWhenNextIsDue(long start, long nowMilliseconds, long unixNow)
+    private void CallWhenNextIsDue(long start, long cutoff)
     {
-        if (Config.RetentionMs == TopicConfig.Unlimited)
+        if (cutoff == Excess.NoCutoff || start >= partition.HighWatermark)
         {
             return;
         }
 
-        if (partition.Replica.Log.TimeOfNextOffset(start) is { } oldest)
-        {
-            // Records without a time of their own, or none at all before a point, are old at once.
-            var left = Math.Max(oldest, 0) - unixNow + Math.Min(Config.RetentionMs, unixNow) + 1;
-            partition.Replica.CallAt(nowMilliseconds + Math.Max(left, _pace.StepMilliseconds));
-        }
-        else if (partition.HighWatermark > start)
-        {
-            LookOnceWritten();
-        }
+        var step = _depth is null ? _pace.StepMilliseconds : partition.Ages.StepMilliseconds;
+        var wait = partition.Ages.TimeAt(start) is { } oldest ? Math.Max(oldest - cutoff + 1, step) : partition.Ages.StepMilliseconds;
+        partition.Replica.CallAt(partition.Replica.NowMilliseconds + wait);
     }
 
     private void LookOnceWritten()

@@ -134,6 +134,13 @@ internal sealed class HandSurvivors : IDisposable
         return [.. leases[true]];
     }
 
+    /// <summary>Two ticks, and what the sorter and the courier of dead letters have to do.</summary>
+    public void Step()
+    {
+        Cluster.Tick(2);
+        _post.Settle();
+    }
+
     public void AwaitKept(params long[] offsets)
     {
         _post.TickUntil(() => Kept.SequenceEqual(offsets));

@@ -27,6 +27,7 @@ internal static class Cluster
         var checker = new InvariantChecker();
         world.Observe(new InvariantObserver(checker));
         world.Observe(new DepthObserver());
+        world.Observe(new ExpiryObserver());
         return new ClusterWorkload(plan, checker);
     }
 }

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Retention;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Workload;
@@ -7,7 +8,7 @@ using ClusterLog.Simulation.Workload;
 namespace ClusterLog.Simulation.Invariants;
 
 /// <summary>
-/// The records of a group that committed commands have named as done: no others may go out of its entries. That they were done is for
+/// The records of a group that committed commands have named as done, expired or trimmed: no others may go out of its entries. That they were done is for
 /// <see cref="QueueHistory"/> to judge.
 /// </summary>
 internal sealed class FreedRecords
@@ -17,12 +18,16 @@ internal sealed class FreedRecords
     /// <summary>An entry is committed.</summary>
     public void Commit(LogEntry entry)
     {
-        if (entry.Kind == EntryKind.Command && PartitionCommandCodec.Decode(entry.Payload, out _) is FreeCommand free)
+        var ranges = (entry.Kind == EntryKind.Command ? PartitionCommandCodec.Decode(entry.Payload, out _) : null) switch
         {
-            foreach (var (first, end) in free.Ranges)
-            {
-                _named.Add(first, end);
-            }
+            FreeCommand free => free.Ranges,
+            ExpireCommand { Subscription.Value: 0 } expire => expire.Ranges,
+            TrimCommand { StartOffset: > 0 } trim => [(0, trim.StartOffset)],
+            _ => [],
+        };
+        foreach (var (first, end) in ranges)
+        {
+            _named.Add(first, end);
         }
     }
 

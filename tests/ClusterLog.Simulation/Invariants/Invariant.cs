@@ -102,6 +102,9 @@ internal enum Invariant
     /// <summary>No leader takes a batch in while as many records wait for a subscription as may.</summary>
     DepthHolds,
 
+    /// <summary>No queue holds an expired record, and the retention state stays within the partition's offsets.</summary>
+    ExpiryIsConsistent,
+
     /// <summary>Once faults have stopped and workers go on, they get all records, and none stays outstanding.</summary>
     QueueDrains,
 

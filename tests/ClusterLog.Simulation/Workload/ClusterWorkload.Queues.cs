@@ -119,7 +119,8 @@ internal sealed partial class ClusterWorkload
             WorkloadRecord.Read(entry.Payload, records);
         }
 
-        return new(records.Where(record => record.Key >= start && record.Key < end).ToDictionary());
+        var expired = ((Partition)leader.Machine).Freed;
+        return new(records.Where(record => record.Key >= start && record.Key < end && !expired.Contains(record.Key)).ToDictionary());
     }
 
     /// <summary>All that ever was: where only records that are done are deleted, each must have been.</summary>

@@ -124,7 +124,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
                 return false;
             }
 
-            StartOffset = (life.Shard.Find(partition.Group)?.Machine as Partition)?.StartOffset ?? long.MaxValue;
+            StartOffset = (life.Shard.Find(partition.Group)?.Machine as Partition)?.FirstOffset ?? long.MaxValue;
             call.Answer(() =>
             {
                 // Until now the reply was on its way, as it waits for a client's connection in the product.

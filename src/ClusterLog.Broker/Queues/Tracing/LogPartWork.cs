@@ -44,11 +44,11 @@ internal sealed class LogPartWork(PartitionInfo address, LogIndex from, long off
             throw new BrokerException(ErrorCode.NotLeader, $"{address} is not led here.");
         }
 
-        if (offset < partition.FirstOffset || offset >= partition.HighWatermark)
+        if (offset < partition.FirstWorkOffset || offset >= partition.HighWatermark)
         {
             throw new BrokerException(
                 ErrorCode.OffsetOutOfRange,
-                $"{address} holds offsets {partition.FirstOffset} to {partition.HighWatermark - 1}; asked for {offset}.");
+                $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; asked for {offset}.");
         }
 
         var entries = new List<LogEntry>();

@@ -1,0 +1,35 @@
+using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Queues;
+using ClusterLog.Simulation.Brokers;
+using ClusterLog.Simulation.Worlds;
+
+namespace ClusterLog.Simulation.Invariants;
+
+/// <summary>Checks <see cref="Invariant.ExpiryIsConsistent"/> on leaders.</summary>
+internal sealed class ExpiryObserver : IObserver
+{
+    /// <inheritdoc/>
+    public void OnStep(SimulatedBroker broker)
+    {
+        foreach (var replica in broker.Replicas)
+        {
+            if (replica is { IsReadyToServe: true, Machine: Partition partition } && FindProblem(partition) is { } problem)
+            {
+                throw new ViolationException(
+                    nameof(Invariant.ExpiryIsConsistent),
+                    $"{partition.Address}, with offsets {partition.StartOffset} to {partition.HighWatermark}, {problem}");
+            }
+        }
+    }
+
+    private static string? FindProblem(Partition partition) =>
+        partition.Ages.Times?.Marks is [.., var last] && last.End > partition.HighWatermark ? $"has an append time for offset {last.End}"
+        : partition.ExpiredTo == 0 ? null
+        : partition.ExpiredTo <= partition.StartOffset || partition.ExpiredTo > partition.HighWatermark ? $"expired to {partition.ExpiredTo}"
+        : partition.OpenQueues.Any(HoldsFreed) ? "has an expired record in a queue"
+        : null;
+
+    private static bool HoldsFreed(PartitionQueue queue) => queue.Freed.Contains(queue.Next)
+        || queue.Runs.InOrder.Any(run => queue.Freed.FirstFrom(run.First) < run.End)
+        || queue.Aside.Ranges.Any(range => queue.Freed.FirstFrom(range.First) < range.End);
+}
