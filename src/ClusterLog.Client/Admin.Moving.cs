@@ -58,12 +58,24 @@ public sealed partial class Admin
     /// <param name="partitions">At least as many as it has; null: as many as it has.</param>
     /// <param name="replicas">At most as many as brokers; null: as many as it has.</param>
     /// <param name="cancellationToken">Ends the waiting; the topic may be changed all the same.</param>
-    public async Task ResizeTopicAsync(
-        string name, int? partitions = null, int? replicas = null, CancellationToken cancellationToken = default)
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: more partitions would break key lookups of a compacted topic, the order of a subscription
+    /// with <c>order=key</c>, or deduplication by message id.
+    /// </exception>
+    public Task ResizeTopicAsync(
+        string name, int? partitions = null, int? replicas = null, CancellationToken cancellationToken = default) =>
+        ResizeAsync(name, partitions, replicas, force: false, cancellationToken);
+
+    /// <summary>As <see cref="ResizeTopicAsync"/>, but adds partitions even if that breaks key lookups, key order or deduplication.</summary>
+    public Task ForceResizeTopicAsync(
+        string name, int? partitions = null, int? replicas = null, CancellationToken cancellationToken = default) =>
+        ResizeAsync(name, partitions, replicas, force: true, cancellationToken);
+
+    private async Task ResizeAsync(string name, int? partitions, int? replicas, bool force, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var call = new PinnedTopicCall<ResizeTopicRequest, ResizeTopicResponse>(
-            _access, name, id => new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs) { TopicId = id });
+            _access, name, id => new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs) { TopicId = id, Force = force });
         await _access.RetryAsync(call.AttemptAsync, cancellationToken).ConfigureAwait(false);
     }
 }

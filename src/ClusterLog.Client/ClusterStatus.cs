@@ -16,6 +16,11 @@ public sealed record ClusterStatus(
     /// </summary>
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
 
+    /// <summary>
+    /// Internal, dead-letter and reply topics that were created in a smaller cluster and have not gained their replicas yet.
+    /// </summary>
+    public IReadOnlyList<string> TopicsLackingReplicas { get; init; } = [];
+
     /// <summary>The partitions, counted.</summary>
     public ClusterTotals Totals => ClusterTotals.Of(this);
 

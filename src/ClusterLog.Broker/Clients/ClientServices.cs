@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Compaction.Keys;
 using ClusterLog.Broker.Groups;
+using ClusterLog.Broker.Growth;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Peers;
@@ -80,6 +81,9 @@ internal sealed class ClientServices
 
     /// <summary>True once the broker has begun to stop: new work is refused with ShuttingDown.</summary>
     public bool IsStopping { get; set; }
+
+    /// <summary>Makes a probe for the current feature level.</summary>
+    public PartitionProbe NewProbe() => new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel);
 
     /// <summary>Where clients reach the leader of a group, where that is another broker and known.</summary>
     public LeaderHint? HintOf(GroupId group)

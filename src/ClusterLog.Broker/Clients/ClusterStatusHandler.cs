@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Moves;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry;
@@ -26,6 +27,7 @@ internal sealed class ClusterStatusHandler(ClientServices services)
             [.. replicas.SelectMany(list => list).OrderBy(replica => replica.GroupId)])
         {
             Health = services.Health?.Describe(),
+            TopicsLackingReplicas = [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)],
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.Groups;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -35,7 +36,7 @@ internal sealed partial class GroupHandler
             });
             if (answer.Response is { } response)
             {
-                request.Succeed(response);
+                request.Succeed(heartbeat.WantsIds ? response : await ResolveStartsAsync(response, body.MemberEpoch, request.Connection.Closed));
                 return;
             }
 
@@ -46,6 +47,29 @@ internal sealed partial class GroupHandler
                 await request.WaitForNewsAsync(held.Ended, TimeSpan.FromMilliseconds(answer.HeldMs));
             }
         }
+    }
+
+    /// <summary>Earlier clients do not know <see cref="AssignedPartition.FromStart"/>: they get the log start offset, or 0 if it is unknown.</summary>
+    private async ValueTask<GroupHeartbeatResponse> ResolveStartsAsync(
+        GroupHeartbeatResponse response, long knownEpoch, CancellationToken cancellationToken)
+    {
+        if (!response.Assignment.Any(IsAdded))
+        {
+            return response;
+        }
+
+        var snapshot = services.Metadata.Snapshot;
+        var added = response.Assignment.Where(IsAdded).Select(grant => snapshot.FindPartition(grant.Topic, grant.Partition)).OfType<PartitionInfo>();
+        // A member reads the offsets only when its assignment has changed.
+        var facts = response.MemberEpoch == knownEpoch ? [] : await services.NewProbe().AskLeadersAsync(added, cancellationToken);
+        return response with
+        {
+            Assignment = [.. response.Assignment.Select(grant => IsAdded(grant)
+                ? grant with { CommittedOffset = facts.GetValueOrDefault(new(grant.Topic, grant.Partition)).FirstOffset }
+                : grant)],
+        };
+
+        static bool IsAdded(AssignedPartition grant) => grant.CommittedOffset == AssignedPartition.FromStart;
     }
 
     private Heartbeat ToHeartbeat(ClientConnection connection, GroupHeartbeatRequest body)

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Growth;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Moves;
 using ClusterLog.Broker.Partitions;
@@ -50,6 +51,10 @@ internal sealed class MoveHandler(ClientServices services)
     public async Task ResizeAsync(ClientRequest request, ResizeTopicRequest body)
     {
         var timeout = Timeout(body.TimeoutMs);
+        var add = new AddPartitionsCommand(body.Name, body.Partitions, []) { Guard = TopicGuard.Of(body.Name, body.TopicId) };
+
+        // First, so that a refused request does not change the replica count either.
+        add = body.Force ? add : await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Connection.Closed);
         if (body.Replicas != 0)
         {
             await services.MetadataService.ChangeAsync(
@@ -62,7 +67,7 @@ internal sealed class MoveHandler(ClientServices services)
         if (body.Partitions != 0)
         {
             await services.MetadataService.ChangeAsync(
-                new AddPartitionsCommand(body.Name, body.Partitions, []) { Guard = TopicGuard.Of(body.Name, body.TopicId) },
+                add,
                 $"Topic '{body.Name}' has {body.Partitions} partitions",
                 timeout,
                 request.Connection.Closed);

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Growth;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
@@ -26,6 +27,7 @@ internal sealed class TopicHandler(ClientServices services)
     {
         var change = TopicConfigText.ParseChange(body.Config);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        await ResizeRules.CheckCompactionAsync(body.Name, change, services.Metadata.Snapshot, services.NewProbe(), request.Connection.Closed);
         var config = await services.MetadataService.AlterTopicAsync(
             body.Name, change, Timeout(body.TimeoutMs), request.Connection.Closed, body.TopicId);
         request.Succeed(new AlterTopicResponse(TopicConfigText.Format(config)));

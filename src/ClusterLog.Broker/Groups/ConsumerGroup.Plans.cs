@@ -81,6 +81,7 @@ internal sealed partial class ConsumerGroup
 
         var topic = AddTopic(planned.Name, planned.CreatedAt);
         topic.PlannedCount = planned.Members.Length;
+        topic.FirstAdded ??= planned.FirstAdded;
         Grow(topic, planned.Members.Length);
         for (var i = 0; i < planned.Members.Length; i++)
         {
@@ -108,7 +109,7 @@ internal sealed partial class ConsumerGroup
     {
         foreach (var topic in _topics.Values)
         {
-            if (topic.PlannedCount == 0 && topic.Partitions.All(static partition => partition.IsBlank))
+            if (topic is { PlannedCount: 0, FirstAdded: null } && topic.Partitions.All(static partition => partition.IsBlank))
             {
                 RemoveTopic(topic);
             }

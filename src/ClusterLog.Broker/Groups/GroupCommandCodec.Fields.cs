@@ -150,13 +150,18 @@ internal static partial class GroupCommandCodec
         writer.WriteArrayHeader(plan.Topics.Length);
         foreach (var topic in plan.Topics)
         {
-            writer.WriteArrayHeader(PlannedFieldCount);
+            writer.WriteArrayHeader(PlannedFieldCount + (topic.FirstAdded is null ? 0 : 1));
             writer.Write(topic.Name);
             writer.Write(topic.CreatedAt);
             writer.WriteArrayHeader(topic.Members.Length);
             foreach (var member in topic.Members)
             {
                 writer.Write(member);
+            }
+
+            if (topic.FirstAdded is { } firstAdded)
+            {
+                writer.Write(firstAdded);
             }
         }
 
@@ -176,8 +181,9 @@ internal static partial class GroupCommandCodec
         var topic = new PlannedTopic(
             reader.ReadString(),
             reader.ReadInt64(),
-            GroupFields.ReadList(ref reader, static (ref MessagePackReader element) => element.ReadInt32()));
-        StateFields.SkipRest(ref reader, count, PlannedFieldCount);
+            GroupFields.ReadList(ref reader, static (ref MessagePackReader element) => element.ReadInt32()),
+            count > PlannedFieldCount ? reader.ReadInt32() : null);
+        StateFields.SkipRest(ref reader, count, PlannedFieldCount + 1);
         return topic;
     }
 

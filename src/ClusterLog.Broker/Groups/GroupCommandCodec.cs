@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Groups;
 /// 2 Release  [2, group, [[topic, partition, grantedAt] ...]]
 /// 3 Leave    [3, group, [memberId ...], isExpired, at]
 /// 4 Commit   [4, group, memberId, at, limits, [[topic, createdAt, partition, epoch, offset, note] ...]]
-/// 5 Plan     [5, group, changedAt, metadataAt, [number ...], [[topic, createdAt, [member ...]] ...], [[topic, createdAt] ...]]
+/// 5 Plan     [5, group, changedAt, metadataAt, [number ...], [[topic, createdAt, [member ...], firstAdded?] ...], [[topic, createdAt] ...]]
 /// 6 Delete   [6, group]
 /// 7 Forget   [7, group, usedAt]
 /// 8 Note     [8, metadataEntry]

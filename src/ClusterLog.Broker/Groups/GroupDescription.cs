@@ -27,7 +27,7 @@ internal static class GroupDescription
         [.. InOrder(member)
             .Where(partition => partition.RevokedAt == 0 && IdOf(partition.Topic, metadata) is not null)
             .Select(partition => new AssignedPartition(
-                partition.Topic.Name, partition.Number, partition.GrantedAt, partition.Offset)
+                partition.Topic.Name, partition.Number, partition.GrantedAt, StartOf(partition))
             {
                 TopicId = IdOf(partition.Topic, metadata).GetValueOrDefault(),
             })]);
@@ -37,6 +37,9 @@ internal static class GroupDescription
         metadata is null || topic.CreatedAt > (long)metadata.Version.Value ? Guid.Empty
         : metadata.Topics.TryGetValue(topic.Name, out var known) && (long)known.CreatedAt.Value == topic.CreatedAt ? known.Id
         : null;
+
+    private static long StartOf(GroupPartition partition) =>
+        partition.Offset == GroupPartition.NoOffset && partition.Number >= partition.Topic.FirstAdded ? AssignedPartition.FromStart : partition.Offset;
 
     private static GroupMember Describe(Member member) => new(
         member.Info.Id,

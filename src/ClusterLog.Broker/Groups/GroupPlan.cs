@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Raft;
 
@@ -24,12 +25,19 @@ internal static class GroupPlan
             [.. FindDeleted(group, snapshot).TakeWhile(topic => !(room = room.After(topic.Topic, 0)).IsUsedUp)];
         Member[] members = [.. group.Members.Values.OrderBy(static member => member.Number)];
         var consumed = Within(room, group, Subscribed(members, snapshot), out leftOut);
+        var metadataAt = (long)snapshot.Version.Value;
+        if (members.Length == 0 && snapshot.FeatureLevel >= FeatureLevel.Safeguards)
+        {
+            // Topics created while the group is stopped must still count as new when it returns.
+            metadataAt = group.MetadataAt;
+        }
+
         return group.IsPlanned && deleted.IsEmpty && IsAsPlanned(group, consumed)
             ? null
             : new PlanCommand(
                 group.Name,
                 group.ChangedAt,
-                (long)snapshot.Version.Value,
+                metadataAt,
                 [.. members.Select(static member => member.Number)],
                 Share(group, snapshot, members, consumed),
                 deleted);
@@ -121,7 +129,10 @@ internal static class GroupPlan
             areNear ? [.. topic.Topic.Partitions.Select(partition => RackOf(partition, snapshot))] : []))];
         var shares = Assignor.Assign([.. members.Select(static member => member.Info.Rack)], shared);
         return [.. topics.Select((topic, i) => new PlannedTopic(
-            topic.Topic.Name, (long)topic.Topic.CreatedAt.Value, [.. shares[i].Select(static place => place + 1)]))];
+            topic.Topic.Name,
+            (long)topic.Topic.CreatedAt.Value,
+            [.. shares[i].Select(static place => place + 1)],
+            AddedPartitions.FindFirst(group, topic.Topic, snapshot)))];
     }
 
     private static int HolderOf(ConsumerGroup group, TopicInfo topic, int partition, Dictionary<Member, int> places)

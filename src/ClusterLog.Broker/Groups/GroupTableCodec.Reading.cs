@@ -84,7 +84,8 @@ internal static partial class GroupTableCodec
             }
         }
 
-        StateFields.SkipRest(ref reader, count, TopicFieldCount);
+        topic.FirstAdded = count > TopicFieldCount ? reader.ReadInt32() : null;
+        StateFields.SkipRest(ref reader, count, TopicFieldCount + 1);
     }
 
     private static void ReadPartition(

@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Groups;
 /// [assignedAt, [group ...]]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...]]
 /// member     [number, epoch, subscribedAt, member of <see cref="GroupFields"/>]
-/// topic      [name, createdAt, plannedCount, [partition ...]]
+/// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
 ///            [owner, target, grantedAt, revokedAt, offset, note, committedAt]    members by their places, from 1; 0 = none
 /// </code>
@@ -107,7 +107,7 @@ internal static partial class GroupTableCodec
 
     private static void Write(ref MessagePackWriter writer, GroupTopic topic, Dictionary<Member, int> places)
     {
-        writer.WriteArrayHeader(TopicFieldCount);
+        writer.WriteArrayHeader(TopicFieldCount + (topic.FirstAdded is null ? 0 : 1));
         writer.Write(topic.Name);
         writer.Write(topic.CreatedAt);
         writer.Write(topic.PlannedCount);
@@ -128,6 +128,11 @@ internal static partial class GroupTableCodec
             writer.Write(partition.Offset);
             writer.Write(partition.Note);
             writer.Write(partition.CommittedAt);
+        }
+
+        if (topic.FirstAdded is { } firstAdded)
+        {
+            writer.Write(firstAdded);
         }
     }
 }

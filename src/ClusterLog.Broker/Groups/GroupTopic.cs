@@ -14,6 +14,9 @@ internal sealed class GroupTopic(string name, long createdAt)
     /// <summary>How many partitions the last plan has shared out; 0 where nobody subscribes to the topic.</summary>
     public int PlannedCount { get; set; }
 
+    /// <summary>Partitions from this number on were created after the group subscribed; null if there are none.</summary>
+    public int? FirstAdded { get; set; }
+
     /// <summary>Those of which something is known, and all before them.</summary>
     public IReadOnlyList<GroupPartition> Partitions => _partitions;
 

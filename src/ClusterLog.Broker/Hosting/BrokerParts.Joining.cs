@@ -39,7 +39,7 @@ internal sealed partial class BrokerParts
             Shards,
             Mesh,
             Leaders,
-            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters),
+            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards),
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
     }

@@ -55,7 +55,10 @@ internal sealed partial class BrokerParts
             MetadataService,
             broker => Mesh.IsConnected(new ReplicaId(broker)),
             Time,
-            logger);
+            logger)
+        {
+            ReplicasDefault = Options.Topics.ReplicasDefault,
+        };
         Health.Repairing = () => Repairer.Waiting;
         Health.Lost = () => _manager?.Lost ?? [];
     }

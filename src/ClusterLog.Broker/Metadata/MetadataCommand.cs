@@ -116,7 +116,11 @@ internal sealed record CancelMoveCommand(GroupId Group) : MetadataCommand;
 /// For each new partition its brokers, preferred leader first; empty in a request that travels to the leader, who fills it in.
 /// </param>
 internal sealed record AddPartitionsCommand(
-    string Name, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : MetadataCommand;
+    string Name, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : MetadataCommand
+{
+    /// <summary>Whether the proposer found the topic without records. Set from feature level 14 on.</summary>
+    public bool WasEmpty { get; init; }
+}
 
 /// <summary>Says how many replicas a topic's partitions are to have; they get there by moves, a few at a time.</summary>
 /// <param name="Name">The topic's name.</param>

@@ -11,6 +11,7 @@ namespace ClusterLog.Broker.Metadata;
 /// 32 AddPartitions       [32, name, partitionCount, [[brokerId ...] ...]]
 /// 33 SetReplicaCount     [33, name, replicaCount]
 /// 34 SetRebalancing      [34, isOn]
+/// 66 AddPartitionsEmpty  as 32, for a topic without records
 /// </code>
 /// </content>
 internal static partial class MetadataCommandCodec
@@ -20,6 +21,7 @@ internal static partial class MetadataCommandCodec
     private const int AddPartitions = 32;
     private const int SetReplicaCount = 33;
     private const int SetRebalancing = 34;
+    private const int AddPartitionsEmpty = 66;
 
     private static void WriteMoving(ref MessagePackWriter writer, MetadataCommand command)
     {
@@ -35,7 +37,7 @@ internal static partial class MetadataCommandCodec
                 writer.Write(cancel.Group.Value);
                 break;
             case AddPartitionsCommand add:
-                WriteHeader(ref writer, AddPartitions);
+                WriteHeader(ref writer, add.WasEmpty ? AddPartitionsEmpty : AddPartitions);
                 writer.Write(add.Name);
                 writer.Write(add.PartitionCount);
                 writer.WriteArrayHeader(add.Placement.Length);
@@ -69,7 +71,7 @@ internal static partial class MetadataCommandCodec
     {
         ReachAssignment => 3,
         CancelMove => 2,
-        AddPartitions => 4,
+        AddPartitions or AddPartitionsEmpty => 4,
         SetReplicaCount => 3,
         SetRebalancing => 2,
         _ => 0,
@@ -80,7 +82,8 @@ internal static partial class MetadataCommandCodec
         ReachAssignment => new ReachAssignmentCommand(
             new GroupId(reader.ReadUInt64()), new LogIndex(reader.ReadUInt64())),
         CancelMove => new CancelMoveCommand(new GroupId(reader.ReadUInt64())),
-        AddPartitions => new AddPartitionsCommand(reader.ReadString(), reader.ReadInt32(), ReadPlacement(ref reader)),
+        AddPartitions or AddPartitionsEmpty =>
+            new AddPartitionsCommand(reader.ReadString(), reader.ReadInt32(), ReadPlacement(ref reader)) { WasEmpty = kind == AddPartitionsEmpty },
         SetReplicaCount => new SetReplicaCountCommand(reader.ReadString(), reader.ReadInt32()),
         _ => new SetRebalancingCommand(reader.ReadBoolean()),
     };

@@ -191,7 +191,7 @@ internal static partial class MetadataCommandCodec
         AlterTopic or AlterTopicWide or ReachDurability => 3,
         SetFeatureLevel => 2,
         Guarded => 4,
-        >= CreateSubscription => SubscriptionCommandFieldCount(kind),
+        >= CreateSubscription and not AddPartitionsEmpty => SubscriptionCommandFieldCount(kind),
         _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
     };
 
@@ -204,7 +204,7 @@ internal static partial class MetadataCommandCodec
         AssignReplicas => new AssignReplicasCommand(new GroupId(reader.ReadUInt64()), ReadBrokers(ref reader)),
         SetFeatureLevel => new SetFeatureLevelCommand(reader.ReadInt32()),
         AlterTopic or AlterTopicWide or ReachDurability => ReadSettings(ref reader, kind),
-        >= CreateSubscription => ReadSubscriptionCommand(ref reader, kind),
+        >= CreateSubscription and not AddPartitionsEmpty => ReadSubscriptionCommand(ref reader, kind),
         >= ReachAssignment => ReadMoving(ref reader, kind),
         ReplaceReplica => new ReplaceReplicaCommand(
             new GroupId(reader.ReadUInt64()), new ReplicaId(reader.ReadInt32(), reader.ReadUInt32()), reader.ReadInt64()),

@@ -14,7 +14,7 @@ namespace ClusterLog.Broker.Metadata;
 /// <code>
 /// [version, nextGroupId, nextProducerId,
 ///  [[brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, directorySince, state?, rack?] ...],
-///  [[name, replicaCount, createdAt, creationId, [partition ...], config?] ...],
+///  [[name, replicaCount, createdAt, creationId, [partition ...], config?, wasReplicaCountLowered?, wasEmptyAtResize?] ...],
 ///  [[brokerId, incarnation, directoryId] ...]?,   the metadata group's own replicas that are no founding ones
 ///  isRebalancing?,                                absent where it is false and nothing follows; the replicas come first
 ///  cluster?,                                      in MetadataSnapshotCodec.Members.cs; absent in a cluster without an id
@@ -175,8 +175,9 @@ internal static partial class MetadataSnapshotCodec
 
     private static void WriteTopic(ref MessagePackWriter writer, TopicInfo topic)
     {
-        var hasConfig = topic.Config != TopicConfig.Default;
-        writer.WriteArrayHeader(TopicFieldCount + (hasConfig ? 1 : 0));
+        var hasFlags = topic.WasReplicaCountLowered || topic.WasEmptyAtResize;
+        var hasConfig = topic.Config != TopicConfig.Default || hasFlags;
+        writer.WriteArrayHeader(TopicFieldCount + (hasConfig ? 1 : 0) + (hasFlags ? 2 : 0));
         writer.Write(topic.Name);
         writer.Write(topic.ReplicaCount);
         writer.Write(topic.CreatedAt.Value);
@@ -190,6 +191,12 @@ internal static partial class MetadataSnapshotCodec
         if (hasConfig)
         {
             TopicConfigCodec.Write(ref writer, topic.Config);
+        }
+
+        if (hasFlags)
+        {
+            writer.Write(topic.WasReplicaCountLowered);
+            writer.Write(topic.WasEmptyAtResize);
         }
     }
 
@@ -268,14 +275,10 @@ internal static partial class MetadataSnapshotCodec
             partitions.Add(PartitionInfoCodec.Read(ref reader, name, partitions.Count));
         }
 
-        var config = TopicConfig.Default;
-        if (count > TopicFieldCount)
-        {
-            config = TopicConfigCodec.Read(ref reader);
-            count--;
-        }
-
-        StateFields.SkipRest(ref reader, count, TopicFieldCount);
+        var config = count > TopicFieldCount ? TopicConfigCodec.Read(ref reader) : TopicConfig.Default;
+        var wasLowered = count > TopicFieldCount + 1 && reader.ReadBoolean();
+        var wasEmpty = count > TopicFieldCount + 2 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, TopicFieldCount + 3);
         return new TopicInfo(
             name,
             replicas,
@@ -287,6 +290,8 @@ internal static partial class MetadataSnapshotCodec
             creationId)
         {
             Config = config,
+            WasReplicaCountLowered = wasLowered,
+            WasEmptyAtResize = wasEmpty,
         };
     }
 }

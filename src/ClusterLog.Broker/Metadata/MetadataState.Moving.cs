@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -110,7 +111,7 @@ internal sealed partial class MetadataState
 
         return command.Placement.Length == command.PartitionCount - present
             && command.Placement.All(brokers => MayHold(before, brokers))
-            ? Done(WithMore(before, topic, command.Placement))
+            ? Done(WithMore(before, topic with { WasEmptyAtResize = command.WasEmpty }, command.Placement))
             : Refuse(
                 before,
                 ErrorCode.AssignmentChanged,
@@ -152,6 +153,11 @@ internal sealed partial class MetadataState
         if (!before.Topics.TryGetValue(command.Name, out var topic))
         {
             return RefuseUnknown(before, command.Name);
+        }
+
+        if (before.FeatureLevel >= FeatureLevel.Safeguards && command.ReplicaCount != topic.ReplicaCount)
+        {
+            topic = topic with { WasReplicaCountLowered = command.ReplicaCount < topic.ReplicaCount };
         }
 
         return command.ReplicaCount is < 1 or > MetadataLimits.ReplicasMax

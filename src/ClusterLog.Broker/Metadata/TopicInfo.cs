@@ -19,6 +19,12 @@ internal sealed record TopicInfo(
     /// <summary>Its settings; every partition has them too.</summary>
     public TopicConfig Config { get; init; } = TopicConfig.Default;
 
+    /// <summary>Whether the last change of the replica count lowered it. The brokers then do not raise it on their own.</summary>
+    public bool WasReplicaCountLowered { get; init; }
+
+    /// <summary>Whether it held no records when partitions were last added, so that no key has changed its partition.</summary>
+    public bool WasEmptyAtResize { get; init; }
+
     /// <summary>The subscriptions to it, by name; every partition has them.</summary>
     public ImmutableArray<SubscriptionInfo> Subscriptions => Partitions is [var first, ..] ? first.Subscriptions : [];
 

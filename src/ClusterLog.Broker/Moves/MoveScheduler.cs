@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Threads;
 using Microsoft.Extensions.Logging;
@@ -41,6 +42,9 @@ internal sealed class MoveScheduler : IAsyncDisposable
         _rounds = new Rounds(Interval, time, RunOnceAsync, logger.SchedulerFailed);
     }
 
+    /// <summary>The default replica count, up to which <see cref="ReplicaGrowth"/> raises topics.</summary>
+    public required int ReplicasDefault { get; init; }
+
     public void Start() => _rounds.Start();
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();
@@ -62,8 +66,9 @@ internal sealed class MoveScheduler : IAsyncDisposable
             return;
         }
 
+        var isRaising = await RaiseReplicaCountsAsync(snapshot, cancellationToken);
         var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax);
-        _settled = moves.Count == 0 && _missingSince.Count == 0 && !snapshot.IsRebalancing ? snapshot : null;
+        _settled = !isRaising && moves.Count == 0 && _missingSince.Count == 0 && !snapshot.IsRebalancing ? snapshot : null;
         foreach (var move in moves)
         {
             _logger.MoveBegun(
@@ -85,6 +90,25 @@ internal sealed class MoveScheduler : IAsyncDisposable
             _logger.Rebalanced();
             await ProposeAsync(new SetRebalancingCommand(false), cancellationToken);
         }
+    }
+
+    /// <summary>Returns whether it proposed anything. The next round plans the moves.</summary>
+    private async Task<bool> RaiseReplicaCountsAsync(MetadataSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        // Below this level the metadata cannot record that an operator wants fewer replicas.
+        if (snapshot.FeatureLevel < FeatureLevel.Safeguards)
+        {
+            return false;
+        }
+
+        var lacking = ReplicaGrowth.FindLacking(snapshot, ReplicasDefault).Where(static one => one.Topic.ReplicaCount < one.Replicas).ToArray();
+        foreach (var (topic, replicas) in lacking)
+        {
+            _logger.ReplicaCountRaised(topic.Name, topic.ReplicaCount, replicas);
+            await ProposeAsync(new SetReplicaCountCommand(topic.Name, replicas) { Guard = TopicGuard.Of(topic.Name, topic.Id) }, cancellationToken);
+        }
+
+        return lacking.Length > 0;
     }
 
     private bool IsReachable(int broker) => broker == _broker || _isConnected(broker);

@@ -25,4 +25,7 @@ internal static partial class MovesLog
 
     [LoggerMessage(5855, LogLevel.Error, "No more moves are begun by this broker until it is started again")]
     public static partial void SchedulerFailed(this ILogger logger, Exception exception);
+
+    [LoggerMessage(5856, LogLevel.Information, "The cluster has grown: raising the replica count of topic '{Topic}' from {Before} to {After}")]
+    public static partial void ReplicaCountRaised(this ILogger logger, string topic, int before, int after);
 }

@@ -11,6 +11,9 @@ internal sealed partial class Partition
 {
     private MessageIdIndex? _messageIds;
 
+    /// <summary>Whether any message id is still within the deduplication window.</summary>
+    public bool HasMessageIds => Address.Config.DeduplicationMs > 0 && _messageIds is { Span.IsEmpty: false };
+
     /// <summary>Made when the first id comes: most partitions have none.</summary>
     private MessageIdIndex MessageIds => _messageIds ??= Begin(new MessageIdSpan());
 

@@ -1,8 +1,10 @@
 using ClusterLog.Broker.Balancing;
 using ClusterLog.Broker.Compaction.Horizons;
+using ClusterLog.Broker.Growth;
 using ClusterLog.Broker.Joining;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry.GroupLags;
 using ClusterLog.MessagePack;
 using ClusterLog.Raft;
@@ -15,6 +17,7 @@ namespace ClusterLog.Broker.Repair;
 /// <param name="lags">Says what lies behind offsets; where there is none, nobody learns that.</param>
 /// <param name="letters">Takes dead letters in; where there is none, they wait.</param>
 /// <param name="members">Says who belongs to the cluster; where there is none, nobody learns that.</param>
+/// <param name="shards">Answer a <see cref="PartitionProbe"/>.</param>
 internal sealed class PeerQuestions(
     MetadataService metadata,
     MetadataAdmission admission,
@@ -22,7 +25,8 @@ internal sealed class PeerQuestions(
     LeaderBalancer? leaders = null,
     IMetadataGroup? members = null,
     LagReader? lags = null,
-    LetterBox? letters = null)
+    LetterBox? letters = null,
+    IShards? shards = null)
 {
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
@@ -40,6 +44,7 @@ internal sealed class PeerQuestions(
                 MembersQuestion.EncodeResponse(KnownMembers.Of(members.Snapshot))),
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
+            PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

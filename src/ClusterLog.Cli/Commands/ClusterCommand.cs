@@ -36,7 +36,8 @@ internal static class ClusterCommand
             all,
         };
         command.Details =
-            "Exits with 0 when every broker answers, every group has a leader, no replica has failed, and "
+            "Exits with 0 when every broker answers, every group has a leader, no replica has failed, "
+            + "no internal or dead-letter topic has yet to gain replicas on added brokers, and "
             + "replicas at the same offset have the same checksum; otherwise with 1. A replica that is behind, "
             + "a partition that is under-replicated and a broker that is not ready are shown, and are no failure. "
             + "Takes few seconds when a broker does not answer.";

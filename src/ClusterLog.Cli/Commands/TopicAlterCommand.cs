@@ -13,6 +13,7 @@ internal static class TopicAlterCommand
         var config = TopicConfigOption.New();
         var partitions = Options.Integer("--partitions", "How many partitions it is to have, at least as many as it has", 1);
         var replicas = Options.Integer("--replicas", "On how many brokers each partition is to be", 1);
+        var force = new Option<bool>("--force") { Description = "Add partitions even if that breaks get, key order or deduplication" };
         var command = new CliCommand(
             "alter",
             "Change settings of a topic, or its size, while it is in use",
@@ -20,7 +21,7 @@ internal static class TopicAlterCommand
             new("Keep everything again", "clusterlog topic alter logs --config retention.time=default"),
             new("More of it", "clusterlog topic alter logs --partitions 12 --replicas 3"))
         {
-            topic, config, partitions, replicas,
+            topic, config, partitions, replicas, force,
         };
         command.Details = "Only the settings that are named change. " + TopicConfigOption.Settings
             + "; 'default' stands for each one's default. With durability=disk it ends once every partition "
@@ -39,7 +40,7 @@ internal static class TopicAlterCommand
             var name = parse.GetRequiredValue(topic);
             if (parse.GetValue(partitions) is not null || parse.GetValue(replicas) is not null)
             {
-                await ResizeAsync(context, name, parse.GetValue(partitions), parse.GetValue(replicas), cancellationToken);
+                await ResizeAsync(context, name, parse.GetValue(partitions), parse.GetValue(replicas), parse.GetValue(force), cancellationToken);
             }
 
             return parse.GetValue(config) is { Count: > 0 } settings
@@ -50,10 +51,10 @@ internal static class TopicAlterCommand
     }
 
     private static async Task ResizeAsync(
-        CommandContext context, string name, int? partitions, int? replicas, CancellationToken cancellationToken)
+        CommandContext context, string name, int? partitions, int? replicas, bool force, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        await cluster.ResizeTopicAsync(name, partitions, replicas, cancellationToken);
+        await cluster.ResizeTopicAsync(name, partitions, replicas, force, cancellationToken);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new TopicResizedJson(name, partitions, replicas))
             : $"Resized topic {name}:{(partitions is { } more ? $" {more} partitions" : "")}{(replicas is { } copies ? $" {copies} replicas of each" : "")}\n";

@@ -22,8 +22,9 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.AlterTopicAsync(name, config, cancellationToken);
 
     /// <inheritdoc/>
-    public Task ResizeTopicAsync(string name, int? partitions, int? replicas, CancellationToken cancellationToken) =>
-        _client.Admin.ResizeTopicAsync(name, partitions, replicas, cancellationToken);
+    public Task ResizeTopicAsync(string name, int? partitions, int? replicas, bool force, CancellationToken cancellationToken) => force
+        ? _client.Admin.ForceResizeTopicAsync(name, partitions, replicas, cancellationToken)
+        : _client.Admin.ResizeTopicAsync(name, partitions, replicas, cancellationToken);
 
     /// <inheritdoc/>
     public Task MovePartitionAsync(

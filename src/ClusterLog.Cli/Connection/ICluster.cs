@@ -18,7 +18,7 @@ internal interface ICluster : IAsyncDisposable
         string name, IReadOnlyDictionary<string, string> config, CancellationToken cancellationToken);
 
     /// <summary>Gives a topic more partitions, or another number of replicas.</summary>
-    Task ResizeTopicAsync(string name, int? partitions, int? replicas, CancellationToken cancellationToken);
+    Task ResizeTopicAsync(string name, int? partitions, int? replicas, bool force, CancellationToken cancellationToken);
 
     /// <summary>Has a partition held by other brokers.</summary>
     Task MovePartitionAsync(TopicPartition partition, IReadOnlyList<BrokerId> brokers, CancellationToken cancellationToken);

@@ -27,6 +27,7 @@ internal sealed record ClusterHealth(
         Add(problems, Count(GroupCondition.Differ), "group", "with replicas that differ");
         Add(problems, status.Totals.Lost, "partition", "lost");
         Add(problems, status.Unanswered.Count, "partition", "of which no broker that answers has a replica");
+        problems.AddRange(status.TopicsLackingReplicas.Select(static topic => $"topic {topic} has yet to gain replicas on the added brokers"));
         return new ClusterHealth(problems, conditions);
 
         int Count(GroupCondition condition) => conditions.Values.Count(value => value == condition);

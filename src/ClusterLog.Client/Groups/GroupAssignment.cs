@@ -180,6 +180,7 @@ internal sealed class GroupAssignment
 
     private StartPosition FindStart(Grant grant) => grant.CommittedOffset >= 0
         ? StartPosition.AtOffset(grant.CommittedOffset)
+        : grant.CommittedOffset == Grant.FromStart ? StartPosition.Earliest
         : _options.WhenNotCommitted switch
         {
             OffsetResetPolicy.Earliest => StartPosition.Earliest,

@@ -38,7 +38,7 @@ internal sealed partial class GroupPartition
     public GroupPartition(Grant grant, MemberSession session, StartPosition start, FetchLoop fetching, Action onIdle)
     {
         (Id, Epoch, _session) = (new TopicPartition(grant.Topic, grant.Partition), grant.Epoch, session);
-        (_committed, _start, _fetching, _onIdle) = (grant.CommittedOffset, start, fetching, onIdle);
+        (_committed, _start, _fetching, _onIdle) = (Math.Max(grant.CommittedOffset, NoOffset), start, fetching, onIdle);
         (TopicId, GrantedStart) = (grant.TopicId, start);
         _position = start.Kind == StartPositionKind.Offset ? start.Value : NoOffset;
     }

@@ -33,6 +33,7 @@ internal static class StatusCollector
         {
             UniqueId = access.Metadata.ClusterUniqueId is not 0 and var uniqueId ? uniqueId.ToString("x16", CultureInfo.InvariantCulture) : null,
             Unanswered = FindUnanswered(all, reached),
+            TopicsLackingReplicas = (Array.Find(reached, response => response.BrokerId == controller) ?? reached[0]).TopicsLackingReplicas,
         };
     }
 

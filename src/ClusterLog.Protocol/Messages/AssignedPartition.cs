@@ -9,13 +9,16 @@ namespace ClusterLog.Protocol.Messages;
 /// topic            str
 /// partition        int
 /// epoch            i64  of this grant; higher than that of any before it of the same partition
-/// committedOffset  i64  where to begin; -1 = nothing was ever committed
+/// committedOffset  i64  where to begin; -1 = nothing was ever committed; -2 = the same, and begin at the earliest record
 /// topicId          bin  appended
 /// </code>
 /// </remarks>
 internal sealed record AssignedPartition(string Topic, int Partition, long Epoch, long CommittedOffset)
     : IWireFields<AssignedPartition>
 {
+    /// <summary>The offset of a partition that is newer than the group's subscription. Only for clients that asked for ids.</summary>
+    public const long FromStart = -2;
+
     /// <inheritdoc/>
     public static int FieldCount => 4;
 

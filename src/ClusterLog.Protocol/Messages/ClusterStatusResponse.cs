@@ -14,6 +14,7 @@ namespace ClusterLog.Protocol.Messages;
 /// brokers        array of StatusBroker
 /// replicas       array of StatusReplica  those of the broker that answers
 /// health         StatusHealth            appended; that of the broker that answers
+/// lacking        array of str            appended; automatically created topics that are still to gain replicas
 /// </code>
 /// </remarks>
 internal sealed record ClusterStatusResponse(
@@ -32,8 +33,11 @@ internal sealed record ClusterStatusResponse(
     /// <summary>How the broker that answers is; null where it is too old to tell.</summary>
     public StatusHealth? Health { get; init; }
 
+    /// <summary>Automatically created topics that are still to gain replicas. Sent only with <see cref="Health"/>.</summary>
+    public IReadOnlyList<string> TopicsLackingReplicas { get; init; } = [];
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Health is null ? 0 : 1;
+    public int AppendedFieldCount => Health is null ? 0 : TopicsLackingReplicas.Count == 0 ? 1 : 2;
 
     /// <inheritdoc/>
     public static ClusterStatusResponse Read(ref MessagePackReader reader) => new(
@@ -55,7 +59,14 @@ internal sealed record ClusterStatusResponse(
         }
 
         left--;
-        return fields with { Health = WireArray.Read<StatusHealth>(ref reader) };
+        fields = fields with { Health = WireArray.Read<StatusHealth>(ref reader) };
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { TopicsLackingReplicas = WireList.ReadStrings(ref reader) };
     }
 
     /// <inheritdoc/>
@@ -72,6 +83,10 @@ internal sealed record ClusterStatusResponse(
         {
             writer.WriteArrayHeader(StatusHealth.FieldCount);
             Health.Write(ref writer, frame);
+            if (TopicsLackingReplicas.Count > 0)
+            {
+                WireList.WriteStrings(ref writer, TopicsLackingReplicas);
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ namespace ClusterLog.Protocol.Messages;
 /// replicas    int  replicas of each partition; 0 = as many as now
 /// timeoutMs   int  how long to wait
 /// topicId     bin  appended
+/// force       bool appended
 /// </code>
 /// </remarks>
 internal sealed record ResizeTopicRequest(string Name, int Partitions, int Replicas, int TimeoutMs)
@@ -29,15 +30,27 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
     /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
     public Guid TopicId { get; init; }
 
+    /// <summary>Whether to add partitions even if that breaks key lookups, key order or deduplication.</summary>
+    public bool Force { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+    public int AppendedFieldCount => Force ? 2 : TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
     public static ResizeTopicRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static ResizeTopicRequest ReadAppended(ResizeTopicRequest fields, ref MessagePackReader reader, ref int left) =>
-        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+    public static ResizeTopicRequest ReadAppended(ResizeTopicRequest fields, ref MessagePackReader reader, ref int left)
+    {
+        fields = fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Force = reader.ReadBoolean() };
+    }
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
@@ -46,6 +59,14 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
         writer.Write(Partitions);
         writer.Write(Replicas);
         writer.Write(TimeoutMs);
-        WireId.WriteAppended(ref writer, TopicId);
+        if (Force)
+        {
+            WireId.Write(ref writer, TopicId);
+            writer.Write(true);
+        }
+        else
+        {
+            WireId.WriteAppended(ref writer, TopicId);
+        }
     }
 }

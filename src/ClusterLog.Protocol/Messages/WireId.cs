@@ -39,9 +39,14 @@ internal static class WireId
     {
         if (id != Guid.Empty)
         {
-            Span<byte> bytes = stackalloc byte[SizeBytes];
-            id.TryWriteBytes(bytes, bigEndian: true, out _);
-            writer.WriteBinary(bytes);
+            Write(ref writer, id);
         }
+    }
+
+    public static void Write(ref MessagePackWriter writer, Guid id)
+    {
+        Span<byte> bytes = stackalloc byte[SizeBytes];
+        id.TryWriteBytes(bytes, bigEndian: true, out _);
+        writer.WriteBinary(bytes);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class TestTopics
         var infos = Enumerable.Range(0, partitions).Select(partition =>
         {
             ReplicaId[] replicas = [new(leaders?.Invoke(partition) ?? 1)];
-            return new PartitionInfo(name, partition, new GroupId(++_groups), createdAt, [.. replicas], [.. replicas]);
+            return new PartitionInfo(name, partition, new GroupId(++_groups), known?.Partitions.ElementAtOrDefault(partition)?.CreatedAt ?? version, [.. replicas], [.. replicas]);
         });
         Snapshot = Snapshot with
         {
@@ -29,6 +29,8 @@ internal sealed class TestTopics
             Topics = Snapshot.Topics.SetItem(name, new TopicInfo(name, 1, [.. infos], createdAt, 1)),
         };
     }
+
+    public void SetLevel(int level) => Snapshot = Snapshot with { FeatureLevel = level };
 
     public void Delete(string name) => Snapshot = Snapshot with
     {

@@ -74,7 +74,9 @@ public sealed class MessageIdClusterTests
         await using var client = cluster.CreateClient();
         await CreateAsync(client);
         var first = await SendAllAsync(client, "first");
-        await client.Admin.ResizeTopicAsync(Topic, partitions: 4, cancellationToken: Cancelled);
+        var refused = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.ResizeTopicAsync(Topic, 4, cancellationToken: Cancelled));
+        Assert.Contains("deduplication.window", refused.Message, StringComparison.Ordinal);
+        await client.Admin.ForceResizeTopicAsync(Topic, partitions: 4, cancellationToken: Cancelled);
 
         await using var later = cluster.CreateClient();
         var second = await SendAllAsync(later, "second");

@@ -108,7 +108,7 @@ internal sealed partial class MemoryCluster : ICluster
 
     public IReadOnlyList<PartitionMove> Moves { get; init; } = [];
 
-    public Task ResizeTopicAsync(string name, int? partitions, int? replicas, CancellationToken cancellationToken)
+    public Task ResizeTopicAsync(string name, int? partitions, int? replicas, bool force, CancellationToken cancellationToken)
     {
         Changes.Add($"{name} to {partitions}/{replicas}");
         return Has(name) ? Task.CompletedTask : throw Unknown(name);
