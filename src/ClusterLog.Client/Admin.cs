@@ -197,8 +197,9 @@ public sealed partial class Admin
             new DescribeTopicRequest(name), cancellationToken).ConfigureAwait(false);
         int[] partitions = [.. response.Partitions.Where(partition => partition.LeaderId != 0)
             .Select(partition => partition.Partition)];
-        var earliest = await FindOrNullAsync(name, partitions, OffsetLookup.Earliest, cancellationToken).ConfigureAwait(false);
-        var latest = await FindOrNullAsync(name, partitions, OffsetLookup.Latest, cancellationToken).ConfigureAwait(false);
+        // The broker that described the topic knows ends of its own replicas only, and those a little late: leaders know.
+        var earliest = await _lookup.FindAvailableAsync(name, partitions, OffsetLookup.Earliest, cancellationToken).ConfigureAwait(false);
+        var latest = await _lookup.FindAvailableAsync(name, [.. earliest.Keys], OffsetLookup.Latest, cancellationToken).ConfigureAwait(false);
         return new TopicDescription(
             response.Name,
             response.ReplicaCount,
@@ -208,8 +209,8 @@ public sealed partial class Admin
                     partition.LeaderId == 0 ? null : new BrokerId(partition.LeaderId),
                     (long)partition.LeaderTerm,
                     [.. partition.Replicas.Select(replica => new BrokerId(replica))],
-                    ToOffset(earliest?.GetValueOrDefault(partition.Partition)?.Offset ?? partition.EarliestOffset),
-                    ToOffset(latest?.GetValueOrDefault(partition.Partition)?.Offset ?? partition.LatestOffset))),
+                    ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset ?? partition.EarliestOffset),
+                    ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset ?? partition.LatestOffset))),
             ])
         {
             Id = response.TopicId,
@@ -218,19 +219,4 @@ public sealed partial class Admin
     }
 
     private static Offset? ToOffset(long offset) => offset < 0 ? null : new Offset(offset);
-
-    // The broker that described the topic knows ends of its own replicas only, and those a little late: leaders know.
-    private async Task<IReadOnlyDictionary<int, ListedOffset>?> FindOrNullAsync(
-        string topic, int[] partitions, long timestamp, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _lookup.FindAsync(topic, partitions, timestamp, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ClusterLogException)
-        {
-            // A leader that cannot be asked now must not keep the rest from being told.
-            return null;
-        }
-    }
 }

@@ -21,6 +21,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
         Backoff = new Backoff(options.RetryBackoffMin, options.RetryBackoffMax, seed, options.TimeProvider);
         Connections = new ConnectionPool(options, Logger);
         Metadata = new MetadataCache(options, Connections, Backoff, Logger);
+        Outages = new OutageWarnings(options, Logger);
         Stopping = _stopping.Token;
     }
 
@@ -35,6 +36,8 @@ internal sealed class ClusterAccess : IAsyncDisposable
     public ConnectionPool Connections { get; }
 
     public MetadataCache Metadata { get; }
+
+    public OutageWarnings Outages { get; }
 
     /// <summary>Cancelled when the client is disposed.</summary>
     public CancellationToken Stopping { get; }
@@ -105,10 +108,10 @@ internal sealed class ClusterAccess : IAsyncDisposable
 
                 await Backoff.DelayAsync(failures, last.RetryAfter, any.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            catch (OperationCanceledException cancelled) when (!cancellationToken.IsCancellationRequested)
             {
                 ObjectDisposedException.ThrowIf(Stopping.IsCancellationRequested, typeof(ClusterLogClient));
-                throw last ?? new ClusterLogException(
+                throw last ?? cancelled.InnerException as ClusterLogException ?? new ClusterLogException(
                     ErrorCode.RequestTimedOut, $"No broker answered within {Options.RequestTimeout}.");
             }
         }

@@ -51,7 +51,8 @@ public sealed class ClusterLogClientOptions
 
     /// <summary>
     /// How many requests may wait for their answers on one connection; default 256. Further ones wait for a place. With one
-    /// place brokers cannot tell of new leaders by themselves, and are asked when something fails.
+    /// place brokers cannot tell of new leaders by themselves, and are asked when something fails. A producer may always send
+    /// one batch per partition, so that held partitions do not block the others.
     /// </summary>
     public int RequestsInFlightMax { get; set; } = 256;
 

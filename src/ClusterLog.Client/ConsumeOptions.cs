@@ -12,7 +12,7 @@ public sealed record ConsumeOptions
     /// <summary>The <see cref="TopicDescription.Id"/> that the topic must have, or else <see cref="ErrorCode.TopicRecreated"/>. Default: any.</summary>
     public Guid TopicId { get; init; }
 
-    /// <summary>The partitions; null for all.</summary>
+    /// <summary>The partitions; null for all. Without <see cref="UntilEnd"/> that includes partitions added later, from their start.</summary>
     public IReadOnlyList<int>? Partitions { get; init; }
 
     /// <summary>Where to start in each partition that <see cref="FromOffsets"/> does not name; default earliest.</summary>

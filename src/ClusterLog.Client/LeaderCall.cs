@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -28,6 +29,29 @@ internal static class LeaderCall
         }
     }
 
+    /// <summary>Asks the leader in the snapshot once. Transient errors name the partition and the leader.</summary>
+    public static async Task<TResponse> CallLeaderAsync<TRequest, TResponse>(
+        this ClusterAccess access, ClusterSnapshot snapshot, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse>
+    {
+        var leader = snapshot.FindLeader(partition) ?? throw snapshot.NoLeader(partition);
+        try
+        {
+            return await access.CallAsync<TRequest, TResponse>(leader.Address, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.IsTransient)
+        {
+            throw error.At(partition, leader);
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            // If the request timeout caused the cancellation, RetryAsync throws the inner exception.
+            var late = new ClusterLogException(ErrorCode.RequestTimedOut, "It did not answer in time.");
+            throw new TaskCanceledException(cancelled.Message, late.At(partition, leader), cancelled.CancellationToken);
+        }
+    }
+
     private static async Task<TResponse> AskOnceAsync<TRequest, TResponse>(
         ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TRequest, TResponse>
@@ -36,9 +60,8 @@ internal static class LeaderCall
         await access.AwaitPartitionAsync(partition, cancellationToken).ConfigureAwait(false);
         try
         {
-            var leader = access.Metadata.Current.FindLeader(partition)
-                ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {partition} has no leader now.");
-            return await access.CallAsync<TRequest, TResponse>(leader.Address, request, cancellationToken).ConfigureAwait(false);
+            return await access.CallLeaderAsync<TRequest, TResponse>(access.Metadata.Current, partition, request, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (error.IsTransient)
         {

@@ -66,10 +66,10 @@ public sealed partial class Producer
                 $"A record for topic '{record.Topic}' may take {bytesMax} bytes; the limit is {Options.RecordBytesMax}.");
         }
 
-        return _waiting.IsEmpty && FindTopic(record.Topic) is { } topic
-            && TryPut(topic, record, headers, bytesMax, handler)
-                ? ValueTask.CompletedTask
-                : new ValueTask(_waiting.AddAsync(record, handler, cancellationToken));
+        var queue = !_waiting.Contains(record.Topic, WaitingRecords.Unassigned) && FindTopic(record.Topic) is { } topic
+            ? Put(topic, WaitingRecords.Unassigned, record, headers, bytesMax, handler)
+            : WaitingRecords.Unassigned;
+        return queue is null ? ValueTask.CompletedTask : new ValueTask(_waiting.AddAsync(queue.Value, record, handler, cancellationToken));
     }
 
     private TopicProducer? FindTopic(string name)
@@ -89,17 +89,24 @@ public sealed partial class Producer
         return topic;
     }
 
-    private bool TryPut(
-        TopicProducer topic, in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
+    /// <summary>Returns null if the record is in the buffer, else the queue of <see cref="WaitingRecords"/> in which it has to wait.</summary>
+    /// <param name="assigned">The partition in whose queue the record is first, or <see cref="WaitingRecords.Unassigned"/>.</param>
+    private int? Put(
+        TopicProducer topic, int assigned, in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
     {
         while (true)
         {
-            switch (topic.Choose(record).TryAppend(record, headers, bytesMax, handler))
+            // A waiting record is routed again, as the topic may have changed. It stays first in its queue.
+            var (accumulator, partition, isSticky) = topic.Choose(record);
+            var result = assigned == WaitingRecords.Unassigned && _waiting.Contains(record.Topic, partition)
+                ? AppendResult.BufferFull
+                : accumulator.TryAppend(record, headers, bytesMax, handler);
+            switch (result)
             {
                 case AppendResult.Appended:
-                    return true;
+                    return null;
                 case AppendResult.BufferFull:
-                    return false;
+                    return isSticky || assigned != WaitingRecords.Unassigned ? assigned : partition;
                 case AppendResult.Ended:
                     throw new ObjectDisposedException(nameof(Producer));
                 case AppendResult.BatchClosed:
@@ -108,35 +115,30 @@ public sealed partial class Producer
         }
     }
 
-    // Called for one waiting record at a time, in the order of the line.
-    private async Task PutAsync(WaitingRecord waiting, CancellationToken cancellationToken)
+    // Called for one waiting record at a time, in the order of its queue.
+    private int? PutWaiting(WaitingRecord waiting, int assigned)
     {
-        if (waiting.Record is not { } record)
+        var record = waiting.Record;
+        if ((FindTopic(record.Topic) ?? TryAddTopic(waiting)) is not { } topic)
         {
-            return;
+            return assigned;
         }
 
-        var topic = FindTopic(record.Topic) ?? await AddTopicAsync(record.Topic, cancellationToken).ConfigureAwait(false);
         var headers = RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
-        var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
-        while (waiting.TryClaim())
-        {
-            if (TryPut(topic, record, headers, bytesMax, waiting.Handler))
-            {
-                return;
-            }
-
-            waiting.Unclaim();
-            CloseOpenBatches();
-            await _budget.Released.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
+        var queue = Put(topic, assigned, record, headers, RecordHeaders.BytesMaxOf(record, headers), waiting.Handler);
+        _isShortOfRoom |= queue is not null;
+        return queue;
     }
 
-    private async Task<TopicProducer> AddTopicAsync(string name, CancellationToken cancellationToken)
+    private TopicProducer? TryAddTopic(WaitingRecord waiting)
     {
-        var found = await _access.Metadata.GetCurrentTopicAsync(name, cancellationToken).ConfigureAwait(false);
-        var count = found.Partitions.Count;
-        var sticky = new StickyPartition(name, _access.Backoff.Choose(count), _access.Metadata, _access.Time);
+        if (_lookups.Poll(waiting, _stopping.Token) is not { } found)
+        {
+            return null;
+        }
+
+        var (name, count) = (waiting.Record.Topic, found.Partitions.Count);
+        var sticky = new StickyPartition(_access.Backoff.Choose(count), _access.Time);
         var topic = new TopicProducer(
             found, _identities, sticky, _access.Metadata, Options.Partitioner, (partition, binding, onBatchClosed) =>
             {
@@ -157,6 +159,12 @@ public sealed partial class Producer
     // When the buffer is full, records that linger would make those who wait for room wait for nothing.
     private void CloseOpenBatches()
     {
+        if (!_isShortOfRoom)
+        {
+            return;
+        }
+
+        _isShortOfRoom = false;
         foreach (var topic in _topics.Values)
         {
             foreach (var sender in topic.Senders)

@@ -19,9 +19,11 @@ public sealed partial class Producer : IAsyncDisposable
     private readonly ProducerIdentitySource _identities;
     private readonly BufferBudget _budget;
     private readonly WaitingRecords _waiting;
+    private readonly TopicLookups _lookups;
     private readonly SenderLoop _loop;
     private readonly Task _serving;
     private TopicProducer? _lastTopic;
+    private bool _isShortOfRoom;
     private int _disposed;
 
     internal Producer(ClusterAccess access, ProducerOptions options)
@@ -38,7 +40,8 @@ public sealed partial class Producer : IAsyncDisposable
             IsTransient = false,
             IsOutcomeUnknown = isOutcomeUnknown,
         });
-        _waiting = new WaitingRecords(options.WaitingRecordsMax, PutAsync);
+        _lookups = new TopicLookups(access, _budget.Released.Set);
+        _waiting = new WaitingRecords(options.WaitingRecordsMax, _budget.Released, access.Time, PutWaiting, CloseOpenBatches);
         _serving = Task.Run(() => _waiting.RunAsync(_stopping.Token));
     }
 
@@ -116,6 +119,7 @@ public sealed partial class Producer : IAsyncDisposable
 
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _serving.ConfigureAwait(false);
+        await _lookups.SettleAsync().ConfigureAwait(false);
         await _loop.DisposeAsync().ConfigureAwait(false);
         await _identities.SettleAsync().ConfigureAwait(false);
         ClientMeter.Remove(_budget);
@@ -124,12 +128,7 @@ public sealed partial class Producer : IAsyncDisposable
 
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
-        if (!_waiting.IsEmpty)
-        {
-            // A place in the line: when it is reached, all that waited before are in the buffer.
-            await _waiting.AddAsync(null, null, cancellationToken).ConfigureAwait(false);
-        }
-
+        await _waiting.WhenDrainedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var batches = new List<Task>();
         foreach (var topic in _topics.Values)
         {

@@ -30,12 +30,14 @@ public sealed class ProducerOptions
     /// <summary>
     /// The most bytes of records that are not yet delivered; default 64 MiB. At that, callers of
     /// <see cref="Producer.EnqueueAsync"/> wait. At least <see cref="BatchBytesMax"/> and <see cref="RecordBytesMax"/>.
+    /// The last quarter is reserved for partitions that have little buffered, so that a stalled partition does not block them.
     /// </summary>
     public long BufferBytesMax { get; set; } = 64L * 1024 * 1024;
 
     /// <summary>
     /// The most records whose callers wait for room in the buffer or for a topic's metadata; default 100,000. One more
     /// fails at once with <see cref="ErrorCode.TooManyRequests"/>. Only callers that await nothing get there.
+    /// The first record that waits for a topic or partition is always accepted.
     /// </summary>
     public int WaitingRecordsMax { get; set; } = 100_000;
 

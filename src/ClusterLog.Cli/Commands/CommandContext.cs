@@ -30,11 +30,12 @@ internal sealed class CommandContext
             Bootstrap = GlobalOptions.BootstrapOf(parse, host.Variable),
             ClientName = "clusterlog-cli",
             RequestTimeout = timeout,
+            ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,
             FirstContactTimeout = timeout < FirstContactMax ? timeout : FirstContactMax,
             TimeProvider = host.Time,
             LoggerFactory = parse.GetValue(GlobalOptions.Verbose)
                 ? new VerboseLoggerFactory(host.Console.Error, host.Time)
-                : null,
+                : new OutageLoggerFactory(host.Console.Error),
         };
     }
 

@@ -69,10 +69,15 @@ internal sealed class ConsumeGroupRun : IDisposable
         var cluster = _context.Connect();
         try
         {
-            // Also shows whether there is such a topic: a member would wait for it to be created.
-            var goal = await GroupGoal.SetAsync(cluster, _options.Group, _options.Topics[0], cancellationToken);
+            // Both calls show whether there is such a topic: a member would wait for it to be created. Only the goal needs every leader.
+            if (_isEndless)
+            {
+                await cluster.DescribeTopicAsync(_options.Topics[0], cancellationToken);
+            }
+
+            var goal = _isEndless ? null : await GroupGoal.SetAsync(cluster, _options.Group, _options.Topics[0], cancellationToken);
             _member = cluster.JoinGroup(_options);
-            await ProcessAsync(_member, _isEndless ? null : goal, cancellationToken);
+            await ProcessAsync(_member, goal, cancellationToken);
             return ExitCode.Success;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

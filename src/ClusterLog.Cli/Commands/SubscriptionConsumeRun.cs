@@ -9,7 +9,8 @@ internal sealed class SubscriptionConsumeRun(CommandContext context, RecordLayou
 {
     private const int BatchMax = 1_000;
 
-    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(20);
+    // A receive fails if its wait ends while a leader is unavailable, and --follow has to keep retrying. Timers allow about 49 days.
+    private static readonly TimeSpan Wait = TimeSpan.FromDays(40);
 
     /// <summary>Prints until there is nothing more, or until the token fires.</summary>
     public async Task<int> RunAsync(string subscription, WorkerOptions options, CancellationToken cancellationToken)

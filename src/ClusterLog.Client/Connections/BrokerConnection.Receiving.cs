@@ -82,7 +82,7 @@ internal sealed partial class BrokerConnection
 
         if (late is not null)
         {
-            Close(Lost($"{late.Api} had no answer within {late.Timeout}", null));
+            Close(Lost($"{late.Api} had no answer within {late.Timeout}", new TimeoutException()));
         }
     }
 

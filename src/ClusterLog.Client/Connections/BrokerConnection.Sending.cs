@@ -19,6 +19,18 @@ internal sealed partial class BrokerConnection
     private uint _nextCorrelationId;
     private bool _takesTraces;
 
+    /// <summary>Whether the request window is full.</summary>
+    public bool IsWindowFull
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _inFlight.Count + _waiting.Count >= _options.RequestsInFlightMax;
+            }
+        }
+    }
+
     /// <summary>Sends a request and waits for the answer. Cancelling stops the waiting, not the request.</summary>
     public Task<TResponse> SendAsync<TRequest, TResponse>(
         TRequest request, TimeSpan timeout, CancellationToken cancellationToken)
@@ -126,14 +138,15 @@ internal sealed partial class BrokerConnection
         lock (_gate)
         {
             // Without a handshake only the handshake itself is in the queue.
-            if (_inFlight.Count >= _options.RequestsInFlightMax || !_waiting.TryDequeue(out request!))
+            // Producers apply the window per partition (IsWindowFull): here a batch would wait behind those of a held partition.
+            if (!_waiting.TryPeek(out request!) || (_inFlight.Count >= _options.RequestsInFlightMax && request.Api != ApiKey.Produce))
             {
                 (request, correlationId) = (null!, 0);
                 return false;
             }
 
             correlationId = ++_nextCorrelationId;
-            _inFlight.Add(correlationId, request);
+            _inFlight.Add(correlationId, _waiting.Dequeue());
             return true;
         }
     }

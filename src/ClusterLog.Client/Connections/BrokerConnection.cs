@@ -47,7 +47,10 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     public HandshakeResponse Handshake => _handshake ?? throw new InvalidOperationException("No handshake yet.");
 
     /// <summary>Whether it can take no more requests.</summary>
-    public bool IsClosed => Volatile.Read(ref _closeReason) is not null;
+    public bool IsClosed => CloseReason is not null;
+
+    /// <summary>Why it was closed; null while it is open.</summary>
+    public ClusterLogException? CloseReason => Volatile.Read(ref _closeReason);
 
     /// <summary>Connects and shakes hands, within the connect timeout.</summary>
     public static async Task<BrokerConnection> ConnectAsync(
@@ -61,7 +64,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unreachable(address, $"it did not answer within {options.ConnectTimeout}", null);
+            throw Unreachable(address, $"it did not answer within {options.ConnectTimeout}", new TimeoutException());
         }
         catch (Exception error) when (error is SocketException or IOException)
         {

@@ -10,4 +10,8 @@ internal static partial class ConnectionLog
 
     [LoggerMessage(1001, LogLevel.Debug, "The connection to {Address} has ended: {Reason}")]
     public static partial void Closed(ILogger logger, BrokerAddress address, string reason);
+
+    // The command line prints this event by its name.
+    [LoggerMessage(1002, LogLevel.Warning, "{Problem}")]
+    public static partial void LeaderUnavailable(ILogger logger, string problem);
 }

@@ -7,6 +7,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(BrokerAddress, Lane), Task<BrokerConnection>> _connections = [];
+    private readonly Dictionary<BrokerAddress, long> _nextProbeAt = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly ClusterLogClientOptions _options;
     private readonly ILogger _logger;
@@ -38,7 +39,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 return current;
             }
 
-            var next = ReplaceAsync(address, current);
+            var next = ReplaceAsync(address, lane, current);
             _connections[(address, lane)] = next;
             return next;
         }
@@ -52,13 +53,24 @@ internal sealed class ConnectionPool : IAsyncDisposable
         ? _options.RequestTimeout
         : _options.FirstContactTimeout ?? _options.RequestTimeout;
 
-    /// <summary>Whether the main connection to the broker is open now.</summary>
-    public bool IsConnected(BrokerAddress address)
+    /// <summary>Whether the main or the produce connection to the broker is open now.</summary>
+    public bool IsConnected(BrokerAddress address) => (FindOpen(address, Lane.Main) ?? FindOpen(address, Lane.Produce)) is not null;
+
+    /// <summary>Whether the produce connection to the broker is open. If not, connects in the background, at a limited rate.</summary>
+    public bool Probe(BrokerAddress address)
     {
         lock (_gate)
         {
-            return _connections.TryGetValue((address, Lane.Main), out var connection)
-                && connection.IsCompletedSuccessfully && !connection.Result.IsClosed;
+            var isOpen = FindOpen(address, Lane.Produce) is not null;
+            if (!isOpen && _options.TimeProvider.GetTimestamp() >= _nextProbeAt.GetValueOrDefault(address))
+            {
+                _nextProbeAt[address] = _options.TimeProvider.GetTimestampIn(_options.RetryBackoffMax);
+
+                // The pool keeps the task and awaits it.
+                _ = GetAsync(address, Lane.Produce);
+            }
+
+            return isOpen;
         }
     }
 
@@ -99,13 +111,28 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    private async Task<BrokerConnection> ReplaceAsync(BrokerAddress address, Task<BrokerConnection>? broken)
+    private BrokerConnection? FindOpen(BrokerAddress address, Lane lane)
+    {
+        lock (_gate)
+        {
+            return _connections.GetValueOrDefault((address, lane)) is { IsCompletedSuccessfully: true } connection && !connection.Result.IsClosed
+                ? connection.Result
+                : null;
+        }
+    }
+
+    private async Task<BrokerConnection> ReplaceAsync(BrokerAddress address, Lane lane, Task<BrokerConnection>? broken)
     {
         // The caller holds the lock of the pool.
         await Task.Yield();
         if (broken is not null)
         {
             await DisposeAsync(broken).ConfigureAwait(false);
+            if (lane == Lane.Produce && broken.IsCompletedSuccessfully && broken.Result.CloseReason is { InnerException: TimeoutException } late)
+            {
+                // The broker may be frozen. A metadata watch there would not report the new leaders for minutes.
+                FindOpen(address, Lane.Main)?.Close(late);
+            }
         }
 
         var connection = await BrokerConnection.ConnectAsync(address, _options, _logger, _closing.Token)

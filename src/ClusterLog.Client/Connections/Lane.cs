@@ -3,7 +3,7 @@ namespace ClusterLog.Client.Connections;
 /// <summary>Which of its connections to a broker a client uses for a request.</summary>
 internal enum Lane
 {
-    /// <summary>For records, and all else that has no lane of its own.</summary>
+    /// <summary>For fetches, metadata, admin calls, and all else that has no lane of its own.</summary>
     Main,
 
     /// <summary>
@@ -14,4 +14,7 @@ internal enum Lane
 
     /// <summary>For what workers receive and settle. Behind batches their acknowledgements and extensions would be late, and leases would end.</summary>
     Workers,
+
+    /// <summary>For produce requests, which a broker may hold or read slowly. No other request queues behind them.</summary>
+    Produce,
 }

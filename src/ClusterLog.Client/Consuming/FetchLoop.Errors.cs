@@ -59,8 +59,7 @@ internal sealed partial class FetchLoop
     private ClusterLogException NoLeader(ClusterSnapshot snapshot, PartitionCursor cursor) =>
         snapshot.FindTopic(cursor.Id.Topic) is { Error: ErrorCode.UnknownTopic } && !IsAwaited(cursor)
             ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{cursor.Id.Topic}' does not exist any more.")
-            : new ClusterLogException(
-                ErrorCode.LeaderNotAvailable, $"Partition {cursor.Id} has no leader that is known.");
+            : snapshot.NoLeader(cursor.Id);
 
     private void Pause(PartitionCursor cursor, ClusterLogException error)
     {
@@ -74,6 +73,7 @@ internal sealed partial class FetchLoop
             throw error;
         }
 
+        ReportOutage(cursor, error.At(cursor.Id, cursor.Leader));
         var pause = _access.Backoff.After(++cursor.Failures, error.RetryAfter);
 
         // Its own, not that of whichever partitions were in the same question: terms of others say nothing about it.
@@ -84,6 +84,23 @@ internal sealed partial class FetchLoop
         {
             _refreshing = CatchUpAsync(cursor.Failures, _stopping.Token);
             _running.Add(_refreshing);
+        }
+    }
+
+    private void ReportOutage(PartitionCursor cursor, ClusterLogException error)
+    {
+        if (cursor is { Failures: 0, NeedsEnd: false })
+        {
+            cursor.FailingSince = _access.Time.GetTimestamp();
+        }
+
+        if (cursor.NeedsEnd && _access.Time.GetElapsedTime(cursor.FailingSince) >= _access.Options.RequestTimeout)
+        {
+            cursor.EndError = error;
+        }
+        else if (_access.Metadata.Current.FindTopic(cursor.Id.Topic) is not { Error: ErrorCode.UnknownTopic })
+        {
+            _access.Outages.OnRetry(cursor.Leader, error, cursor.FailingSince);
         }
     }
 }

@@ -36,7 +36,10 @@ internal sealed partial class FetchLoop
     {
         var request = new ListOffsetsRequest(
             [.. cursors.Select(static cursor =>
-                new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.LookFor!.Value) { TopicId = cursor.TopicId })]);
+                new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.NeedsEnd ? OffsetLookup.Latest : cursor.LookFor!.Value)
+                {
+                    TopicId = cursor.TopicId,
+                })]);
         Ask(new Question<ListOffsetsRequest, ListOffsetsResponse>(request)
         {
             Loop = this,

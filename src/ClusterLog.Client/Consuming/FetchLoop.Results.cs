@@ -58,6 +58,10 @@ internal sealed partial class FetchLoop
                 var message = $"Broker {question.Leader.Address} does not tell where {cursor.Id} begins: {ErrorCodes.Describe(found.Error)}.";
                 TakeError(cursor, new ClusterLogException(found.Error, message));
             }
+            else if (cursor.NeedsEnd)
+            {
+                (cursor.EndOffset, cursor.EndError, cursor.Failures) = (found.Offset, null, 0);
+            }
             else if (found.Offset < 0)
             {
                 // No record is of that time or later: only those that come from now on are.

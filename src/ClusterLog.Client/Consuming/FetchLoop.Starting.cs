@@ -81,7 +81,7 @@ internal sealed partial class FetchLoop
         }
     }
 
-    private static bool IsLooking(PartitionCursor cursor) => cursor.LookFor is not null;
+    private static bool IsLooking(PartitionCursor cursor) => cursor.NeedsEnd || cursor.LookFor is not null;
 
     /// <summary>
     /// Asks a leader for all of its partitions that can be fetched now. If others of them are in a fetch that waits for new

@@ -167,8 +167,13 @@ internal sealed partial class FetchLoop : IAsyncDisposable
                 Take(question);
             }
 
-            if (_settings.EndsWhenDone && _cursors.TrueForAll(static cursor => cursor.IsDone))
+            if (_settings.EndsWhenDone && _cursors.TrueForAll(static cursor => cursor.IsDone || cursor.EndError is not null))
             {
+                if (_cursors.Find(static cursor => !cursor.IsDone) is { EndError: { } unavailable })
+                {
+                    throw unavailable;
+                }
+
                 return;
             }
 

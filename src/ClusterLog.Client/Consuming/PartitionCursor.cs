@@ -9,6 +9,9 @@ namespace ClusterLog.Client.Consuming;
 /// </summary>
 internal sealed class PartitionCursor
 {
+    /// <summary>An <see cref="EndOffset"/> that the loop has to ask the leader for.</summary>
+    public const long UnknownEnd = long.MaxValue - 1;
+
     private const long NotKnown = -1;
 
     private long _startedAt = NotKnown;
@@ -52,7 +55,13 @@ internal sealed class PartitionCursor
     public long? OutOfRange { get; private set; }
 
     /// <summary>The offset before which to stop; long.MaxValue for never.</summary>
-    public long EndOffset { get; }
+    public long EndOffset { get; set; }
+
+    /// <summary>Whether the end has to be looked up before anything else.</summary>
+    public bool NeedsEnd => EndOffset == UnknownEnd;
+
+    /// <summary>The last error, once the end lookup has failed for the request timeout.</summary>
+    public ClusterLogException? EndError { get; set; }
 
     /// <summary>Whether all that is wanted has been fetched.</summary>
     public bool IsDone => LookFor is null && NextOffset >= EndOffset;
@@ -77,6 +86,9 @@ internal sealed class PartitionCursor
 
     /// <summary>How often it has failed since it last succeeded.</summary>
     public int Failures { get; set; }
+
+    /// <summary>The timestamp of the first of these failures.</summary>
+    public long FailingSince { get; set; }
 
     /// <summary>When it may be tried again, as a timestamp.</summary>
     public long PausedUntil { get; set; }

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -7,26 +8,39 @@ namespace ClusterLog.Client.Consuming;
 /// <summary>Records of given partitions of one topic, from where to where the options say.</summary>
 internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) : RecordStream(access)
 {
+    // How often the metadata's age is checked, for clients that have no metadata watch.
+    private static readonly TimeSpan FreshnessInterval = TimeSpan.FromSeconds(10);
+
     protected override async Task<FetchLoop> OpenAsync(CancellationToken cancellationToken)
     {
         var topic = await Access.Metadata.GetCurrentTopicAsync(options.Topic, cancellationToken).ConfigureAwait(false);
         TopicIds.RequireSame(options.Topic, options.TopicId, topic.TopicId);
         var partitions = FindPartitions(topic);
-        var ends = options.UntilEnd ? await FindEndsAsync(partitions, cancellationToken).ConfigureAwait(false) : null;
+        var startedAt = Access.Time.GetTimestamp();
+        var ends = options.UntilEnd
+            ? await new OffsetLookup(Access).FindAvailableAsync(options.Topic, partitions, OffsetLookup.Latest, cancellationToken).ConfigureAwait(false)
+            : null;
         var loop = new FetchLoop(Access, options.ToSettings());
         foreach (var partition in partitions)
         {
-            loop.Add(new PartitionCursor(
-                new TopicPartition(options.Topic, partition),
-                options.FromOffsets?.TryGetValue(partition, out var offset) == true ? StartPosition.AtOffset(offset) : options.From,
-                ends?[partition].Offset ?? long.MaxValue)
+            var end = ends is null ? long.MaxValue : ends.GetValueOrDefault(partition)?.Offset ?? PartitionCursor.UnknownEnd;
+            loop.Add(new PartitionCursor(new TopicPartition(options.Topic, partition), StartOf(partition, options.From), end)
             {
                 TopicId = topic.TopicId,
+                FailingSince = startedAt,
             });
+        }
+
+        if (options is { UntilEnd: false, Partitions: null })
+        {
+            loop.RunBeside(stopping => FollowNewPartitionsAsync(loop, topic.TopicId, partitions.Length, stopping));
         }
 
         return loop;
     }
+
+    private StartPosition StartOf(int partition, StartPosition fallback) =>
+        options.FromOffsets?.TryGetValue(partition, out var offset) == true ? StartPosition.AtOffset(offset) : fallback;
 
     private int[] FindPartitions(MetadataTopic topic)
     {
@@ -44,20 +58,27 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
         return partitions;
     }
 
-    private async Task<IReadOnlyDictionary<int, ListedOffset>> FindEndsAsync(int[] partitions, CancellationToken cancellationToken)
+    /// <summary>Reads partitions that are added later from their start: all their records are newer than this enumeration.</summary>
+    private async Task FollowNewPartitionsAsync(FetchLoop loop, Guid topicId, int count, CancellationToken cancellationToken)
     {
-        var lookup = new OffsetLookup(Access);
-        for (var failures = 1; ; failures++)
+        var changed = new AsyncSignal();
+        Access.Metadata.Changed += changed.Set;
+        try
         {
-            try
+            while (true)
             {
-                return await lookup.FindAsync(options.Topic, partitions, OffsetLookup.Latest, cancellationToken)
-                    .ConfigureAwait(false);
+                for (; count < Access.Metadata.Current.FindTopic(options.Topic)?.Partitions.Count; count++)
+                {
+                    loop.Add(new PartitionCursor(new TopicPartition(options.Topic, count), StartOf(count, StartPosition.Earliest)) { TopicId = topicId });
+                }
+
+                await changed.WaitAsync(FreshnessInterval, Access.Time, cancellationToken).ConfigureAwait(false);
+                Access.Metadata.KeepFresh();
             }
-            catch (ClusterLogException error) when (error.IsTransient)
-            {
-                await Access.Backoff.DelayAsync(failures, error.RetryAfter, cancellationToken).ConfigureAwait(false);
-            }
+        }
+        finally
+        {
+            Access.Metadata.Changed -= changed.Set;
         }
     }
 }

@@ -27,10 +27,9 @@ internal sealed class KeyLookup
         var id = new TopicPartition(topic, KeyHash.PartitionOf(key.Span, found.Partitions.Count));
         try
         {
-            var leader = _access.Metadata.Current.FindLeader(id)
-                ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {id} has no leader now.");
-            var response = await _access.CallAsync<GetRequest, GetResponse>(
-                leader.Address,
+            var response = await _access.CallLeaderAsync<GetRequest, GetResponse>(
+                _access.Metadata.Current,
+                id,
                 new GetRequest(topic, id.Partition, new ReadOnlySequence<byte>(key), _access.BrokerTimeoutMs) { TopicId = found.TopicId },
                 cancellationToken).ConfigureAwait(false);
             return response.Offset == GetResponse.None ? null : Decode(id, response) with { TopicId = found.TopicId };

@@ -59,7 +59,7 @@ internal sealed class CoordinatorLookup
             {
                 if (!TryFollow(leader, error))
                 {
-                    throw;
+                    throw error.At($"The coordinator of group '{Group}'", leader);
                 }
             }
         }

@@ -108,6 +108,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _access.Time);
         using var life = CancellationTokenSource.CreateLinkedTokenSource(end.Token, cancellationToken);
         var (epoch, failures, start) = (0L, 0, _access.Time.GetTimestamp());
+        var failingSince = start;
         ClusterLogException? last = null;
         while (true)
         {
@@ -152,6 +153,8 @@ internal sealed class GroupMember : IAsyncDisposable
             catch (ClusterLogException error) when (
                 error.IsTransient && (_hasJoined || _access.Time.GetElapsedTime(start) < _access.Connections.Patience))
             {
+                failingSince = failures == 0 ? _access.Time.GetTimestamp() : failingSince;
+                _access.Outages.OnRetry(leader: null, error, failingSince);
                 (last, failures) = (error, failures + 1);
                 GroupsLog.Paused(_access.Logger, _options.Group, error.Message);
             }

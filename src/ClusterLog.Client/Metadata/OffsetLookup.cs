@@ -45,6 +45,25 @@ internal sealed class OffsetLookup
         return found.ToDictionary(static one => one.Asked.Partition, static one => one.Listed!);
     }
 
+    /// <summary>Asks each leader once and leaves out the partitions without an answer.</summary>
+    public async Task<IReadOnlyDictionary<int, ListedOffset>> FindAvailableAsync(
+        string topic, IReadOnlyCollection<int> partitions, long timestamp, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<FoundOffset> found = [];
+        try
+        {
+            await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+            found = await FindEachAsync(partitions.Select(partition => new ListOffsetsPartition(topic, partition, timestamp)), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (ClusterLogException)
+        {
+            // Without metadata no partition is available.
+        }
+
+        return found.Where(static one => one.Error is null).ToDictionary(static one => one.Asked.Partition, static one => one.Listed!);
+    }
+
     /// <summary>The same for positions in several topics, which the metadata must know already. In no certain order.</summary>
     public async Task<IReadOnlyList<FoundOffset>> FindAllAsync(
         IEnumerable<ListOffsetsPartition> positions, CancellationToken cancellationToken)
@@ -86,7 +105,7 @@ internal sealed class OffsetLookup
 
     private static ClusterLogException WhyNoLeader(ClusterSnapshot snapshot, TopicPartition id) => snapshot.FindPartition(id) is null
         ? new ClusterLogException(ErrorCode.UnknownPartition, $"There is no partition {id}.")
-        : new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {id} has no leader now.");
+        : snapshot.NoLeader(id);
 
     private async Task<IEnumerable<FoundOffset>> AskAsync(
         ClusterSnapshot snapshot, BrokerAddress leader, ListOffsetsPartition[] positions, CancellationToken cancellationToken)
@@ -94,8 +113,8 @@ internal sealed class OffsetLookup
         try
         {
             var pinned = Array.ConvertAll(positions, position => position with { TopicId = snapshot.FindTopicId(position.Topic) });
-            var response = await _access.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-                leader, new ListOffsetsRequest(pinned), cancellationToken).ConfigureAwait(false);
+            var response = await _access.CallLeaderAsync<ListOffsetsRequest, ListOffsetsResponse>(
+                snapshot, IdOf(positions[0]), new ListOffsetsRequest(pinned), cancellationToken).ConfigureAwait(false);
             return positions.Zip(response.Partitions, (position, listed) => listed.Error == ErrorCode.None
                 ? new FoundOffset(position, listed, null)
                 : Failed(position, new ClusterLogException(
@@ -104,6 +123,12 @@ internal sealed class OffsetLookup
         }
         catch (ClusterLogException error)
         {
+            if (error.Code is ErrorCode.LeaderNotAvailable or ErrorCode.RequestTimedOut)
+            {
+                // Descriptions leave these offsets out instead of failing, so only the log has the reason.
+                _access.Outages.Warn(snapshot.FindLeader(IdOf(positions[0])), error.Message);
+            }
+
             return positions.Select(position => Failed(position, error));
         }
     }

@@ -32,6 +32,7 @@ internal sealed class BatchAccumulator
 
     // The next is likely to be as long, and then is not copied as it grows.
     private int _lastBatchBytes;
+    private long _heldBytes;
     private bool _hasLingered;
     private bool _ended;
 
@@ -46,7 +47,11 @@ internal sealed class BatchAccumulator
         _reserveBytes = Math.Clamp(options.BatchBytesMax / 16, ReserveBytesMin, ReserveBytesMax);
         _lingerTicks = time.ToTimestamps(options.Linger);
         Compression = options.Compression;
+        budget.AddPartition();
     }
+
+    /// <summary>Whether a batch is collecting records.</summary>
+    public bool HasOpenBatch => Volatile.Read(ref _open) is not null;
 
     /// <summary>How batches are compressed that are closed from now on. Set by the partition's sender.</summary>
     public CompressionType Compression { get; set; }
@@ -175,6 +180,7 @@ internal sealed class BatchAccumulator
         lock (_gate)
         {
             _unsettled.Remove(batch);
+            _heldBytes -= bytes;
             if (_spares.Count < SparesMax)
             {
                 _spares.Push(batch);
@@ -229,7 +235,7 @@ internal sealed class BatchAccumulator
         if (missing > 0)
         {
             missing = Math.Max(missing, _reserveBytes);
-            if (!_budget.TryReserve(missing))
+            if (!_budget.TryReserve(missing, _heldBytes))
             {
                 return AppendResult.BufferFull;
             }
@@ -244,6 +250,7 @@ internal sealed class BatchAccumulator
             }
 
             _open.ReservedBytes += missing;
+            _heldBytes += missing;
         }
 
         _open!.Append(record, headers, handler, now);

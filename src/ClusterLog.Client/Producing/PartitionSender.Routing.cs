@@ -10,6 +10,8 @@ internal sealed partial class PartitionSender
     // With the default pauses a topic that nobody knows any more is given up after some four seconds.
     private const int UnknownTopicFailuresMax = 8;
 
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(500);
+
     private readonly PartitionRoute _route;
     private Task? _awaited;
     private Task<BrokerConnection>? _connecting;
@@ -20,6 +22,12 @@ internal sealed partial class PartitionSender
     private ClusterLogException? _lastError;
     private long _pausedUntil;
     private int _failures;
+    private long _failingSince;
+
+    // Written by the loop for GetHealth.
+    private long _slowAt = long.MaxValue;
+    private volatile bool _isRetrying;
+    private bool _isHealthCheckDue;
     private ClusterSnapshot? _observed;
     private Guid? _topicId;
 
@@ -43,6 +51,31 @@ internal sealed partial class PartitionSender
     /// <summary>Whether it waits for a leader that can be reached, so that news of another may end that.</summary>
     public bool AwaitsLeader(long now) => now < _pausedUntil || _connecting is not null;
 
+    /// <summary>How suitable the partition is for records without a key. Any thread.</summary>
+    public PartitionHealth GetHealth()
+    {
+        var snapshot = _access.Metadata.Current;
+        if (snapshot.FindPartition(_partition) is not { } partition || !snapshot.Brokers.TryGetValue(partition.LeaderId, out var address))
+        {
+            return PartitionHealth.Leaderless;
+        }
+
+        return _isRetrying || !_access.Connections.Probe(address) ? PartitionHealth.Failing
+            : _access.Time.GetTimestamp() >= Volatile.Read(ref _slowAt) ? PartitionHealth.Slow
+            : PartitionHealth.Healthy;
+    }
+
+    /// <summary>True once after each visit of the loop, which may have changed the health. Any thread.</summary>
+    public bool TakeHealthCheck() => Volatile.Read(ref _isHealthCheckDue) && Interlocked.Exchange(ref _isHealthCheckDue, false);
+
+    private void PublishHealth()
+    {
+        var oldest = _inFlight.Count > 0 ? _inFlight[0] : null;
+        _isRetrying = oldest?.LastError is not null;
+        Volatile.Write(ref _slowAt, (oldest?.SentAt + _access.Time.ToTimestamps(SlowAfter)) ?? long.MaxValue);
+        Volatile.Write(ref _isHealthCheckDue, true);
+    }
+
     /// <summary>The leader's connection, if it is there and no pause is due. If not, the loop will be woken.</summary>
     private bool TryGetConnection(
         long now, [NotNullWhen(true)] out BrokerConnection? connection, out long wakeAt)
@@ -65,7 +98,7 @@ internal sealed partial class PartitionSender
         if (_connecting is null || !leader.Equals(_lastLeader))
         {
             _lastLeader = leader;
-            _connecting = _access.Connections.GetAsync(leader.Address);
+            _connecting = _access.Connections.GetAsync(leader.Address, Lane.Produce);
         }
 
         if (!_connecting.IsCompleted)
@@ -137,6 +170,8 @@ internal sealed partial class PartitionSender
     /// leader.</summary>
     private long PauseAfter(ClusterLogException error, long now)
     {
+        _failingSince = _failures == 0 ? now : _failingSince;
+        _access.Outages.OnRetry(Leader, error.At(_partition, Leader), _failingSince);
         Pause(error, ++_failures, now);
         var hasNews = _staleLeader is not null && IsNews(Leader);
         if (!hasNews && !_access.Stopping.IsCancellationRequested)
@@ -167,7 +202,7 @@ internal sealed partial class PartitionSender
             return long.MaxValue;
         }
 
-        return PauseAfter(NoLeader(), now);
+        return PauseAfter(_access.Metadata.Current.NoLeader(_partition), now);
     }
 
     // Terms only rise, so an answer from a broker that is behind cannot send the batches back and forth.
@@ -196,9 +231,6 @@ internal sealed partial class PartitionSender
         { } other => new ClusterLogException(ErrorCode.ShuttingDown, other.Message, other),
         null => new ClusterLogException(ErrorCode.ShuttingDown, "The client was disposed."),
     };
-
-    private ClusterLogException NoLeader() =>
-        new(ErrorCode.LeaderNotAvailable, $"Partition {_partition} has no leader that is known.");
 
     private ClusterLogException TopicRecreated(bool wasSent) => new(
         ErrorCode.TopicRecreated,

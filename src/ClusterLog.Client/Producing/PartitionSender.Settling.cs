@@ -180,6 +180,7 @@ internal sealed partial class PartitionSender
         var last = batch.LastError ?? _lastError;
         var message = $"{batch.Count} records for {_partition} were not delivered within {_options.DeliveryTimeout}: "
             + (wasSent ? "they were sent, and may be stored or not." : "they were not sent, so none is stored.")
+            + (Leader is { } leader ? $" The leader is broker {leader.BrokerId} at {leader.Address}." : string.Empty)
             + (last is null ? string.Empty : $" Last error: {last.Message}");
         return new ClusterLogException(ErrorCode.RequestTimedOut, message, last) { IsOutcomeUnknown = wasSent };
     }

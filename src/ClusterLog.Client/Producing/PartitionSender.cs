@@ -106,12 +106,9 @@ internal sealed partial class PartitionSender
             return long.MaxValue;
         }
 
-        if (_isRecovering)
-        {
-            return _outstanding > 0 ? long.MaxValue : SendAgain(now);
-        }
-
-        return SendNew(now);
+        var wakeAt = !_isRecovering ? SendNew(now) : _outstanding > 0 ? long.MaxValue : SendAgain(now);
+        PublishHealth();
+        return wakeAt;
     }
 
     /// <summary>
@@ -127,6 +124,7 @@ internal sealed partial class PartitionSender
         }
 
         SendNext(connection, now, isAlone: true);
+        PublishHealth();
         return true;
     }
 
@@ -177,6 +175,12 @@ internal sealed partial class PartitionSender
             if (!TryGetIdentity(now, out wakeAt) || !TryGetConnection(now, out var connection, out wakeAt))
             {
                 return wakeAt;
+            }
+
+            if (_outstanding > 0 && connection.IsWindowFull)
+            {
+                // The answer to its own batch wakes it, however long other partitions occupy the window.
+                break;
             }
 
             SendNext(connection, now, isAlone: false);

@@ -1,17 +1,12 @@
-using ClusterLog.Client.Metadata;
-using ClusterLog.Protocol;
-
 namespace ClusterLog.Client.Producing;
 
 /// <summary>
 /// The partition that a topic's records go to when nothing else says where: few large batches cost less than many small ones. Each has
 /// its turn until its batch is closed. Kafka's KIP-480 has the idea, and KIP-794 why that is not enough without a linger. Thread safe.
 /// </summary>
-/// <param name="topic">The topic.</param>
 /// <param name="first">The partition to begin with.</param>
-/// <param name="metadata">Tells which partitions have a leader.</param>
 /// <param name="time">The clock.</param>
-internal sealed class StickyPartition(string topic, int first, MetadataCache metadata, TimeProvider time)
+internal sealed class StickyPartition(int first, TimeProvider time)
 {
     /// <summary>
     /// A batch that leaves with room to spare ends no turn that is shorter. Without a linger, records that follow each other closely
@@ -22,35 +17,52 @@ internal sealed class StickyPartition(string topic, int first, MetadataCache met
     private int _partition = first;
     private long _since = time.GetTimestamp();
 
-    /// <summary>Whose turn it is.</summary>
-    public int Partition => Volatile.Read(ref _partition);
+    private int Partition => Volatile.Read(ref _partition);
 
-    /// <summary>A partition's batch takes no more records. If that ends its turn, the next partition with a leader has one.</summary>
+    /// <summary>Whose turn it is. Health is checked before each batch and after the sender has run, not for each record.</summary>
+    public int Choose(PartitionSender[] senders)
+    {
+        // The topic may have been re-created with fewer partitions.
+        var seen = Partition;
+        var current = Math.Min(seen, senders.Length - 1);
+        if (senders[current].Accumulator.HasOpenBatch && !senders[current].TakeHealthCheck())
+        {
+            return current;
+        }
+
+        var best = FindHealthiest(senders, current);
+        Interlocked.CompareExchange(ref _partition, best, seen);
+        return best;
+    }
+
+    /// <summary>A partition's batch takes no more records. If that ends its turn, the next healthy partition has one.</summary>
     /// <param name="closed">The partition.</param>
     /// <param name="isDue">Whether the batch leaves since it has waited enough, and not since it is full or flushed.</param>
-    /// <param name="partitionCount">How many partitions records can be sent to.</param>
-    public void OnBatchClosed(int closed, bool isDue, int partitionCount)
+    /// <param name="senders">The topic's partitions.</param>
+    public void OnBatchClosed(int closed, bool isDue, PartitionSender[] senders)
     {
-        if (Partition != closed || closed >= partitionCount || (isDue && time.GetElapsedTime(Volatile.Read(ref _since)) < TurnMin))
+        if (Partition != closed || closed >= senders.Length || (isDue && time.GetElapsedTime(Volatile.Read(ref _since)) < TurnMin))
         {
             return;
         }
 
-        var next = (closed + 1) % partitionCount;
-        var snapshot = metadata.Current;
-        while (next != closed && snapshot.FindLeader(new TopicPartition(topic, next)) is null)
-        {
-            next = (next + 1) % partitionCount;
-        }
-
+        var next = FindHealthiest(senders, (closed + 1) % senders.Length);
         Volatile.Write(ref _since, time.GetTimestamp());
         Interlocked.CompareExchange(ref _partition, next, closed);
     }
 
-    /// <summary>Moves to partition 0 and returns it, for a topic that was created again with fewer partitions.</summary>
-    public int Restart()
+    private static int FindHealthiest(PartitionSender[] senders, int first)
     {
-        Volatile.Write(ref _partition, 0);
-        return 0;
+        var (best, bestHealth) = (first, senders[first].GetHealth());
+        for (var i = 1; i < senders.Length && bestHealth != PartitionHealth.Healthy; i++)
+        {
+            var candidate = (first + i) % senders.Length;
+            if (senders[candidate].GetHealth() is var health && health < bestHealth)
+            {
+                (best, bestHealth) = (candidate, health);
+            }
+        }
+
+        return best;
     }
 }

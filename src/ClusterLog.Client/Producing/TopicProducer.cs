@@ -52,18 +52,19 @@ internal sealed class TopicProducer
     /// The partition that the record names, or the partitioner, or that of its key's hash, or of its message id's, or, without any of
     /// them, the sticky one.
     /// </summary>
-    public BatchAccumulator Choose(in ProducerRecord record)
+    public (BatchAccumulator Accumulator, int Partition, bool IsSticky) Choose(in ProducerRecord record)
     {
         FollowMetadata();
         var senders = _senders;
-        var partition = record.Partition ?? _partitioner?.Invoke(record, senders.Length) ?? record switch
+        var chosen = record.Partition ?? _partitioner?.Invoke(record, senders.Length) ?? record switch
         {
             { Key: { } key } => KeyHash.PartitionOf(key.Span, senders.Length),
             { MessageId: { } id } => KeyHash.PartitionOf(Encoding.UTF8.GetBytes(id), senders.Length),
-            _ => _sticky.Partition is var sticky && sticky < senders.Length ? sticky : _sticky.Restart(),
+            _ => default(int?),
         };
+        var partition = chosen ?? _sticky.Choose(senders);
         return (uint)partition < (uint)senders.Length
-            ? senders[partition].Accumulator
+            ? (senders[partition].Accumulator, partition, chosen is null)
             : throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
                 $"Topic '{Name}' has partitions 0 to {senders.Length - 1}, and the record is for {partition}.");
@@ -99,7 +100,7 @@ internal sealed class TopicProducer
     private void Grow(PartitionSender[] kept, int partitionCount)
     {
         PartitionSender[] added = [.. Enumerable.Range(kept.Length, partitionCount - kept.Length).Select(partition => _makeSender(
-            new TopicPartition(Name, partition), _binding, isDue => _sticky.OnBatchClosed(partition, isDue, _senders.Length)))];
+            new TopicPartition(Name, partition), _binding, isDue => _sticky.OnBatchClosed(partition, isDue, _senders)))];
         _allSenders = [.. _allSenders, .. added];
         _senders = [.. kept, .. added];
     }

@@ -1,6 +1,6 @@
 namespace ClusterLog.Client.Producing;
 
-/// <summary>A record whose caller waits until it is in the buffer; with no record, a caller of flush.</summary>
+/// <summary>A record whose caller waits until it is in the buffer.</summary>
 internal sealed class WaitingRecord
 {
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -10,14 +10,14 @@ internal sealed class WaitingRecord
     // 0 while the caller may take it back, 1 while it is being put into the buffer, 2 when it was taken back.
     private int _claimed;
 
-    public WaitingRecord(ProducerRecord? record, object? handler, CancellationToken cancellationToken)
+    public WaitingRecord(ProducerRecord record, object? handler, CancellationToken cancellationToken)
     {
         _token = cancellationToken;
         Record = record;
         Handler = handler;
     }
 
-    public ProducerRecord? Record { get; }
+    public ProducerRecord Record { get; }
 
     public object? Handler { get; }
 

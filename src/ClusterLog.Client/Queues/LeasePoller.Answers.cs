@@ -99,7 +99,7 @@ internal sealed partial class LeasePoller
     private static ClusterLogException NoLeader(ClusterSnapshot snapshot, TopicPartition id) =>
         snapshot.FindTopic(id.Topic) is { Error: ErrorCode.UnknownTopic }
             ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{id.Topic}' does not exist any more.")
-            : new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {id} has no leader that is known.");
+            : snapshot.NoLeader(id);
 
     private void Pause(List<PolledPartition> partitions, ClusterLogException error)
     {
@@ -115,15 +115,17 @@ internal sealed partial class LeasePoller
             throw error;
         }
 
-        _lastError = error;
+        _lastError = error.At(partitions[0].Id, partitions[0].Leader);
         var pause = _access.Backoff.After(failures, error.RetryAfter);
         foreach (var partition in partitions)
         {
+            partition.FailingSince = partition.Failures == 0 ? _access.Time.GetTimestamp() : partition.FailingSince;
             (partition.Failures, partition.UnknownFailures) = (failures, unknown);
             partition.StaleLeader = partition.Leader ?? partition.StaleLeader;
             partition.PausedUntil = _access.Time.GetTimestampIn(pause);
         }
 
+        _access.Outages.OnRetry(partitions[0].Leader, _lastError, partitions[0].FailingSince);
         QueuesLog.Paused(_access.Logger, _subscription, partitions[0].Id, partitions.Count - 1, pause, error.Message);
         _running.Add(CatchUpAsync(failures));
     }

@@ -23,6 +23,9 @@ internal sealed class PolledPartition(TopicPartition id)
     /// <summary>How often it has failed since it last succeeded.</summary>
     public int Failures { get; set; }
 
+    /// <summary>The timestamp of the first of these failures.</summary>
+    public long FailingSince { get; set; }
+
     /// <summary>How many of the last of these in a row said that it does not exist, or its subscription.</summary>
     public int UnknownFailures { get; set; }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Tests.Support;
 
 namespace ClusterLog.Cli.Tests.Commands;
@@ -19,11 +20,11 @@ public sealed class GlobalOptionsTests
         Assert.Equal(["d:5"], runner.Cluster.Options!.Bootstrap);
         Assert.Equal(TimeSpan.FromSeconds(2), runner.Cluster.Options.RequestTimeout);
         Assert.Equal(TimeSpan.FromSeconds(2), runner.Cluster.Options.FirstContactTimeout);
-        Assert.Null(runner.Cluster.Options.LoggerFactory);
+        Assert.IsType<OutageLoggerFactory>(runner.Cluster.Options.LoggerFactory);
         await runner.RunAsync("topic", "list", "--timeout", "1m");
         Assert.Equal(TimeSpan.FromSeconds(3), runner.Cluster.Options.FirstContactTimeout);
         await runner.RunAsync("topic", "list", "-v");
-        Assert.NotNull(runner.Cluster.Options.LoggerFactory);
+        Assert.IsType<VerboseLoggerFactory>(runner.Cluster.Options.LoggerFactory);
     }
 
     [Fact]

@@ -16,13 +16,13 @@ public sealed class LaneTests : GroupTest
         Assert.True(await records.MoveNextAsync());
         var record = records.Current;
 
-        // One batch for each broker takes the only place of its connection.
+        // The batches fill the request window of each broker.
         var gate = new TaskCompletionSource();
         Cluster.ProduceGate = gate.Task;
         var producing = Task.WhenAll(Enumerable.Range(0, Partitions).Select(ProduceAsync));
         try
         {
-            await Cluster.WaitUntilAsync(() => Cluster.ReceivedProduces == Partitions + Cluster.Brokers.Count);
+            await Cluster.WaitUntilAsync(() => Cluster.ReceivedProduces == 2 * Partitions);
             await consumer.CommitAsync(record, Cancelled);
             Assert.Equal(record.Offset.Value + 1, Group.OffsetOf(record.Partition));
         }

@@ -42,6 +42,9 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Every produce request waits for this before it is handled.</summary>
     public Task ProduceGate { get; set; } = Task.CompletedTask;
 
+    /// <summary>Partitions whose produce requests are never answered, while later requests are.</summary>
+    public Func<string, int, bool> IsHeld { get; set; } = static (_, _) => false;
+
     /// <summary>The ids of brokers that know of no leader, since they hear nothing from the others.</summary>
     public HashSet<int> CutOff { get; } = [];
 

@@ -12,6 +12,11 @@ internal sealed partial class FakeConnection
     {
         await foreach (var (id, request) in _produces.Reader.ReadAllAsync(_closing.Token))
         {
+            if (_cluster.IsHeld(request.Topic, request.Partition))
+            {
+                continue;
+            }
+
             await _cluster.ProduceGate.WaitAsync(_closing.Token);
             var fault = _cluster.ProduceFaults.TryDequeue(out var next) ? next : ProduceFault.None;
             var answer = fault.Applies ? Append(request) : default;
