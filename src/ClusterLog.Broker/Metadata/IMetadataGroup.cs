@@ -12,8 +12,8 @@ internal interface IMetadataGroup
     bool IsLeader { get; }
 
     /// <summary>
-    /// True once this replica has applied, since its start, everything that was committed before some leader's term:
-    /// until then the snapshot may lack topics that have long existed.
+    /// True once this replica has applied everything that was committed before its start. Clients are told nothing earlier:
+    /// they replace their cached metadata with that of a restarted broker.
     /// </summary>
     bool HasCaughtUp { get; }
 

@@ -74,7 +74,7 @@ internal sealed partial class MetadataGroup
 
     private void OnCurrent()
     {
-        (_isAsking, _isCurrent, _hasCaughtUp) = (false, true, true);
+        (_isAsking, _isCurrent) = (false, true);
         AssignReplicas();
         _onSnapshot(Snapshot);
     }

@@ -28,7 +28,6 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
     private bool _isToBeSaved;
     private volatile int _leader;
     private volatile bool _isLeader;
-    private volatile bool _hasCaughtUp;
 
     public MetadataGroup(MetadataState state, TimeProvider time)
     {
@@ -42,7 +41,8 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
 
     public bool IsLeader => _isLeader;
 
-    public bool HasCaughtUp => _hasCaughtUp;
+    // Having applied an entry of the leader's term is not enough: the term may have begun long before this broker stopped.
+    public bool HasCaughtUp => _isCurrent;
 
     /// <summary>Ties the group to its replica, on the group's shard, before anything else is called.</summary>
     /// <param name="onSnapshot">Told of every new snapshot, on the group's shard; must not block.</param>
@@ -142,9 +142,6 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
         AskToBecomeCurrent();
         var snapshot = Snapshot;
         _onSnapshot(snapshot);
-
-        // What a checkpoint holds may be of the term that is still the newest known here, and yet be old: nobody leads yet.
-        _hasCaughtUp |= _leader != 0 && _replica!.HasCaughtUp;
         lock (_lock)
         {
             foreach (var (index, waiter) in _waiters)

@@ -202,7 +202,6 @@ internal sealed partial class MetadataService
             attempt.Result ?? new MetadataResult(attempt.Code, attempt.Reason, LogIndex.Zero));
     }
 
-    /// <inheritdoc/>
     private static void ThrowUnlessOk(MetadataResult result)
     {
         if (!result.IsOk)

@@ -178,6 +178,37 @@ public sealed class SnapshotTests : IDisposable
     }
 
     [Fact]
+    public void MetadataFollower_RestartedWithinOneTerm_IsNotCaughtUpWhileItHasAReplacedTopic()
+    {
+        var (leader, groups) = StartMetadata();
+        var (ahead, behind) = (groups[leader - 1], leader == 3 ? 2 : 3);
+        Propose(ahead, new CreateTopicCommand("t", 1, 1, 1, [[1]]));
+        _cluster.Cut(behind);
+        for (var i = 0; i < 25; i++)
+        {
+            Propose(ahead, new CreateTopicCommand($"t{i}", 1, 1, i + 2, [[1]]));
+        }
+
+        _cluster.Tick(5);
+        Propose(ahead, new DeleteTopicCommand("t"));
+        Propose(ahead, new CreateTopicCommand("t", 1, 1, 100, [[1]]));
+        var restarted = _cluster.Restart(behind).OpenMetadata(1, 2, 3);
+
+        // Clients can be served between any two snapshots.
+        var (previous, served) = (restarted.Snapshot, new List<MetadataSnapshot>());
+        restarted.Attach(_cluster[behind], _cluster[behind].Replica(GroupId.Metadata), snapshot =>
+        {
+            served.AddRange(restarted.HasCaughtUp ? [previous, snapshot] : []);
+            previous = snapshot;
+        });
+        _cluster.Heal(behind);
+        _cluster.TickUntil(() => restarted.IsCurrent);
+
+        Assert.NotEmpty(served);
+        Assert.All(served, snapshot => Assert.Equal(ahead.Snapshot.Topics["t"].Id, snapshot.Topics.GetValueOrDefault("t")?.Id));
+    }
+
+    [Fact]
     public async Task MetadataFollower_BehindTheTrimmedLog_TakesTheSnapshotAndTellsThoseWhoWait()
     {
         var (leader, groups) = StartMetadata();
