@@ -24,6 +24,9 @@ internal sealed class LinuxDisk : IStorageDisk
     /// <summary>Where the directory is.</summary>
     public string Root => _root;
 
+    /// <summary>The fsync of a directory; tests inject failures here.</summary>
+    public Action<string> DirectorySync { get; init; } = DiskSync.SyncDirectory;
+
     /// <inheritdoc/>
     public int SyncsAtOnceMax => OpenFileLimit.SyncsMax;
 
@@ -94,10 +97,19 @@ internal sealed class LinuxDisk : IStorageDisk
 
     public void SyncDirectory(string path)
     {
-        if (_mode != WalSyncMode.None)
+        if (_mode == WalSyncMode.None)
         {
-            // ENOSPC is not reported as DiskFullException here: callers retry after that, and a retried fsync proves nothing.
-            DiskSync.SyncDirectory(Full(path));
+            return;
+        }
+
+        try
+        {
+            DirectorySync(Full(path));
+        }
+        catch (IOException error) when (error.HResult is PosixFile.NoSpace or PosixFile.QuotaExceeded)
+        {
+            // Replicas fill up together, so treating this as a disk failure could stop all of them.
+            throw new DiskFullException(error.Message);
         }
     }
 

@@ -17,16 +17,16 @@ internal static partial class PosixFile
     public const int CloseOnExec = 0x80000;
     public const int OwnerOnly = 0x180;
     public const int InvalidArgument = 22;
+    public const int NoSpace = 28;
+    public const int QuotaExceeded = 122;
 
     private const int KeepSize = 1;
     private const int PunchHole = 2;
     private const int NoSuchCall = 38;
     private const int WillNeedAdvice = 3;
     private const int Interrupted = 4;
-    private const int NoSpace = 28;
     private const int WouldBlock = 11;
     private const int NotSupported = 95;
-    private const int QuotaExceeded = 122;
     private const int LockExclusiveNow = 2 | 4;
 
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
