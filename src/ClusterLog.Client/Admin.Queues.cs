@@ -45,7 +45,10 @@ public sealed partial class Admin
             var partition = new TopicPartition(place.Topic, place.Partition);
             var response = await _access.AskLeaderAsync<SeekRequest, SeekResponse>(
                 partition,
-                new SeekRequest(name, place.Topic, place.Partition, _access.BrokerTimeoutMs, place.Offset, options.SkipEarlier),
+                new SeekRequest(name, place.Topic, place.Partition, _access.BrokerTimeoutMs, place.Offset, options.SkipEarlier)
+                {
+                    TopicId = place.TopicId,
+                },
                 cancellationToken).ConfigureAwait(false);
             return new PartitionOffset(partition, new Offset(response.Next), null);
         })).ConfigureAwait(false);

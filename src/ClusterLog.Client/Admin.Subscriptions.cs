@@ -36,7 +36,7 @@ public sealed partial class Admin
             new CreateSubscriptionRequest(
                 name, topic, isPattern ? [] : [.. starts.SelectMany(static one => one.Starts)], Ordered(options.Settings), _access.BrokerTimeoutMs)
             {
-                TopicStarts = isPattern ? starts : [],
+                TopicStarts = starts,
             },
             ErrorCode.SubscriptionAlreadyExists,
             cancellationToken).ConfigureAwait(false);
@@ -102,7 +102,10 @@ public sealed partial class Admin
         var found = await PlaceAsync(topics, from, partition: null, cancellationToken).ConfigureAwait(false);
         return
         [
-            .. found.GroupBy(static one => one.Topic).Select(static one => new TopicStart(one.Key, [.. one.Select(static partition => partition.Offset)])),
+            .. found.GroupBy(static one => one.Topic).Select(static one => new TopicStart(one.Key, [.. one.Select(static partition => partition.Offset)])
+            {
+                TopicId = one.First().TopicId,
+            }),
         ];
     }
 }

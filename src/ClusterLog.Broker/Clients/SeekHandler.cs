@@ -19,6 +19,12 @@ internal sealed class SeekHandler(ClientServices services)
 
         FeatureGate.Require(FeatureLevel.QueueControl, "seeking in a subscription", services.Metadata.Snapshot);
         var found = SubscribedPartition.Find(services, body.Subscription, body.Topic, body.Partition);
+        if (body.TopicId != Guid.Empty && body.TopicId != found.TopicId)
+        {
+            throw new BrokerException(
+                ErrorCode.TopicIdMismatch, $"Topic '{body.Topic}' has id {found.TopicId}; the offset belongs to id {body.TopicId}.");
+        }
+
         var work = new SeekWork(found.Partition, found.Subscription, body.Offset, body.SkipsEarlier)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + SettleHandler.Timeout(services, body.TimeoutMs),

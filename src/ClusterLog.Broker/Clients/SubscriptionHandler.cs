@@ -21,11 +21,18 @@ internal sealed class SubscriptionHandler(ClientServices services)
     public async Task CreateAsync(ClientRequest request, CreateSubscriptionRequest body)
     {
         var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
+        if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
+        {
+            throw new BrokerException(
+                ErrorCode.TopicIdMismatch, $"The start offsets belong to another topic named '{stale.Topic}', with id {stale.TopicId}.");
+        }
+
+        var topicId = body.TopicStarts.FirstOrDefault(start => start.Topic == body.Topic)?.TopicId ?? Guid.Empty;
         await (TopicName.IsPattern(body.Topic)
             ? services.MetadataService.CreatePatternSubscriptionAsync(
                 body.Name, body.Topic, ReadStarts(body), settings, Timeout(body.TimeoutMs), request.Connection.Closed)
             : services.MetadataService.CreateSubscriptionAsync(
-                body.Name, body.Topic, [.. body.Starts], settings, Timeout(body.TimeoutMs), request.Connection.Closed));
+                body.Name, body.Topic, [.. body.Starts], settings, Timeout(body.TimeoutMs), request.Connection.Closed, topicId));
         request.Succeed(new CreateSubscriptionResponse());
     }
 

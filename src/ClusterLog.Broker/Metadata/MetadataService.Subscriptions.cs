@@ -19,8 +19,9 @@ internal sealed partial class MetadataService
         ImmutableArray<long> starts,
         SubscriptionSettings settings,
         TimeSpan timeout,
-        CancellationToken cancellationToken) => CreateAsync(
-            new CreateSubscriptionCommand(name, topic, NextCreationId(), starts, settings),
+        CancellationToken cancellationToken,
+        Guid topicId = default) => CreateAsync(
+            new CreateSubscriptionCommand(name, topic, NextCreationId(), starts, settings) { Guard = TopicGuard.Of(topic, topicId) },
             name,
             topic,
             settings.DeadLetterTopic,

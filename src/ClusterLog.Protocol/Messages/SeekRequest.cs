@@ -14,6 +14,7 @@ namespace ClusterLog.Protocol.Messages;
 /// timeoutMs     int   how long to wait for the commit
 /// offset        i64   one that the partition does not hold stands for the nearest that it does
 /// skipsEarlier  bool  whether records before it that are not done are done then; else they stay as they are
+/// topicId       bin   appended
 /// </code>
 /// </remarks>
 internal sealed record SeekRequest(
@@ -29,6 +30,12 @@ internal sealed record SeekRequest(
     /// <inheritdoc/>
     public static int FieldCount => 6;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static SeekRequest Read(ref MessagePackReader reader) => new(
         reader.ReadString(),
@@ -39,6 +46,10 @@ internal sealed record SeekRequest(
         reader.ReadBoolean());
 
     /// <inheritdoc/>
+    public static SeekRequest ReadAppended(SeekRequest fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
@@ -47,5 +58,6 @@ internal sealed record SeekRequest(
         writer.Write(TimeoutMs);
         writer.Write(Offset);
         writer.Write(SkipsEarlier);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

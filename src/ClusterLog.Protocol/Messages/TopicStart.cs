@@ -8,6 +8,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <code>
 /// topic   str
 /// starts  array of i64  the first offset of each partition; of those that are not named, 0
+/// topicId bin           appended
 /// </code>
 /// </remarks>
 internal sealed record TopicStart(string Topic, IReadOnlyList<long> Starts) : IWireFields<TopicStart>
@@ -15,13 +16,24 @@ internal sealed record TopicStart(string Topic, IReadOnlyList<long> Starts) : IW
     /// <inheritdoc/>
     public static int FieldCount => 2;
 
+    /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+
     /// <inheritdoc/>
     public static TopicStart Read(ref MessagePackReader reader) => new(reader.ReadString(), WireList.ReadLongs(ref reader));
+
+    /// <inheritdoc/>
+    public static TopicStart ReadAppended(TopicStart fields, ref MessagePackReader reader, ref int left) =>
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         WireList.WriteLongs(ref writer, Starts);
+        WireId.WriteAppended(ref writer, TopicId);
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -33,6 +34,32 @@ public sealed class TopicIdTests
         Assert.All(changes, static reply => Assert.Equal(ErrorCode.TopicRecreated, reply.Error));
         Assert.Equal(["kept"], await topic.ReadAsync());
         Assert.Single((await topic.Survivor.Admin.DescribeTopicAsync("t", Cancel)).Partitions);
+    }
+
+    [Fact]
+    public async Task Subscriptions_WithOffsetsOfAnEarlierTopic_SkipNoRecords()
+    {
+        await using var topic = await ReplaceableTopic.StartAsync();
+        var (old, admin) = (topic.Id, topic.Survivor.Admin);
+        await topic.ReplaceAsync(rebuild: false);
+        await topic.WriteAsync("before");
+        await admin.CreateSubscriptionAsync("s", "t", new SubscriptionOptions { From = StartPosition.Latest }, Cancel);
+        await topic.WriteAsync("kept");
+        await using var raw = await RawClient.OpenAsync(topic.Cluster[1].ClientEndPoint, Cancel);
+
+        TopicStart[] starts = [new("t", [100]) { TopicId = old }];
+        RawReply[] replies =
+        [
+            await raw.TryAskAsync(new CreateSubscriptionRequest("named", "t", [100], [], 0) { TopicStarts = starts }),
+            await raw.TryAskAsync(new CreateSubscriptionRequest("pattern", "*", [], [], 0) { TopicStarts = starts }),
+            await raw.TryAskAsync(new SeekRequest("s", "t", 0, 0, 100, SkipsEarlier: true) { TopicId = old }),
+        ];
+
+        Assert.All(replies, static reply => Assert.Equal(ErrorCode.TopicIdMismatch, reply.Error));
+        Assert.Single(await admin.ListSubscriptionsAsync(Cancel));
+        Assert.Single(await admin.PeekAsync("s", cancellationToken: Cancel));
+        await admin.SeekSubscriptionAsync("s", StartPosition.Earliest, cancellationToken: Cancel);
+        Assert.Equal(2, (await admin.PeekAsync("s", cancellationToken: Cancel)).Count);
     }
 
     [Fact]
