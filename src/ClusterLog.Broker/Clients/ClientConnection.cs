@@ -83,6 +83,8 @@ internal sealed class ClientConnection
     /// <summary>Who has the records that it is given, for those who trace them.</summary>
     public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);
 
+    public HeldSuspects Suspects { get; } = new();
+
     /// <summary>True where the broker has as many connections as it may: the first request is told so.</summary>
     public bool IsOneTooMany { get; init; }
 

@@ -17,6 +17,9 @@ internal sealed class ReceiveHandler(ClientServices services)
     /// <summary>The most records of one answer; who asks for more gets these.</summary>
     private const int RecordsMax = 10_000;
 
+    /// <summary>How often a waiting receive checks whether its connection has settled the suspect that it holds.</summary>
+    private const int SuspectPollMs = 50;
+
     /// <summary>How often a receive whose time is over looks again while a queue is being sorted.</summary>
     public static readonly TimeSpan SortingPause = TimeSpan.FromMilliseconds(10);
 
@@ -112,6 +115,7 @@ internal sealed class ReceiveHandler(ClientServices services)
         var left = TimeSpan.FromMilliseconds(body.MaxWaitMs) - services.Time.GetElapsedTime(request.StartedAt);
         var isLast = left <= TimeSpan.Zero || services.IsStopping;
         var (nextDueAt, isBeingSorted, refusal) = (long.MaxValue, false, (BrokerException?)null);
+        var holdsSuspect = await request.Connection.Suspects.HoldsAsync(body.Subscription, services);
         foreach (var partition in partitions)
         {
             if (SubscribedPartition.TryFind(services, body.Subscription, partition.Topic, partition.Partition, out var asked) is { } unfit)
@@ -120,7 +124,7 @@ internal sealed class ReceiveHandler(ClientServices services)
                 continue;
             }
 
-            var received = await AskAsync(body, asked, HolderOf(request), isLast ? null : waiter);
+            var received = await AskAsync(body, asked, HolderOf(request), holdsSuspect, isLast ? null : waiter);
             if (received.Code != ErrorCode.None)
             {
                 refusal ??= new BrokerException(received.Code, received.Message) { Leader = received.Leader };
@@ -152,17 +156,19 @@ internal sealed class ReceiveHandler(ClientServices services)
             return null;
         }
 
-        var due = Math.Max(0, nextDueAt - services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var due = Math.Clamp(nextDueAt - services.Time.GetUtcNow().ToUnixTimeMilliseconds(), 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
         return due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left;
     }
 
-    private async Task<Received> AskAsync(ReceiveRequest body, SubscribedPartition asked, string holder, ReceiveWaiter? waiter)
+    private async Task<Received> AskAsync(
+        ReceiveRequest body, SubscribedPartition asked, string holder, bool holdsSuspect, ReceiveWaiter? waiter)
     {
         var (partition, subscription) = asked;
         var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, LeaseMs(body, subscription), waiter)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             Holder = holder,
+            Isolation = IsolationOf(body, subscription, holdsSuspect),
         };
         asked.Post(services, work);
         return await work.Answer;
@@ -176,6 +182,12 @@ internal sealed class ReceiveHandler(ClientServices services)
         var (isGiven, unread) = (false, leases);
         try
         {
+            if (leases is [{ IsSuspect: true } suspect] && IsolationOf(body, asked.Subscription) == IsolationMode.ByBroker
+                && !request.Connection.Suspects.TryAdd(asked, suspect))
+            {
+                return false;
+            }
+
             var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
             var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory, ahead);
             if (read.Leases.Count > 0)
@@ -212,7 +224,7 @@ internal sealed class ReceiveHandler(ClientServices services)
             partition.Partition,
             LeaseMs(body, subscription),
             read.Batches,
-            [.. read.Leases.Select(asked.ToClient)])
+            [.. read.Leases.Select(lease => asked.ToClient(lease, body.Isolates))])
         {
             TopicId = request.Connection.WantsIds ? asked.TopicId : Guid.Empty,
         });
@@ -238,6 +250,13 @@ internal sealed class ReceiveHandler(ClientServices services)
     private string HolderOf(ClientRequest request) => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueControl
         ? request.Connection.Holder
         : string.Empty;
+
+    // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
+    private static IsolationMode IsolationOf(ReceiveRequest body, SubscriptionInfo subscription, bool holdsSuspect = false) =>
+        body.Isolates ? IsolationMode.ByClient
+        : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
+        : holdsSuspect ? IsolationMode.Deferred
+        : IsolationMode.ByBroker;
 
     private static int LeaseMs(ReceiveRequest body, SubscriptionInfo subscription) =>
         Math.Max(1, body.LeaseMs >= 0 ? body.LeaseMs : (int)subscription.Settings.LeaseMs);

@@ -56,8 +56,11 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         TryFind(services, subscription, topic, partition, out var found) is { } refusal ? throw refusal : found;
 
     /// <summary>A lease as clients are told of it.</summary>
-    public LeasedRecords ToClient(QueueLease lease) =>
-        new(lease.First, lease.Count, TokenBase + lease.Token, lease.Deliveries, lease.Failures);
+    public LeasedRecords ToClient(QueueLease lease, bool marksSuspects) =>
+        new(lease.First, lease.Count, TokenBase + lease.Token, lease.Deliveries, lease.Failures)
+        {
+            IsSuspect = marksSuspects && lease.IsSuspect,
+        };
 
     /// <summary>What a client says, with tokens as the queue has them. Those of an earlier topic become 0, which no lease has.</summary>
     public IReadOnlyList<SettledItem> FromClient(IReadOnlyList<SettledItem> items) => TokenBase is > 0 and var least

@@ -82,7 +82,7 @@ public sealed class QueueTableCodecTests
     [Fact]
     public void Read_OfFieldsAppendedLater_PassesOverThem()
     {
-        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9d0002015a07010000" + "a000a000c0" + "90c0", 0, out _);
+        var table = QueueTableHex.Read("91" + "96070a00" + "91" + "9f0002015a07010000" + "a000a00000c2c0" + "90c0", 0, out _);
         Assert.Equal("91" + "94070a00" + "91" + "980002015a07010000", QueueTableHex.Of(table));
     }
 
