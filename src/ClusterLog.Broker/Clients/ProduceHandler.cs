@@ -73,7 +73,7 @@ internal sealed class ProduceHandler(ClientServices services)
     private BatchValidation Check(PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
     {
         var (metadata, recordBytesMax) = (services.Metadata.Snapshot, services.Options.Limits.RecordBytesMax);
-        var validation = RecordBatchValidator.Validate(batch.Span, recordBytesMax);
+        var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {
             return validation;

@@ -1,4 +1,6 @@
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.Clients;
@@ -9,7 +11,28 @@ namespace ClusterLog.Broker.Clients;
 /// </summary>
 internal static class RecordSizeCheck
 {
-    /// <summary>What is too large, in words; null where nothing is. The batch was validated.</summary>
+    /// <summary>Validates a batch against the broker's limit, with room for the headers of dead letters.</summary>
+    public static BatchValidation Validate(ReadOnlyMemory<byte> batch, int recordBytesMax)
+    {
+        var strict = RecordBatchValidator.Validate(batch.Span, recordBytesMax);
+        if (strict.Error != ErrorCode.RecordTooLarge
+            || !RecordBatchValidator.Validate(batch.Span, recordBytesMax + DeadLetter.HeaderBytesMax).IsValid)
+        {
+            return strict;
+        }
+
+        using var memory = new RecordMemory();
+        var (fits, hasLetter) = (RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid, false);
+        while (fits && reader.TryRead(out var record))
+        {
+            fits = DeadLetter.Fits(record, reader.Encoded.Length, recordBytesMax);
+            hasLetter |= DeadLetter.Is(record);
+        }
+
+        return fits && hasLetter && reader.Error is null ? BatchValidation.Valid : strict;
+    }
+
+    /// <summary>What is too large, in words; null where nothing is. Dead letters are exempt. The batch was validated.</summary>
     public static string? Check(PartitionInfo partition, ReadOnlyMemory<byte> batch)
     {
         var max = partition.Config.MaxRecordBytes;
@@ -25,9 +48,9 @@ internal static class RecordSizeCheck
             return null;
         }
 
-        for (var i = 0; reader.TryRead(out _); i++)
+        for (var i = 0; reader.TryRead(out var record); i++)
         {
-            if (reader.Encoded.Length > max)
+            if (reader.Encoded.Length > max && !DeadLetter.Is(record))
             {
                 return $"{partition}: by the topic's setting max.record.bytes a record has at most {max} bytes; record {i} of "
                     + $"{reader.Header.RecordCount} has {reader.Encoded.Length}. Nothing of the batch was stored.";

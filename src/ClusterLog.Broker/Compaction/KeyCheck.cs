@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 
@@ -31,7 +32,7 @@ internal static class KeyCheck
                     $"the topic is compacted and keeps records by their keys; record {i} of {reader.Header.RecordCount} has none");
             }
 
-            if (reader.Encoded.Length > recordBytesMax)
+            if (!DeadLetter.Fits(record, reader.Encoded.Length, recordBytesMax))
             {
                 return new(
                     ErrorCode.RecordTooLarge,

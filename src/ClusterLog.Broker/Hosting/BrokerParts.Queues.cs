@@ -66,7 +66,7 @@ internal sealed partial class BrokerParts
             Shards,
             () => Metadata.Snapshot,
             group => WriteCheck.Refuse(Storage, group, Options.BrokerId),
-            Options.Limits.RecordBytesMax,
+            Options.Limits.FrameBytesMax,
             Time);
         Courier = new DeadLetterCourier(
             Options.BrokerId,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Broker.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.Queues;
@@ -14,7 +15,23 @@ internal static class DeadLetter
     /// <summary>What the headers may add to a record.</summary>
     public const int HeaderBytesMax = 8 << 10;
 
+    /// <summary>Marks a letter that is not a copy of its record; see <see cref="Substitute"/>.</summary>
+    public const string ContentHeader = Prefix + "content";
+
     private const string Prefix = "clusterlog.failed.";
+
+    /// <summary>Whether a record carries the headers of a dead letter.</summary>
+    public static bool Is(in BatchRecord record) =>
+        Array.Exists(record.Headers, static header => header.Key == Prefix + "topic")
+        && Array.Exists(record.Headers, static header => header.Key == Prefix + "offset");
+
+    /// <summary>Whether a record is within the broker's size limit, which a dead letter may exceed by its added headers.</summary>
+    public static bool Fits(in BatchRecord record, int encodedBytes, int recordBytesMax) =>
+        encodedBytes <= recordBytesMax || (encodedBytes <= recordBytesMax + HeaderBytesMax && Is(record));
+
+    /// <summary>Stands in for a record that cannot be copied: its value is the record's stored batch, or nothing.</summary>
+    public static BatchRecord Substitute(long offset, long timestamp, ReadOnlyMemory<byte>? batch) =>
+        new(offset, timestamp, null, batch, [Text("content", batch is null ? "omitted" : "batch")]);
 
     /// <summary>
     /// Makes the batch of one letter. It has a producer's epoch of its own: however often it is sent, it is appended once, and only
@@ -26,8 +43,15 @@ internal static class DeadLetter
     /// <param name="dead">The run that it is in.</param>
     /// <param name="letter">The letter's number.</param>
     /// <param name="unixNow">When it has failed last, about, in Unix milliseconds: so old is the letter for retention.</param>
+    /// <param name="compression">How the batch is compressed.</param>
     public static Memory<byte> Build(
-        BatchRecord record, PartitionInfo from, SubscriptionInfo subscription, QueueRun dead, long letter, long unixNow)
+        BatchRecord record,
+        PartitionInfo from,
+        SubscriptionInfo subscription,
+        QueueRun dead,
+        long letter,
+        long unixNow,
+        CompressionType compression = CompressionType.None)
     {
         RecordHeader[] added =
         [
@@ -48,6 +72,7 @@ internal static class DeadLetter
         var kept = record.Headers.Where(header => !added.Any(known => known.Key == header.Key));
         using var builder = new RecordBatchBuilder();
         builder.Append(unixNow, record.Key, record.Value, [.. kept, .. added], record.Delivery.OfCopy());
+        builder.Compress(compression);
         return builder.Build(subscription.LetterProducerOf(from), checked((int)letter), baseSequence: 0).ToArray();
     }
 

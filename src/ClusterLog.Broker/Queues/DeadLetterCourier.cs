@@ -5,7 +5,6 @@ using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -141,21 +140,23 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         using var memory = _reader.NewBuffers();
         var offset = dead.Run.First;
         var read = await _reader.ReadAsync(dead.Partition, [new QueueLease(offset, 1, 0, 0, 0)], 1, memory);
-        return read.Batches.Count > 0 ? Build(dead, read.Batches[0].First, _time.GetUtcNow().ToUnixTimeMilliseconds()) : null;
-    }
-
-    private static Memory<byte> Build(DeadRecord dead, ReadOnlyMemory<byte> batch, long unixNow)
-    {
-        var opened = RecordBatchReader.TryOpen(batch, out var reader);
-        while (opened.IsValid && reader.TryRead(out var record))
+        if (read.Batches.Count == 0)
         {
-            if (record.Offset == dead.Run.First)
-            {
-                return DeadLetter.Build(record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, unixNow);
-            }
+            return null;
         }
 
-        throw new InvalidDataException($"{dead.Partition}: record {dead.Run.First} cannot be read. {opened.Message}{reader.Error}");
+        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        var (letter, content) = LetterForms.Of(read.Batches[0].First, offset)
+            .Select(form => (
+                Letter: DeadLetter.Build(form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now, form.Compression),
+                form.Record))
+            .First(built => built.Letter.Length <= _box.BytesMax);
+        if (content.Headers is [{ Key: DeadLetter.ContentHeader }])
+        {
+            _logger.LetterSubstituted(offset, dead.Partition, dead.Subscription.Name);
+        }
+
+        return letter;
     }
 
     private async Task<bool> ConfirmAsync(DeadRecord dead)

@@ -110,6 +110,12 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         // To cut takes the batch apart, and perhaps its decompression: whole ones leave as they are stored.
         var isWhole = 2 * leased.Sum(static range => range.End - range.First) >= records;
         var cut = isWhole ? null : CompactedBatch.TryExtract(entry.Payload, leased);
+        if (cut?.Length > Math.Max(bytesMax, entry.Payload.Length))
+        {
+            // Decompressed, it might not fit into a frame.
+            cut = null;
+        }
+
         ReadOnlyMemory<byte> batch = cut ?? entry.Payload;
         if (_batches.Count > 0 && batch.Length > BytesLeft)
         {

@@ -12,11 +12,14 @@ namespace ClusterLog.Broker.Queues;
 /// <param name="shards">The way to the partitions.</param>
 /// <param name="metadata">Gives the newest metadata.</param>
 /// <param name="refuse">Why the log of a group takes nothing more; null where it does.</param>
-/// <param name="recordBytesMax">The most bytes of a record; a letter may have more by its headers.</param>
+/// <param name="frameBytesMax">The maximum size of a client's frame.</param>
 /// <param name="time">The broker's clock.</param>
 internal sealed class LetterBox(
-    IShards shards, Func<MetadataSnapshot> metadata, Func<GroupId, BrokerException?> refuse, int recordBytesMax, TimeProvider time)
+    IShards shards, Func<MetadataSnapshot> metadata, Func<GroupId, BrokerException?> refuse, int frameBytesMax, TimeProvider time)
 {
+    /// <summary>The maximum size of a letter's batch. Record size limits do not apply: the record has already been accepted.</summary>
+    public int BytesMax => frameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+
     /// <summary>Appends a letter, and waits for its commit.</summary>
     /// <param name="group">The partition's.</param>
     /// <param name="letter">One batch, which is the partition's from now on.</param>
@@ -33,7 +36,7 @@ internal sealed class LetterBox(
             return (refusal.Code, refusal.Message);
         }
 
-        var validation = RecordBatchValidator.Validate(letter.Span, recordBytesMax + DeadLetter.HeaderBytesMax);
+        var validation = RecordBatchValidator.Validate(letter.Span, recordBytesMax: int.MaxValue);
         if (!validation.IsValid || !RecordBatchHeader.TryRead(letter.Span, out var header))
         {
             return (validation.Error, $"{partition}: {validation.Message}");

@@ -19,4 +19,8 @@ internal static partial class QueuesLog
 
     [LoggerMessage(5723, LogLevel.Warning, "{Path} cannot be used. No record is lost, but the log is read again for delayed ones, which may come late: {Reason}")]
     public static partial void TimetableLost(this ILogger logger, string path, string reason);
+
+    [LoggerMessage(5730, LogLevel.Warning,
+        "Offset {Offset} of {Partition} cannot be decoded or is too large to copy. Its dead letter of subscription {Subscription} holds its stored batch or only its position; see the header clusterlog.failed.content.")]
+    public static partial void LetterSubstituted(this ILogger logger, long offset, PartitionInfo partition, string subscription);
 }

@@ -2,22 +2,27 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
 
-/// <summary>Produces the records of dead letters anew, to the topics that they came from. Thread safe.</summary>
+/// <summary>Produces the records of dead letters anew, to the topics that they came from. One call at a time.</summary>
 internal sealed class LetterCopies(ClusterAccess access)
 {
-    /// <summary>Does so in their order, and returns the letters of those whose topics are still there.</summary>
+    /// <summary>Why the first letter that could not be copied was left; null if there was none.</summary>
+    public ClusterLogException? Refusal { get; private set; }
+
+    /// <summary>Does so in their order, and returns the letters that were copied: not refused ones, nor those of deleted topics.</summary>
     /// <exception cref="ClusterLogException">A letter does not say where it came from, or a record was not delivered.</exception>
     public async Task<IReadOnlyList<LeasedRecord>> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
     {
-        var producer = new Producer(access, new ProducerOptions { Linger = TimeSpan.Zero });
+        // The size limit is the broker's to enforce.
+        var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
+        options.RecordBytesMax = (int)options.BufferBytesMax;
+        var producer = new Producer(access, options);
         await using var closing = producer.ConfigureAwait(false);
         List<LeasedRecord> copied = [];
         foreach (var topic in letters.GroupBy(static letter => LetterOriginals.PartitionOf(letter).Topic))
         {
             if (await CountPartitionsAsync(topic.Key, cancellationToken).ConfigureAwait(false) is > 0 and var partitions)
             {
-                await SendAsync(producer, topic.Select(letter => ToCopy(letter, partitions)), cancellationToken).ConfigureAwait(false);
-                copied.AddRange(topic);
+                copied.AddRange(await SendAsync(producer, [.. topic], partitions, cancellationToken).ConfigureAwait(false));
             }
         }
 
@@ -36,19 +41,52 @@ internal sealed class LetterCopies(ClusterAccess access)
         }
     }
 
-    private static async Task SendAsync(Producer producer, IEnumerable<ProducerRecord> copies, CancellationToken cancellationToken)
+    private async Task<IEnumerable<LeasedRecord>> SendAsync(
+        Producer producer, LeasedRecord[] letters, int partitions, CancellationToken cancellationToken)
     {
-        List<Task> sent = [];
-        foreach (var copy in copies)
+        List<Task<ClusterLogException?>> sent = [];
+        foreach (var letter in letters)
         {
-            // A topic that still remembers the id would not store the copy. That has to be known before the next one goes.
-            if (copy.MessageId is null || (await producer.ProduceAsync(copy, cancellationToken).ConfigureAwait(false)).IsDuplicate)
+            var copy = ToCopy(letter, partitions);
+            sent.Add(TrySendAsync(producer, letter.Record, copy, cancellationToken));
+            if (copy.MessageId is not null)
             {
-                sent.Add(producer.ProduceAsync(copy with { MessageId = null }, cancellationToken));
+                // A topic that still remembers the id would not store the copy. That has to be known before the next one goes.
+                await sent[^1].ConfigureAwait(false);
             }
         }
 
-        await Task.WhenAll(sent).ConfigureAwait(false);
+        var refusals = await Task.WhenAll(sent).ConfigureAwait(false);
+        Refusal ??= Array.Find(refusals, static refusal => refusal is not null);
+        return letters.Where((_, i) => refusals[i] is null);
+    }
+
+    /// <returns>Why this letter cannot be copied; null once it is.</returns>
+    private static async Task<ClusterLogException?> TrySendAsync(
+        Producer producer, ConsumedRecord letter, ProducerRecord copy, CancellationToken cancellationToken)
+    {
+        if (letter.GetHeader(LetterHeaders.Content) is not null)
+        {
+            return Refuse(ErrorCode.InvalidArgument, "it holds no copy of its record.");
+        }
+
+        try
+        {
+            if ((await producer.ProduceAsync(copy, cancellationToken).ConfigureAwait(false)).IsDuplicate)
+            {
+                await producer.ProduceAsync(copy with { MessageId = null }, cancellationToken).ConfigureAwait(false);
+            }
+
+            return null;
+        }
+        catch (ClusterLogException error) when (
+            error.Code is ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge or ErrorCode.KeyRequired or ErrorCode.InvalidBatch)
+        {
+            return Refuse(error.Code, error.Message);
+        }
+
+        ClusterLogException Refuse(ErrorCode code, string reason) =>
+            new(code, $"The letter at offset {letter.Offset} of {letter.Partition} cannot be redriven as a copy, and stays: {reason}");
     }
 
     private static ProducerRecord ToCopy(LeasedRecord letter, int partitions)

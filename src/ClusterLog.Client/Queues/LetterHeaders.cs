@@ -13,4 +13,11 @@ internal static class LetterHeaders
     public const string Attempts = Prefix + "attempts";
     public const string Subscription = Prefix + "subscription";
     public const string MessageId = Prefix + "message.id";
+
+    /// <summary>Present if the value is not the record's: <c>batch</c> for a record batch that holds it, or <c>omitted</c>.</summary>
+    public const string Content = Prefix + "content";
+
+    /// <summary>Whether these are the headers of a dead letter. Its record was accepted once, so the producer does not check it again.</summary>
+    public static bool AreOfLetter(IReadOnlyList<RecordHeader>? headers) =>
+        headers is not null && headers.Any(static header => header.Name == Topic) && headers.Any(static header => header.Name == Offset);
 }

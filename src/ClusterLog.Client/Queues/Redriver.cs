@@ -5,6 +5,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 {
     private readonly DeadLetterQueue _letters = new(access, subscription);
     private readonly LetterOriginals _originals = new(access, subscription);
+    private readonly LetterCopies _copies = new(access);
     private long _redriven;
     private long _gone;
 
@@ -31,7 +32,9 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             }
         }
 
-        return new RedriveResult(_redriven, _gone);
+        return _copies.Refusal is { } refusal
+            ? throw new ClusterLogException(refusal.Code, $"{_redriven} letters were redriven, {_gone} were not. {refusal.Message}", refusal)
+            : new RedriveResult(_redriven, _gone);
     }
 
     /// <summary>How many letters may be redriven next: with a rate, about those of a tenth of a second.</summary>
@@ -40,7 +43,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     private async Task<IReadOnlyList<LeasedRecord>> CopyAsync(LeasedRecord[] letters, CancellationToken cancellationToken)
     {
-        var copied = await new LetterCopies(access).ProduceAsync(letters, cancellationToken).ConfigureAwait(false);
+        var copied = await _copies.ProduceAsync(letters, cancellationToken).ConfigureAwait(false);
 
         // Or it would hold back its copy.
         await _originals.DropAsync(copied, cancellationToken).ConfigureAwait(false);
