@@ -29,6 +29,7 @@ public sealed partial class GroupConsumer
         BeginReading();
         try
         {
+            using var slot = _monitor.Add(ResignAsync);
             while (await WaitAsync(cancellationToken).ConfigureAwait(false))
             {
                 await _calls.EnterAsync(cancellationToken).ConfigureAwait(false);
@@ -48,6 +49,7 @@ public sealed partial class GroupConsumer
                 {
                     if (Options.ProcessedIds?.Contains(cursor.Id, offset) != true)
                     {
+                        slot.Begin(partition, offset.Value);
                         yield return record;
                     }
 
@@ -55,6 +57,7 @@ public sealed partial class GroupConsumer
                 }
                 finally
                 {
+                    slot.End();
                     partition.Settle(records, offset.Value, isProcessed);
                     if (!isProcessed)
                     {
@@ -97,7 +100,7 @@ public sealed partial class GroupConsumer
 
             // What an enumeration has fetched and not handed out is fetched again, and so is what this leaves.
             Rewind();
-            using var run = new HandlerRun(_access, Options, _fetching, _assignment, _commitAhead, handler, options);
+            using var run = new HandlerRun(_access, Options, _fetching, _assignment, _commitAhead, _monitor, handler, options);
             await run.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (ObjectDisposedException) when (Volatile.Read(ref _disposed) != 0)
@@ -110,7 +113,14 @@ public sealed partial class GroupConsumer
             _reader = new GroupReader(_fetching, _assignment, _commitAhead);
             if (Options.CommitMode != CommitMode.Manual && !_access.Stopping.IsCancellationRequested)
             {
-                await _committer.TryCommitProcessedAsync(_assignment.GetAll(), _access.Stopping).ConfigureAwait(false);
+                try
+                {
+                    await _committer.TryCommitProcessedAsync(_assignment.GetAll(), _access.Stopping).ConfigureAwait(false);
+                }
+                catch (ObjectDisposedException) when (Volatile.Read(ref _disposed) != 0)
+                {
+                    // Disposal has already committed what was processed.
+                }
             }
 
             _hasHandler = false;

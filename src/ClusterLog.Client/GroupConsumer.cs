@@ -24,6 +24,8 @@ public sealed partial class GroupConsumer : IAsyncDisposable
     private readonly GroupMember _member;
     private readonly Task _committing;
     private readonly Task _looking;
+    private readonly ProcessingMonitor _monitor;
+    private readonly Task _monitoring;
     private int _disposed;
 
     internal GroupConsumer(ClusterAccess access, GroupConsumerOptions options)
@@ -45,6 +47,8 @@ public sealed partial class GroupConsumer : IAsyncDisposable
         _rebalancer.Start();
         _committing = options.CommitMode == CommitMode.AfterProcessing ? Task.Run(CommitRegularlyAsync) : Task.CompletedTask;
         _member.Start();
+        _monitor = new ProcessingMonitor(access, options);
+        _monitoring = _monitor.RunAsync(Fail, _stopping.Token);
         _looking = Task.Run(() => new MissingTopics(access, options).RunAsync(_stopping.Token));
     }
 
@@ -94,6 +98,7 @@ public sealed partial class GroupConsumer : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _committing.ConfigureAwait(false);
         await _looking.ConfigureAwait(false);
+        await _monitoring.ConfigureAwait(false);
         if (!_access.Stopping.IsCancellationRequested)
         {
             var wait = Options.ReleaseTimeout < _access.Options.RequestTimeout ? Options.ReleaseTimeout : _access.Options.RequestTimeout;
@@ -105,6 +110,19 @@ public sealed partial class GroupConsumer : IAsyncDisposable
         await _fetching.DisposeAsync().ConfigureAwait(false);
         _committer.Dispose();
         _stopping.Dispose();
+    }
+
+    /// <summary>An enumeration is stuck in a record: commits what came before it, and hands all partitions to other members.</summary>
+    private async Task ResignAsync(ClusterLogException error)
+    {
+        Fail(error);
+        if (Options.CommitMode != CommitMode.Manual)
+        {
+            await _committer.TryCommitProcessedAsync(_assignment.GetAll(), _stopping.Token).ConfigureAwait(false);
+        }
+
+        await _assignment.LoseAsync(_assignment.GetAll(), error.Message).ConfigureAwait(false);
+        await _member.DisposeAsync().ConfigureAwait(false);
     }
 
     private bool Change(TopicPartition partition, Action<GroupPartition> change)

@@ -80,6 +80,21 @@ public sealed record GroupConsumerOptions
     public TimeSpan ReleaseTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
+    /// A record that is processed for longer than this, retries included, is logged as a warning and counted in the metric
+    /// <c>clusterlog.client.processing.stalled</c>. Default 30 s.
+    /// </summary>
+    public TimeSpan StallWarningAfter { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// The maximum time for one attempt at a record, up to 30 days; default null, for no limit. A handler's token is then cancelled, and
+    /// the attempt fails with <see cref="TimeoutException"/>, to which <see cref="HandlerOptions.Retry"/> and
+    /// <see cref="HandlerOptions.OnFailed"/> apply. A handler that does not stop is abandoned, and may overlap later ones. The body of an
+    /// enumeration cannot be cancelled: the consumer leaves its group without committing the record, and the enumeration throws
+    /// <see cref="HandlerFailedException"/> if it resumes.
+    /// </summary>
+    public TimeSpan? ProcessingTimeout { get; init; }
+
+    /// <summary>
     /// Told of partitions that the consumer has got, before their first record is handed out: the place to
     /// <see cref="GroupConsumer.Seek"/> to a position that is kept elsewhere. Never runs beside the body of an enumeration.
     /// </summary>
@@ -139,6 +154,13 @@ public sealed record GroupConsumerOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(FetchWaitMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(FetchWaitMax, TimeSpan.FromMinutes(5));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReleaseTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(StallWarningAfter, TimeSpan.Zero);
+        if (ProcessingTimeout is { } timeout)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero, nameof(ProcessingTimeout));
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(30), nameof(ProcessingTimeout));
+        }
+
         if (!Enum.IsDefined(CommitMode) || (ProcessedIds is not null && CommitMode == CommitMode.BeforeProcessing))
         {
             throw new ArgumentException(

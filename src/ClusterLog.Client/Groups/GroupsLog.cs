@@ -33,4 +33,15 @@ internal static partial class GroupsLog
 
     [LoggerMessage(1308, LogLevel.Warning, "Group {Group}: topic '{Topic}' does not exist. It is consumed once it does.")]
     public static partial void TopicMissing(ILogger logger, string group, string topic);
+
+    [LoggerMessage(1330, LogLevel.Warning,
+        "Group {Group}: offset {Offset} of {Partition} is still being processed after {Age}. Nothing past it can be committed.")]
+    public static partial void Stalled(ILogger logger, string group, TopicPartition partition, long offset, TimeSpan age);
+
+    [LoggerMessage(1331, LogLevel.Warning, "Group {Group}: processing offset {Offset} of {Partition} timed out after {Timeout}.")]
+    public static partial void TimedOut(ILogger logger, string group, TopicPartition partition, long offset, TimeSpan? timeout);
+
+    [LoggerMessage(1332, LogLevel.Error,
+        "Group {Group}: the handler of offset {Offset} of {Partition} ignores cancellation. It is abandoned, and may still be running.")]
+    public static partial void Abandoned(ILogger logger, string group, TopicPartition partition, long offset);
 }

@@ -35,6 +35,12 @@ internal static class ClientMeter
     private static readonly Histogram<double> RequestDuration = Meter.CreateHistogram<double>(
         "clusterlog.client.request.duration", "s", "From handing a request to a connection to its answer; a fetch may wait for records");
 
+    private static readonly UpDownCounter<long> Stalled = Meter.CreateUpDownCounter<long>(
+        "clusterlog.client.processing.stalled", "{message}", "Records that a group has been processing for longer than StallWarningAfter");
+
+    private static readonly Counter<long> Timeouts = Meter.CreateCounter<long>(
+        "clusterlog.client.processing.timeouts", "{timeout}", "Attempts that exceeded a group's ProcessingTimeout");
+
     static ClientMeter()
     {
         Meter.CreateObservableUpDownCounter(
@@ -86,6 +92,12 @@ internal static class ClientMeter
 
     public static void CountConsumed(string topic, int records) =>
         ConsumedRecords.Add(records, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Topic, topic));
+
+    public static void CountStalled(string group, int change) =>
+        Stalled.Add(change, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
+
+    public static void CountTimeout(string group) =>
+        Timeouts.Add(1, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
 
     public static void RecordRequest(PendingRequest request, BrokerAddress broker, ErrorCode error, TimeProvider time)
     {

@@ -10,7 +10,7 @@ internal sealed partial class HandlerRun
     private readonly RetryPolicy _retry;
 
     /// <summary>Has the record handled. Does not throw: a failure for good ends the run.</summary>
-    private async Task HandleAsync(WorkItem item)
+    private async Task HandleAsync(WorkItem item, ProcessingSlot slot)
     {
         var offset = item.Record.Offset.Value;
         if (!item.Partition.TryStart(item.Records, offset, _halting.IsCancellationRequested))
@@ -19,6 +19,7 @@ internal sealed partial class HandlerRun
         }
 
         var isProcessed = false;
+        slot.Begin(item.Partition, offset);
         try
         {
             isProcessed = await TryHandleAsync(item).ConfigureAwait(false);
@@ -29,12 +30,19 @@ internal sealed partial class HandlerRun
             Fail(error);
         }
 
+        slot.End();
         item.Partition.Settle(item.Records, offset, isProcessed);
     }
 
     /// <summary>False: the record is to be processed again, by whoever reads the partition next.</summary>
     private async Task<bool> TryHandleAsync(WorkItem item)
     {
+        if (item.DecodingError is { } undecodable)
+        {
+            await _options.OnFailed!(new FailedRecord(item.Record, undecodable, Attempts: 0), item.CancellationToken).ConfigureAwait(false);
+            return true;
+        }
+
         for (var attempt = 1; ; attempt++)
         {
             using var span = ClientTracing.IsOn ? ClientTracing.StartHandling(item.Record, MessagingTags.Group, _consumer.Group) : null;

@@ -15,19 +15,22 @@ internal sealed partial class HandlerRun : IDisposable
     private readonly FetchLoop _fetching;
     private readonly GroupAssignment _assignment;
     private readonly CommitAhead _commitAhead;
+    private readonly ProcessingMonitor _monitor;
     private readonly KeyedWorkers? _keyed;
     private Exception? _failure;
     private int _isHalted;
 
     public HandlerRun(
         ClusterAccess access, GroupConsumerOptions consumer, FetchLoop fetching, GroupAssignment assignment, CommitAhead commitAhead,
+        ProcessingMonitor monitor,
         Func<ConsumedRecord, CancellationToken, Task> handler, HandlerOptions options)
     {
         (_access, _consumer, _fetching, _assignment, _commitAhead) = (access, consumer, fetching, assignment, commitAhead);
-        (_handler, _options) = (handler, options);
+        (_monitor, _options) = (monitor, options);
+        _handler = consumer.ProcessingTimeout is { } timeout ? new HandlerTimeout(access, consumer, handler, timeout).HandleAsync : handler;
         _retry = options.Retry ?? (consumer.CommitMode == CommitMode.BeforeProcessing ? RetryPolicy.None : new RetryPolicy());
         _aborting = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
-        _keyed = options.Workers is { } count ? new KeyedWorkers(count, HandleAsync) : null;
+        _keyed = options.Workers is { } count ? new KeyedWorkers(count, monitor, HandleAsync) : null;
     }
 
     /// <summary>Runs until cancelled. When it ends, no handler runs any more.</summary>
@@ -104,13 +107,16 @@ internal sealed partial class HandlerRun : IDisposable
 
         var token = CancellationTokenSource.CreateLinkedTokenSource(partition.Lost, _aborting.Token);
         _handlerTokens.Add(token);
-        var worker = new PartitionWorker(partition, _fetching, _consumer, _commitAhead, TakeAsync, token.Token);
+        var worker = new PartitionWorker(partition, _fetching, _consumer, _commitAhead, _monitor.Add(), TakeAsync, token.Token)
+        {
+            HandsOutUndecodable = _options.OnFailed is not null,
+        };
         worker.Start(known?.Run ?? Task.CompletedTask, Fail, _halting.Token);
         return _workers[partition.Id] = worker;
     }
 
-    private Task TakeAsync(WorkItem item, CancellationToken cancellationToken) =>
-        _keyed?.AddAsync(item, cancellationToken) ?? HandleAsync(item);
+    private Task TakeAsync(WorkItem item, ProcessingSlot slot, CancellationToken cancellationToken) =>
+        _keyed?.AddAsync(item, cancellationToken) ?? HandleAsync(item, slot);
 
     private void Fail(Exception error)
     {

@@ -16,16 +16,17 @@ internal sealed class KeyedWorkers : IAsyncDisposable
     private readonly Dictionary<long, Queue<WorkItem>> _keys = [];
     private readonly Channel<WorkItem> _ready = Channel.CreateUnbounded<WorkItem>();
     private readonly SemaphoreSlim _room;
-    private readonly Func<WorkItem, Task> _work;
+    private readonly Func<WorkItem, ProcessingSlot, Task> _work;
     private readonly Task[] _workers;
 
     /// <param name="count">How many work at the same time.</param>
+    /// <param name="monitor">Watches the workers.</param>
     /// <param name="work">Does the work; does not throw.</param>
-    public KeyedWorkers(int count, Func<WorkItem, Task> work)
+    public KeyedWorkers(int count, ProcessingMonitor monitor, Func<WorkItem, ProcessingSlot, Task> work)
     {
         _work = work;
         _room = new SemaphoreSlim(count * WaitingPerWorkerMax);
-        _workers = [.. Enumerable.Range(0, count).Select(_ => Task.Run(RunAsync))];
+        _workers = [.. Enumerable.Range(0, count).Select(_ => Task.Run(() => RunAsync(monitor)))];
     }
 
     /// <summary>Adds a record behind those of its key; waits while there are as many as may be.</summary>
@@ -57,13 +58,14 @@ internal sealed class KeyedWorkers : IAsyncDisposable
         _room.Dispose();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(ProcessingMonitor monitor)
     {
+        using var slot = monitor.Add();
         await foreach (var first in _ready.Reader.ReadAllAsync().ConfigureAwait(false))
         {
             for (var item = first; item is not null; item = TakeNext(item))
             {
-                await _work(item).ConfigureAwait(false);
+                await _work(item, slot).ConfigureAwait(false);
                 _room.Release();
             }
         }

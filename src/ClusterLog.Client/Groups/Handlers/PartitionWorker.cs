@@ -1,5 +1,7 @@
 using System.Threading.Channels;
 using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Groups.Handlers;
 
@@ -16,7 +18,8 @@ internal sealed class PartitionWorker
     private readonly FetchLoop _fetching;
     private readonly GroupConsumerOptions _options;
     private readonly CommitAhead _commitAhead;
-    private readonly Func<WorkItem, CancellationToken, Task> _take;
+    private readonly ProcessingSlot _slot;
+    private readonly Func<WorkItem, ProcessingSlot, CancellationToken, Task> _take;
     private readonly CancellationToken _handlerToken;
     private int _waiting;
 
@@ -24,17 +27,23 @@ internal sealed class PartitionWorker
     /// <param name="fetching">What fetches it.</param>
     /// <param name="options">Those of the consumer.</param>
     /// <param name="commitAhead">Commits before processing, where that is wanted.</param>
+    /// <param name="slot">Tracks the record being handled; disposed when the worker ends.</param>
     /// <param name="take">Takes a record; the next one follows when that completes.</param>
     /// <param name="handlerToken">What handlers of this partition get.</param>
     public PartitionWorker(
         GroupPartition partition, FetchLoop fetching, GroupConsumerOptions options, CommitAhead commitAhead,
-        Func<WorkItem, CancellationToken, Task> take, CancellationToken handlerToken)
+        ProcessingSlot slot,
+        Func<WorkItem, ProcessingSlot, CancellationToken, Task> take, CancellationToken handlerToken)
     {
         (Partition, _fetching, _options, _commitAhead, _take, _handlerToken) =
             (partition, fetching, options, commitAhead, take, handlerToken);
+        _slot = slot;
     }
 
     public GroupPartition Partition { get; }
+
+    /// <summary>Whether malformed records are handed out with a <see cref="WorkItem.DecodingError"/>, instead of ending the run.</summary>
+    public bool HandsOutUndecodable { get; init; }
 
     /// <summary>When everything is done.</summary>
     public Task Run { get; private set; } = Task.CompletedTask;
@@ -59,6 +68,7 @@ internal sealed class PartitionWorker
 
     private async Task RunAsync(Task previous, Action<Exception> fail, CancellationToken halting)
     {
+        using var slot = _slot;
         await previous.ConfigureAwait(false);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(halting, Partition.Ending);
         try
@@ -92,11 +102,19 @@ internal sealed class PartitionWorker
 
     private async Task ProcessAsync(FetchedBatch batch, CancellationToken ending)
     {
-        var count = batch.Cursor.IsRemoved ? 0 : _decoder.Decode(batch);
+        ClusterLogException? error = null;
+        var decoded = batch.Cursor.IsRemoved ? 0 : _decoder.DecodePrefix(batch, out error);
+        if (error is not null && !(HandsOutUndecodable && error.Code == ErrorCode.InvalidBatch))
+        {
+            throw error;
+        }
+
+        var firstUndecodable = decoded > 0 ? _decoder.Records[decoded - 1].Offset.Value + 1 : batch.From;
+        var count = error is null ? decoded : decoded + batch.Next - firstUndecodable;
         for (var i = 0; i < count; i++)
         {
             ending.ThrowIfCancellationRequested();
-            var record = _decoder.Records[i];
+            var record = i < decoded ? _decoder.Records[i] : Substitute(batch, firstUndecodable + i - decoded, carriesBatch: i == decoded);
             var isStarted = _options.CommitMode == CommitMode.BeforeProcessing;
             if (Partition.TryHandOut(batch.Cursor, record.Offset.Value, isStarted) is not { } records)
             {
@@ -109,9 +127,19 @@ internal sealed class PartitionWorker
                 continue;
             }
 
-            await _take(new WorkItem(Partition, records, record, _handlerToken), ending).ConfigureAwait(false);
+            var item = new WorkItem(Partition, records, record, _handlerToken) { DecodingError = i < decoded ? null : error };
+            await _take(item, _slot, ending).ConfigureAwait(false);
         }
 
         Partition.Reach(batch.Cursor, batch.Next);
     }
+
+    /// <summary>Stands in for a malformed record. The first one of a batch carries the bytes of all.</summary>
+    private ConsumedRecord Substitute(FetchedBatch batch, long offset, bool carriesBatch) => new(
+        Partition.Id,
+        new Offset(offset),
+        DateTimeOffset.UnixEpoch,
+        Key: null,
+        carriesBatch ? batch.Bytes.ToArray() : default(ReadOnlyMemory<byte>?),
+        [RecordHeader.Text(LetterHeaders.Content, carriesBatch ? "batch" : "omitted")]);
 }

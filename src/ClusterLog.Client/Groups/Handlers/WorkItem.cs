@@ -6,4 +6,8 @@ namespace ClusterLog.Client.Groups.Handlers;
 /// <param name="Record">The record.</param>
 /// <param name="CancellationToken">What the handler gets.</param>
 internal sealed record WorkItem(
-    GroupPartition Partition, OpenRecords Records, ConsumedRecord Record, CancellationToken CancellationToken);
+    GroupPartition Partition, OpenRecords Records, ConsumedRecord Record, CancellationToken CancellationToken)
+{
+    /// <summary>Why the record cannot be decoded; it then bypasses the handler.</summary>
+    public ClusterLogException? DecodingError { get; init; }
+}
