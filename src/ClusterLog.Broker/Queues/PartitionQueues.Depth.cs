@@ -90,7 +90,7 @@ internal sealed partial class PartitionQueues
                 deepest = new ReportedBacklog(
                     subscription.Name,
                     count,
-                    count > 0 ? _partition.TimeAt(first) ?? -1 : -1,
+                    count > 0 ? Math.Min(_partition.TimeAt(first) ?? -1, UnixNow) : -1,
                     trend.GrowthPerSecond,
                     trend.MillisecondsFor(count) ?? -1);
             }

@@ -9,6 +9,9 @@ namespace ClusterLog.Broker.Queues;
 /// <summary>Tells how far subscriptions are in the partitions that this broker leads. Safe to use from any thread.</summary>
 internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<MetadataSnapshot> metadata)
 {
+    // A producer can send any timestamp, but clients fail on one that is no date.
+    private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     /// <summary>Answers in the order of the subscriptions, with all topics of each by name, and their partitions that are led here by number.</summary>
     /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
     public async Task<IReadOnlyList<SubscribedTopic>[]> ReadAsync(IReadOnlyList<SubscriptionInfo> subscriptions)
@@ -22,7 +25,7 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
         var oldest = await lags.ReadAsync(
             [.. found.Select(static one => new AskedOffset(one.Asked.Partition.Group, one.Queue.LowWatermark))]);
         var byTopic = found
-            .Zip(oldest, static (one, lag) => (one.Asked, Queue: one.Queue with { OldestMs = lag.OldestAt }))
+            .Zip(oldest, static (one, lag) => (one.Asked, Queue: one.Queue with { OldestMs = Math.Clamp(lag.OldestAt, -1, TimestampMax) }))
             .ToLookup(static one => (one.Asked.Position, one.Asked.Partition.Topic), static one => one.Queue);
         return
         [

@@ -95,6 +95,13 @@ public sealed class RecordAgesTests : IDisposable
     }
 
     [Fact]
+    public void Backlog_OfARecordDatedAfterYear9999_ReportsThePresent()
+    {
+        _topic.Send(skew: 50_000 * Year);
+        Assert.Equal(_topic.Partition.UnixNow, _topic.Partition.Queues.ReadBacklog()!.OldestMs);
+    }
+
+    [Fact]
     public void AncientRecord_StoredAtLevel13_BlocksNoWrite()
     {
         _topic.Hand.Cluster.Level = FeatureLevel.LeasedLimit;
