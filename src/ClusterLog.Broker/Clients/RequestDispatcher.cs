@@ -30,6 +30,7 @@ internal sealed partial class RequestDispatcher
     private readonly ListOffsetsHandler _offsets;
     private readonly ClusterStatusHandler _status;
     private readonly InitProducerHandler _producers;
+    private readonly TrimHandler _trim;
     private readonly GetHandler _keys;
     private readonly MoveHandler _moves;
     private readonly BrokersHandler _brokers;
@@ -58,6 +59,7 @@ internal sealed partial class RequestDispatcher
         _offsets = new ListOffsetsHandler(services);
         _status = new ClusterStatusHandler(services);
         _producers = new InitProducerHandler(services);
+        _trim = new TrimHandler(services);
         _keys = new GetHandler(services);
         _moves = new MoveHandler(services);
         _brokers = new BrokersHandler(services);
@@ -148,6 +150,9 @@ internal sealed partial class RequestDispatcher
                 break;
             case ApiKey.AlterTopic when Read<AlterTopicRequest>(ref reader, request, out var body):
                 Run(request, body, _topics.AlterAsync);
+                break;
+            case ApiKey.TrimPartition when Read<TrimPartitionRequest>(ref reader, request, out var body):
+                Run(request, body, _trim.HandleAsync);
                 break;
             case ApiKey.AlterBroker when Read<AlterBrokerRequest>(ref reader, request, out var body):
                 Run(request, body, _brokers.AlterAsync);

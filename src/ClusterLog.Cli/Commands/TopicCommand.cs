@@ -16,6 +16,8 @@ internal static class TopicCommand
         TopicListCommand.Create(host),
         TopicDescribeCommand.Create(host),
         TopicAlterCommand.Create(host),
+        TopicTrimCommand.CreateTrim(host),
+        TopicTrimCommand.CreatePurge(host),
         TopicDeleteCommand.Create(host),
     };
 }

@@ -48,6 +48,11 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.DeleteTopicAsync(name, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<PartitionOffset>> TrimTopicAsync(
+        string name, StartPosition before, int? partition, CancellationToken cancellationToken) =>
+        _client.Admin.TrimTopicAsync(name, before, partition, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<TopicDescription> DescribeTopicAsync(string name, CancellationToken cancellationToken) =>
         _client.Admin.DescribeTopicAsync(name, cancellationToken);
 

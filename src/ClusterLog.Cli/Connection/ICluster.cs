@@ -35,6 +35,10 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Deletes a topic with all its records.</summary>
     Task DeleteTopicAsync(string name, CancellationToken cancellationToken);
 
+    /// <summary>Deletes records before a position, and returns where the partitions start.</summary>
+    Task<IReadOnlyList<PartitionOffset>> TrimTopicAsync(
+        string name, StartPosition before, int? partition, CancellationToken cancellationToken);
+
     /// <summary>One topic and its partitions.</summary>
     Task<TopicDescription> DescribeTopicAsync(string name, CancellationToken cancellationToken);
 

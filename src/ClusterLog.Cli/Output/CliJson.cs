@@ -15,6 +15,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(TopicJson))]
 [JsonSerializable(typeof(TopicListJson))]
 [JsonSerializable(typeof(TopicAlteredJson))]
+[JsonSerializable(typeof(TopicTrimmedJson))]
 [JsonSerializable(typeof(TopicDeletedJson))]
 [JsonSerializable(typeof(MovesJson))]
 [JsonSerializable(typeof(TopicResizedJson))]

@@ -111,6 +111,9 @@ internal enum ApiKey : short
     /// <summary>Tells what became of a record as work; see <see cref="TraceRecordRequest"/>.</summary>
     TraceRecord = 35,
 
+    /// <summary>Deletes the oldest records of a partition; see <see cref="TrimPartitionRequest"/>.</summary>
+    TrimPartition = 36,
+
     /// <summary>
     /// No request of its own: it says which trace the request within it belongs to; see <see cref="Frames.RequestFrame"/>.
     /// </summary>

@@ -135,6 +135,16 @@ internal sealed partial class MemoryCluster : ICluster
         return Task.FromResult(Moves);
     }
 
+    /// <summary>The position of the last trim.</summary>
+    public StartPosition? TrimmedBefore { get; private set; }
+
+    public Task<IReadOnlyList<PartitionOffset>> TrimTopicAsync(
+        string name, StartPosition before, int? partition, CancellationToken cancellationToken)
+    {
+        TrimmedBefore = before;
+        return Task.FromResult<IReadOnlyList<PartitionOffset>>([new(new TopicPartition(name, partition ?? 0), new Offset(5), null)]);
+    }
+
     public Task DeleteTopicAsync(string name, CancellationToken cancellationToken) =>
         _topics.Remove(name) ? Task.CompletedTask : throw Unknown(name);
 

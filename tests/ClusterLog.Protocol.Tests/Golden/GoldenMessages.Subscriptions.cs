@@ -59,6 +59,8 @@ internal static partial class GoldenMessages
             ApiKey.Settle, 33, new SettleResponse([ErrorCode.None, ErrorCode.LeaseLost, ErrorCode.OffsetOutOfRange])),
         new GoldenRequest<SeekRequest>("SeekRequest", 34, new(Mails, Topic, 3, 30000, 1L << 33, true)),
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
+        new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
+        Response(ApiKey.TrimPartition, 37, new TrimPartitionResponse(1L << 33)),
         new GoldenRequest<PeekRequest>("PeekRequest", 35, new(Mails, Topic, 3, WorkState.Waiting, 100, 1048576)),
         Response(ApiKey.Peek, 35, new PeekResponse(
             [Batch("Batch.Two")], [new(43, 1, 2, 1, 1700000000000, string.Empty), new(41, 1, 3, 3, 0, "no answer")])),

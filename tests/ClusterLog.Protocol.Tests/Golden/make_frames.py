@@ -188,6 +188,8 @@ FRAMES = {
     "SettleResponse": [33, 0, [0, 53, 22]],
     "SeekRequest": [33, 1, 34, "mails", TOPIC, 3, 30000, 2**33, True],
     "SeekResponse": [34, 0, 2**33],
+    "TrimPartitionRequest": [36, 1, 37, TOPIC, 3, 30000, 2**33, TOPIC_ID],
+    "TrimPartitionResponse": [37, 0, 2**33],
     "PeekRequest": [34, 1, 35, "mails", TOPIC, 3, 4, 100, 1048576],
     "PeekResponse": [35, 0, [TWO], [[43, 1, 2, 1, 1700000000000, ""], [41, 1, 3, 3, 0, "no answer"]]],
     "TraceRecordRequest": [35, 1, 36, "mails", TOPIC, 3, 41, 2**33],

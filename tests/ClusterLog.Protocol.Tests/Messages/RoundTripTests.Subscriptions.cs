@@ -51,6 +51,8 @@ public partial class RoundTripTests
         Hold(Zip(Zip(Texts, Texts), Zip(Ints, Ints), Zip(Longs, bytes)).Select(all => new SeekRequest(
             all.Item1.Item1, all.Item1.Item2, all.Item2.Item1, all.Item2.Item2, all.Item3.Item1, all.Item3.Item2 % 2 == 0)));
         Hold(Longs.Select(all => new SeekResponse(all)));
+        Hold(Zip(Texts, Zip(Ints, Ints), Longs).Select(all => new TrimPartitionRequest(all.Item1, all.Item2.Item1, all.Item2.Item2, all.Item3)));
+        Hold(Longs.Select(all => new TrimPartitionResponse(all)));
         Hold(Zip(Zip(Texts, Texts), Gen.ArrayOf(Ints, 3), bytes).Select(all => new PeekRequest(
             all.Item1.Item1, all.Item1.Item2, all.Item2[0], (WorkState)all.Item3, all.Item2[1], all.Item2[2])));
         var peeked = ListOf(Zip(Zip(Longs, Longs), Gen.ArrayOf(Ints, 3), Texts).Select(all => new PeekedRecords(

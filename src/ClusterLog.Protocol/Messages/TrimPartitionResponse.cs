@@ -1,0 +1,28 @@
+using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Frames;
+
+namespace ClusterLog.Protocol.Messages;
+
+/// <summary>The trim is committed.</summary>
+/// <remarks>
+/// <code>
+/// logStart  i64  the first offset that can be read now
+/// </code>
+/// </remarks>
+internal sealed record TrimPartitionResponse(
+    long LogStart)
+    : IWireFields<TrimPartitionResponse>
+{
+    /// <inheritdoc/>
+    public static int FieldCount => 1;
+
+    /// <inheritdoc/>
+    public static TrimPartitionResponse Read(ref MessagePackReader reader) => new(
+        reader.ReadInt64());
+
+    /// <inheritdoc/>
+    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    {
+        writer.Write(LogStart);
+    }
+}
