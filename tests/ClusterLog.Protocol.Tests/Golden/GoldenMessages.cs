@@ -120,6 +120,7 @@ internal static partial class GoldenMessages
         new GoldenRequest<AlterTopicRequest>("AlterTopicRequest.Ids", 1, new(Topic, 5, []) { TopicId = TopicId }),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids", 1, new(Topic, 2, 3, 5) { TopicId = TopicId }),
         new GoldenRequest<GetRequest>("GetRequest.Ids", 1, new(Topic, 3, new([107]), 5) { TopicId = TopicId }),
+        new GoldenRequest<SeekRequest>("SeekRequest.Ids", 1, new(Mails, Topic, 3, 5, 7, true) { TopicId = TopicId }),
         new GoldenRequest<SettleRequest>("SettleRequest.Ids", 1, new(Mails, Topic, 3, 5, []) { TopicId = TopicId }),
         new GoldenRequest<ProduceRequest>("ProduceRequest.Backlog.Ids", 1, new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { TopicId = TopicId }),
         new GoldenRequest<FetchRequest>("FetchRequest.Ids", 1, new(5, 1, 9, [new(Topic, 3, 7, 9) { TopicId = TopicId }])),

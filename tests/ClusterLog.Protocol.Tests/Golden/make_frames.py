@@ -200,6 +200,7 @@ FRAMES = {
     "AlterTopicRequest.Ids": [11, 1, 1, TOPIC, 5, {}, TOPIC_ID],
     "ResizeTopicRequest.Ids": [18, 1, 1, TOPIC, 2, 3, 5, TOPIC_ID],
     "GetRequest.Ids": [10, 1, 1, TOPIC, 3, b"k", 5, TOPIC_ID],
+    "SeekRequest.Ids": [33, 1, 1, "mails", TOPIC, 3, 5, 7, True, TOPIC_ID],
     "SettleRequest.Ids": [32, 1, 1, "mails", TOPIC, 3, 5, [], TOPIC_ID],
     "ProduceRequest.Backlog.Ids": [5, 1, 1, TOPIC, 3, 2, 5, ONE, False, TOPIC_ID],
     "FetchRequest.Ids": [6, 1, 1, 5, 1, 9, [[TOPIC, 3, 7, 9, TOPIC_ID]]],
