@@ -99,14 +99,43 @@ internal sealed partial class PartitionSender
         }
         else
         {
-            GiveUp(batch, error);
+            Refuse(batch, error);
         }
+    }
+
+    /// <summary>Fails only the records that a refusal is about, where that is known.</summary>
+    private void Refuse(ProducerBatch batch, ClusterLogException error)
+    {
+        if (batch.LastError is { IsOutcomeUnknown: true } || RecordRule.Of(error) is not { } rule)
+        {
+            GiveUp(batch, error);
+            return;
+        }
+
+        _isRecovering = true;
+        if (_inFlight[0] != batch)
+        {
+            // It is refused again once the batches before it are settled.
+            return;
+        }
+
+        // Its sequences were never stored, so no later batch in flight was either.
+        (_mustReseal, _isSequenceBroken) = (true, _options.Idempotent);
+        if (batch.TryRemove(rule) is not { } refused)
+        {
+            GiveUp(batch, error);
+            return;
+        }
+
+        var message = $"{refused.Count} of {refused.Count + batch.Count} records of a batch were refused; the others are sent again. {error.Message}";
+        Report(refused, null, new ClusterLogException(error.Code, message, error));
+        refused.Release();
     }
 
     private bool IsWorthAnotherAttempt(ProducerBatch batch, ClusterLogException error) => error.Code switch
     {
         // A batch before it is still to be stored, so the leader was right, and will take it when that one is.
-        ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer => _inFlight[0] != batch,
+        ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer => _inFlight[0] != batch || _mustReseal,
 
         // Bytes that were damaged on their way arrive whole with another attempt; bytes that were damaged here never do.
         ErrorCode.CorruptBatch => batch.IsIntact,

@@ -17,7 +17,7 @@ namespace ClusterLog.Client.Producing;
 /// When one of the batches in flight comes back with a transient error, none is sent until all have come back; then all
 /// that are left are sent again, in order, with the same bytes. When one is given up, the sequences after it can no
 /// longer follow on: those in flight are settled, and later batches get another producer id and start at sequence 0.
-/// A batch that was sent is never sent under other sequences, since it may be stored already.
+/// A batch that was sent is never sent under other sequences, since it may be stored already, unless it follows a refused record.
 /// </remarks>
 internal sealed partial class PartitionSender
 {
@@ -41,6 +41,7 @@ internal sealed partial class PartitionSender
     private int _nextSequence;
     private bool _isRecovering;
     private bool _isSequenceBroken;
+    private bool _mustReseal;
     private int _isDirty;
 
     public PartitionSender(
@@ -128,8 +129,38 @@ internal sealed partial class PartitionSender
         return true;
     }
 
+    /// <summary>Gives the batches in flight, none of which is stored, consecutive sequences under a new producer id.</summary>
+    private bool TryReseal(long now, out long wakeAt)
+    {
+        if (_isSequenceBroken)
+        {
+            (_spentIdentity, _identity) = (_identity ?? _spentIdentity, null);
+            (_nextSequence, _isSequenceBroken) = (0, false);
+        }
+
+        wakeAt = long.MaxValue;
+        if (_inFlight.Count > 0 && !TryGetIdentity(now, out wakeAt))
+        {
+            return false;
+        }
+
+        foreach (var batch in _inFlight)
+        {
+            batch.Seal(_identity!, _options.Idempotent ? _nextSequence : -1, _sealedBatches++);
+            _nextSequence = ProducerSequence.Add(_nextSequence, batch.Count);
+        }
+
+        _mustReseal = false;
+        return true;
+    }
+
     private long SendAgain(long now)
     {
+        if (_mustReseal && !TryReseal(now, out var identifiedAt))
+        {
+            return identifiedAt;
+        }
+
         if (_inFlight.Count > 0)
         {
             if (!TryGetConnection(now, out var connection, out var wakeAt))
@@ -228,6 +259,15 @@ internal sealed partial class PartitionSender
             Backlog = _options.ReportBacklog,
             TopicId = _topicId!.Value,
         };
+        var frameBytesMax = connection.Handshake.FrameBytesMax;
+        if (batch.Bytes.Length > frameBytesMax)
+        {
+            // The broker would close the connection, which other partitions share.
+            exchange.Fail(new ClusterLogException(
+                ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes; a batch for {_partition} has {batch.Bytes.Length}."));
+            return;
+        }
+
         connection.Send(exchange, isAlone);
     }
 }

@@ -148,6 +148,42 @@ internal sealed class ProducerBatch(TimeProvider time)
         Bytes = _builder.Build(_identity.Id, _identity.Epoch, _baseSequence);
     }
 
+    /// <summary>
+    /// Moves the records that break a rule to a new batch, which the caller releases. This one must then be sealed again. Null, and
+    /// nothing changes, if all records or none break it. No attempt may be under way.
+    /// </summary>
+    public ProducerBatch? TryRemove(RecordRule rule)
+    {
+        List<(BatchRecord Record, bool IsRefused)> records = [];
+        var isOpen = RecordBatchReader.TryOpen(Bytes.ToArray(), out var reader).IsValid;
+        while (isOpen && reader.TryRead(out var read))
+        {
+            records.Add((read, rule.IsBrokenBy(read, reader.Encoded.Length)));
+        }
+
+        if (records.Count != Count || records.TrueForAll(one => one.IsRefused == records[0].IsRefused))
+        {
+            return null;
+        }
+
+        var refused = new ProducerBatch(time);
+        refused.Open(capacityBytes: 0, OpenedAt);
+        _builder.Clear();
+        foreach (var (i, (record, isRefused)) in records.Index())
+        {
+            var copy = new ProducerRecord(string.Empty, record.Value)
+            {
+                Key = record.Key,
+                Timestamp = DateTimeOffset.FromUnixTimeMilliseconds(record.Timestamp),
+                Delivery = record.Delivery,
+            };
+            (isRefused ? refused : this).Append(copy, record.Headers, _handlers[i], _enqueuedAt[i]);
+        }
+
+        _builder.Compress(reader.Header.Attributes.Compression);
+        return refused;
+    }
+
     /// <summary>The trace of the first record that has one: a request can belong to one only.</summary>
     public TraceContext? FindTrace()
     {

@@ -24,12 +24,10 @@ public sealed class CompressedBatchTests
         await using var producer = client.CreateProducer(Options);
         Task<DeliveryReport>[] sent = [.. new[] { 10, 2000, 10 }.Select(length => producer.ProduceAsync(Record(length), Cancelled))];
         await producer.FlushAsync(Cancelled);
-        foreach (var one in sent)
-        {
-            var refused = await Assert.ThrowsAsync<ClusterLogException>(() => one);
-            Assert.Equal(ErrorCode.RecordTooLarge, refused.Code);
-            Assert.Contains("record 1 of 3 has 20", refused.Message, StringComparison.Ordinal);
-        }
+        var refused = await Assert.ThrowsAsync<ClusterLogException>(() => sent[1]);
+        Assert.Equal(ErrorCode.RecordTooLarge, refused.Code);
+        Assert.Contains("record 1 of 3 has 20", refused.Message, StringComparison.Ordinal);
+        Assert.Equal((0, 1), ((await sent[0]).Offset.Value, (await sent[2]).Offset.Value));
     }
 
     [Fact]

@@ -83,12 +83,10 @@ public sealed class AlteredTopicTests
         // Together they have fewer bytes than so many records may have: it is the one that counts.
         Task<DeliveryReport>[] mixed = [.. new[] { 10, 2000, 10 }.Select(bytes => SendAsync(producer, bytes))];
         await producer.FlushAsync(Cancelled);
-        foreach (var one in mixed)
-        {
-            var refused = await Assert.ThrowsAsync<ClusterLogException>(() => one);
-            Assert.Equal(ErrorCode.RecordTooLarge, refused.Code);
-            Assert.Contains("max.record.bytes a record has at most 1000 bytes; record 1 of 3 has", refused.Message, StringComparison.Ordinal);
-        }
+        var refused = await Assert.ThrowsAsync<ClusterLogException>(() => mixed[1]);
+        Assert.Equal(ErrorCode.RecordTooLarge, refused.Code);
+        Assert.Contains("max.record.bytes a record has at most 1000 bytes; record 1 of 3 has", refused.Message, StringComparison.Ordinal);
+        Assert.Equal((0, 1), ((await mixed[0]).Offset.Value, (await mixed[2]).Offset.Value));
 
         Task<DeliveryReport>[] small = [.. Enumerable.Repeat(900, 5).Select(bytes => SendAsync(producer, bytes))];
         await producer.FlushAsync(Cancelled);
@@ -100,7 +98,7 @@ public sealed class AlteredTopicTests
         await larger;
         await AlterAsync(client, "max.record.bytes", "default");
         Assert.Equal("-1", await SettingAsync(client, "max.record.bytes"));
-        Assert.Equal(6, (await ReadAsync(client)).Count);
+        Assert.Equal(8, (await ReadAsync(client)).Count);
 
         foreach (var tooMuch in new[] { "65537", "1GiB" })
         {
