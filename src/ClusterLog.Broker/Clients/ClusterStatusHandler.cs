@@ -27,7 +27,11 @@ internal sealed class ClusterStatusHandler(ClientServices services)
             [.. replicas.SelectMany(list => list).OrderBy(replica => replica.GroupId)])
         {
             Health = services.Health?.Describe(),
-            TopicsLackingReplicas = [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)],
+
+            // Some earlier clients reject fields that they do not know.
+            TopicsLackingReplicas = !request.Connection.WantsIds
+                ? []
+                : [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)],
         });
     }
 

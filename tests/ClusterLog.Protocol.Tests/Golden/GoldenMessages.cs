@@ -155,6 +155,8 @@ internal static partial class GoldenMessages
             12,
             new("Partition orders/3 is led by broker 2, and this is broker 1.", 0) { Leader = new(2, 7, "10.0.0.2", 9400) },
             ErrorCode.NotLeader),
+        Response(ApiKey.ClusterStatus, 10, StatusWithHealth() with { TopicsLackingReplicas = ["__groups"] }, "ClusterStatusResponse.Health.Lacking"),
+        new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids.Force", 1, new(Topic, 2, 3, 5) { TopicId = TopicId, Force = true }),
     ];
 
     /// <summary>The names, for theories.</summary>

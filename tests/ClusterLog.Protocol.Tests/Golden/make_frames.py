@@ -211,6 +211,8 @@ FRAMES = {
     "ErrorBody.Leader": [
         12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 0, [2, 7, "10.0.0.2", 9400]],
 }
+FRAMES["ClusterStatusResponse.Health.Lacking"] = FRAMES["ClusterStatusResponse.Health"] + [["__groups"]]
+FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
