@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Client.Producing;
+using ClusterLog.Client.Queues;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
@@ -59,7 +60,7 @@ public sealed partial class Producer
 
         var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
         var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
-        if (bytesMax > Options.RecordBytesMax)
+        if (bytesMax > Options.RecordBytesMax && !LetterHeaders.AreOfLetter(record.Headers))
         {
             throw new ClusterLogException(
                 ErrorCode.RecordTooLarge,

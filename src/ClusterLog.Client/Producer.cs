@@ -48,6 +48,8 @@ public sealed partial class Producer : IAsyncDisposable
     /// <summary>The settings.</summary>
     public ProducerOptions Options { get; }
 
+    internal ClusterAccess Access => _access;
+
     /// <summary>
     /// Puts a record into the buffer, and completes when it is there: at once, unless the buffer is full or nothing is
     /// known of the topic yet. Cancelling has an effect until then. Without a linger, a record that is the producer's only one

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol.Batches;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
 
@@ -22,7 +23,9 @@ internal static class RecordHeaders
             ArgumentNullException.ThrowIfNull(name, nameof(headers));
             if (!allowDuplicates && !names.Add(name))
             {
-                throw new ArgumentException($"The header '{name}' is there more than once.", nameof(headers));
+                allowDuplicates = LetterHeaders.AreOfLetter(headers)
+                    ? true
+                    : throw new ArgumentException($"The header '{name}' is there more than once.", nameof(headers));
             }
 
             wire[i] = new WireHeader(name, value);

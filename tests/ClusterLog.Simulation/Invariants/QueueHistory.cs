@@ -23,6 +23,11 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
     /// <param name="given">What else is known of them.</param>
     public void Given(in QueueLease lease, GivenWork given)
     {
+        if (lease.Failures >= lease.Deliveries || (lease.IsSuspect && lease.Deliveries == 1))
+        {
+            throw Violation(Invariant.SettledOnce, $"a worker is given {lease}, which is blamed for a delivery that it never had");
+        }
+
         foreach (var offset in Offsets(lease.First, lease.Count))
         {
             var record = Find(offset);

@@ -1,0 +1,26 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Client.Producing;
+
+/// <summary>A rule about single records for which a broker has refused a whole batch.</summary>
+internal sealed partial record RecordRule(int BytesMax = int.MaxValue, bool NeedsKey = false, bool ForbidsDelivery = false)
+{
+    /// <summary>The rule behind a refusal; null if it is not about single records. Brokers state the details only in the message.</summary>
+    public static RecordRule? Of(ClusterLogException error) => error.Code switch
+    {
+        ErrorCode.KeyRequired => new(NeedsKey: true),
+        ErrorCode.InvalidBatch when error.Message.Contains("the topic is compacted", StringComparison.Ordinal) => new(ForbidsDelivery: true),
+        ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge
+            when int.TryParse(SizeLimit().Match(error.Message).Groups[1].ValueSpan, CultureInfo.InvariantCulture, out var max) => new(max),
+        _ => null,
+    };
+
+    public bool IsBrokenBy(in BatchRecord record, int encodedBytes) =>
+        encodedBytes > BytesMax || (NeedsKey && record.Key is null) || (ForbidsDelivery && !record.Delivery.IsNone);
+
+    [GeneratedRegex("has at most ([0-9]+) bytes")]
+    private static partial Regex SizeLimit();
+}
