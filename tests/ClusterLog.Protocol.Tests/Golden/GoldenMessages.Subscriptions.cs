@@ -46,6 +46,8 @@ internal static partial class GoldenMessages
             "DescribeSubscriptionsResponse.Pattern"),
         new GoldenRequest<ReceiveRequest>(
             "ReceiveRequest", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576)),
+        new GoldenRequest<ReceiveRequest>(
+            "ReceiveRequest.Isolates", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { Isolates = true }),
         Response(ApiKey.Receive, 31, new ReceiveResponse(
             Topic, 3, 60000, [Batch("Batch.Two")], [new(41, 1, 1L << 33, 1, 0), new(43, 1, 1L << 33, 3, 2)])),
         Response(ApiKey.Receive, 32, new ReceiveResponse(string.Empty, -1, 60000, [], []), "ReceiveResponse.None"),

@@ -181,6 +181,7 @@ FRAMES = {
     "DescribeSubscriptionsResponse.Pattern": [
         30, 0, [["mails", "orders.*", {"lease": "1m"}, [], [["orders.eu", 2, [[0, 41, 44, 2**33, 1, 2, 3, 1700000000000]]]]]]],
     "ReceiveRequest": [31, 1, 31, "mails", [[TOPIC, [3, 0]]], -1, 20000, 100, 1048576],
+    "ReceiveRequest.Isolates": [31, 1, 31, "mails", [[TOPIC, [3, 0]]], -1, 20000, 100, 1048576, True],
     "ReceiveResponse": [31, 0, TOPIC, 3, 60000, [TWO], [[41, 1, 2**33, 1, 0], [43, 1, 2**33, 3, 2]]],
     "ReceiveResponse.None": [32, 0, "", -1, 60000, [], []],
     "SettleRequest": [32, 1, 33, "mails", TOPIC, 3, 30000,
