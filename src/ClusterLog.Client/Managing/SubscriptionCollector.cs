@@ -16,7 +16,7 @@ internal static class SubscriptionCollector
     {
         var snapshot = await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         string[] asked = [.. names, .. names.Select(RedriveSubscription.NameOf)];
-        var answers = await Task.WhenAll(snapshot.Brokers.Values.Select(broker => AskAsync(access, broker, asked, cancellationToken)))
+        var answers = await Task.WhenAll(snapshot.Brokers.Select(broker => AskAsync(access, broker.Key, broker.Value, asked, cancellationToken)))
             .ConfigureAwait(false);
         if (Array.TrueForAll(answers, static answer => answer.Response is null))
         {
@@ -43,7 +43,7 @@ internal static class SubscriptionCollector
     }
 
     private static async Task<(DescribeSubscriptionsResponse? Response, ClusterLogException? Error)> AskAsync(
-        ClusterAccess access, BrokerAddress broker, IReadOnlyList<string> names, CancellationToken cancellationToken)
+        ClusterAccess access, int brokerId, BrokerAddress broker, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         try
         {
@@ -53,6 +53,7 @@ internal static class SubscriptionCollector
         catch (ClusterLogException error)
         {
             // The others tell what they lead.
+            access.Outages.Warn(new PartitionLeader(brokerId, 0, broker), $"The partitions led by broker {brokerId} are left out. {error.Message}");
             return (null, error);
         }
     }
