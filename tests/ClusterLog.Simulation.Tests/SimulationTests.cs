@@ -54,6 +54,7 @@ public class SimulationTests
 
     [Theory]
     [MemberData(nameof(Regressions))]
+    [Trait("Category", "Sweep")]
     public void Run_SeedOfAFormerFault_KeepsEveryPromise(ulong seed, string fault)
     {
         Assert.NotEmpty(fault);

@@ -38,6 +38,7 @@ public sealed class RotTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Sweep")]
     public void Open_AnyBitFlipped_ServesNothingWrongAndKeepsNoIdentityThatHasLostSomething(bool keepsRecordsInWal)
     {
         _keepsRecordsInWal = keepsRecordsInWal;

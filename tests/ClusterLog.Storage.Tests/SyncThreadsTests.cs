@@ -19,6 +19,7 @@ public sealed class SyncThreadsTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Run_AgainAndAgain_ReturnsWithEachDoneOnce()
     {
         using var threads = new SyncThreads(8);

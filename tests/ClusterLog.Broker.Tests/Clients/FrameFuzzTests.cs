@@ -24,6 +24,7 @@ public sealed class FrameFuzzTests(ITestOutputHelper output)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Broker_UnderDamagedFrames_AnswersEachAndStaysWhole()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("FUZZ_SEED"), out var given)

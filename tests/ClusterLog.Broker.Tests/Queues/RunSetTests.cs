@@ -77,6 +77,7 @@ public sealed class RunSetTests
     [InlineData(1, 300)]
     [InlineData(2, 300)]
     [InlineData(3, 1_000_000)]
+    [Trait("Category", "Sweep")]
     public void Set_AfterRandomSteps_HoldsWhatADictionaryOfSingleRecordsDoes(int seed, int offsets)
     {
         var random = new Random(seed);

@@ -14,6 +14,7 @@ public class PatternPageTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Category", "Sweep")]
     public async Task Program_OfEachPage_PrintsWhatThePageSays(string name)
     {
         var page = PatternPage.Read(name);

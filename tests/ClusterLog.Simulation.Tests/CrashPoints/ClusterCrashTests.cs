@@ -19,6 +19,7 @@ public sealed class ClusterCrashTests(ITestOutputHelper output)
     [Theory]
     [InlineData(1)]
     [InlineData(50)]
+    [Trait("Category", "Sweep")]
     public void Recover_AfterACrashOfAllAtAnyWrite_HasEverythingCommitted(ulong from)
     {
         var (world, journal) = Record(from);

@@ -12,6 +12,7 @@ public sealed class RotSweepTests(ITestOutputHelper output)
     private const int OneOf = 10;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Run_BitsFlippedInEveryFileOfABroker_LosesNothingAndRepairsAll()
     {
         var seed = (ulong)Random.Shared.Next(1, 1 << 20);

@@ -18,6 +18,7 @@ public sealed class CrashPointTests(ITestOutputHelper output)
     private const int StepsOfPhase = 90;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Open_AfterACrashAtAnyWrite_FindsEverythingAcknowledged() =>
         Parallel.For(0, Series, series => Run(first: 1 + (series * 1_000), counts => counts.States >= StatesMin / Series));
 

@@ -22,6 +22,7 @@ public sealed class PayloadStressTests : IDisposable
     public void Dispose() => _taken.Dispose();
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Payloads_HeldByMany_AreWhatWasWrittenUntilTheLastLetsGo()
     {
         var readers = Enumerable.Range(0, Readers).Select(id => Task.Run(() => Read(new Random(id)))).ToArray();
