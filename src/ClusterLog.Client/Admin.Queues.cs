@@ -43,9 +43,12 @@ public sealed partial class Admin
         return await Task.WhenAll(places.Select(async place =>
         {
             var partition = new TopicPartition(place.Topic, place.Partition);
+
+            // Delayed work can lie below the earliest readable offset. The broker raises 0 to the first record that it has.
+            var offset = to == StartPosition.Earliest ? 0 : place.Offset;
             var response = await _access.AskLeaderAsync<SeekRequest, SeekResponse>(
                 partition,
-                new SeekRequest(name, place.Topic, place.Partition, _access.BrokerTimeoutMs, place.Offset, options.SkipEarlier)
+                new SeekRequest(name, place.Topic, place.Partition, _access.BrokerTimeoutMs, offset, options.SkipEarlier)
                 {
                     TopicId = place.TopicId,
                 },
