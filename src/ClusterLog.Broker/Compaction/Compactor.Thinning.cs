@@ -17,7 +17,7 @@ internal sealed partial class Compactor
     {
         var known = _thinners;
         _thinners = [];
-        foreach (var partition in _metadata().ByGroup.Values.Where(partition => MayRewrite(partition) && !IsCompacted(partition)))
+        foreach (var partition in _metadata().ByGroup.Values.Where(MayRewrite))
         {
             var group = partition.Group;
             if (_storage.CompactionOf(group, _pace) is { SealedOffset: > 0 } log
@@ -40,7 +40,10 @@ internal sealed partial class Compactor
         var isUncut = !partition.Address.Config.HasRetention
             && replica.Log.FirstOffset < partition.StartOffset
             && replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
-        var deleted = isUncut ? partition.Freed.With([(0, partition.StartOffset)]) : partition.Freed;
+
+        // In a topic altered to compact, a freed record may be its key's latest value.
+        var freed = partition.Address.Config.Cleanup.HasFlag(CleanupPolicy.Compact) ? FreedOffsets.None : partition.Freed;
+        var deleted = isUncut ? freed.With([(0, partition.StartOffset)]) : freed;
         return deleted.IsEmpty ? null : new Thinning(deleted, partition.ThinnableTo);
     }
 

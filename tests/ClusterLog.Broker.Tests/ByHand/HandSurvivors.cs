@@ -119,7 +119,7 @@ internal sealed class HandSurvivors : IDisposable
         Run(async () =>
         {
             using var memory = reader.NewBuffers();
-            var read = await reader.ReadAsync(Info, leases, 1 << 20, memory);
+            var read = await reader.ReadAsync(Info, [.. leases.OrderBy(static lease => lease.First)], 1 << 20, memory);
             var values = RawFrames.Records(read.Batches).ToDictionary(record => record.Offset, record => record.Value);
             Assert.All(each, lease => Assert.Equal(ValueAt(lease.First), values[lease.First]));
         });

@@ -28,12 +28,17 @@ public sealed class HorizonTests : IDisposable
     };
 
     private int _sequence;
+    private long _timestamp = 1_700_000_000_000;
 
     public void Dispose() => _cluster.Dispose();
 
-    [Fact]
-    public void Tombstone_OnceAllAreCleanAndTheGraceIsOver_GoesOnAllReplicas()
+    [Theory]
+    [InlineData(-1_000 * GraceMs)]
+    [InlineData(1_000 * GraceMs)]
+    public void Tombstone_OnceAllAreCleanAndTheGraceIsOver_GoesOnAllReplicas(long producerSkew)
     {
+        _cluster.Time.Advance(TimeSpan.FromDays(1));
+        _timestamp = UnixNow + producerSkew;
         var leader = StartThree();
         Put(leader, "kept", "v");
         Put(leader, "gone", "v");
@@ -288,7 +293,7 @@ public sealed class HorizonTests : IDisposable
     {
         using var builder = new RecordBatchBuilder();
         ReadOnlyMemory<byte>? bytes = value is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(value);
-        builder.Append(1_700_000_000_000, Encoding.UTF8.GetBytes(key), bytes);
+        builder.Append(_timestamp, Encoding.UTF8.GetBytes(key), bytes);
         return builder.Build(7, 0, _sequence++).ToArray();
     }
 

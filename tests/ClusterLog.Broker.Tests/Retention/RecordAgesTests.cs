@@ -181,4 +181,25 @@ public sealed class RecordAgesTests : IDisposable
         Assert.InRange(hand.BytesOnDisk(1), 1, before / 2);
         Assert.Equal(30, _topic.Receive().Length);
     }
+
+    [Fact]
+    public void PartialTrim_OfACompactedTopic_FreesTheDisk()
+    {
+        var hand = _topic.Hand;
+        _topic.Limit("unsubscribed compact");
+        for (var i = 0; i < 100; i++)
+        {
+            _topic.Send(key: $"{i}");
+            hand.Step();
+        }
+
+        hand.Thin(1);
+        var before = hand.BytesOnDisk(1);
+        hand.Cluster[1].Post(hand.Info.Group, new TrimWork(hand.Info, 70) { DeadlineMilliseconds = long.MaxValue });
+        _topic.Pass(0);
+        hand.Thin(1);
+        Assert.InRange(hand.BytesOnDisk(1), 1, before / 2);
+        _topic.Limit("none");
+        Assert.Equal(30, _topic.Receive().Length);
+    }
 }

@@ -60,18 +60,19 @@ internal sealed class TimedTopic : IDisposable
         {
             Depth = words.Contains("subscription") ? depth : DepthLimits.None,
             FailuresMax = failuresMax,
+            IsByKey = words.Contains("key"),
         };
         var info = HandQueue.Subscribed(Hand.Info with { Config = config }, settings);
         Hand.Follow(words.Contains("unsubscribed") ? info with { Subscriptions = [] } : info);
     }
 
     /// <summary>Sends one record of 1,000 bytes, from a producer whose clock is off by <paramref name="skew"/>.</summary>
-    public HandReply Send(long delay = 0, long skew = 0, string id = "")
+    public HandReply Send(long delay = 0, long skew = 0, string id = "", string? key = null)
     {
         using var builder = new RecordBatchBuilder();
         var delivery = new DeliveryAttributes(0, delay > 0 ? Partition.UnixNow + delay : 0, "") { MessageId = id };
         var value = Encoding.UTF8.GetBytes(HandSurvivors.ValueAt(Partition.HighWatermark));
-        builder.Append(Partition.UnixNow + skew, key: null, value, delivery: delivery);
+        builder.Append(Partition.UnixNow + skew, key is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(key), value, delivery: delivery);
         return Hand.Cluster.Produce(Hand.Leader, Hand.Info, builder.Build(-1, -1, -1).ToArray());
     }
 
