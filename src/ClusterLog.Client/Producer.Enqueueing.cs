@@ -47,15 +47,18 @@ public sealed partial class Producer
         ArgumentException.ThrowIfNullOrEmpty(record.Topic, nameof(record));
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
         cancellationToken.ThrowIfCancellationRequested();
-        if (record.DeliverAfter is not null)
-        {
-            // From now on, however long it waits for room.
-            return AcceptUntracedAsync(record.Schedule(_access.Time.GetUtcNow()), handler, cancellationToken);
-        }
 
+        // A delay counts from now, however long the record waits for room.
+        return record.DeliverAfter is null
+            ? AcceptScheduledAsync(record, handler, cancellationToken)
+            : AcceptScheduledAsync(record.Schedule(_access.Time.GetUtcNow()), handler, cancellationToken);
+    }
+
+    private ValueTask AcceptScheduledAsync(in ProducerRecord record, object? handler, CancellationToken cancellationToken)
+    {
         if (Options.WriteKeyHashes && record is { Key: { } key, Delivery.KeyHash: 0 })
         {
-            return AcceptUntracedAsync(record with { Delivery = record.Delivery.WithHashOf(key.Span) }, handler, cancellationToken);
+            return AcceptScheduledAsync(record with { Delivery = record.Delivery.WithHashOf(key.Span) }, handler, cancellationToken);
         }
 
         var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
@@ -95,6 +98,12 @@ public sealed partial class Producer
     private int? Put(
         TopicProducer topic, int assigned, in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
     {
+        if (record.DeliverAfter is not null)
+        {
+            // The topic is known, so a handshake has measured the skew.
+            return Put(topic, assigned, record.ToBrokerTime(_access.Connections.Skew.Milliseconds), headers, bytesMax, handler);
+        }
+
         while (true)
         {
             // A waiting record is routed again, as the topic may have changed. It stays first in its queue.

@@ -52,8 +52,8 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
     }
 
     /// <summary>
-    /// The same as a time from the call that takes the record, by this computer's clock. A record that has both is refused with
-    /// <see cref="ArgumentException"/>.
+    /// The same as a time from the call that takes the record, corrected if this computer's clock is over 2 seconds off the brokers'.
+    /// A record that has both is refused with <see cref="ArgumentException"/>.
     /// </summary>
     public TimeSpan? DeliverAfter { get; init; }
 

@@ -19,6 +19,9 @@ internal sealed class HandshakeHandler(ClientServices services)
             BrokerVersion.Text,
             options.Limits.FrameBytesMax,
             options.Limits.RecordBytesMax,
-            ApiRegistry.Ranges));
+            ApiRegistry.Ranges)
+        {
+            TimeMs = body.WantsIds ? services.Time.GetUtcNow().ToUnixTimeMilliseconds() : 0,
+        });
     }
 }

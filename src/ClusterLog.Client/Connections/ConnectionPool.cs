@@ -18,7 +18,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         _options = options;
         _logger = logger;
+        Skew = new ClockSkew(options.TimeProvider);
     }
+
+    public ClockSkew Skew { get; }
 
     /// <summary>
     /// The connection to the broker: the one that is open, or is being made, or a new one. Fails with a transient error
@@ -135,8 +138,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
             }
         }
 
+        var startedAt = _options.TimeProvider.GetTimestamp();
         var connection = await BrokerConnection.ConnectAsync(address, _options, _logger, _closing.Token)
             .ConfigureAwait(false);
+        Skew.Add(connection.Handshake.BrokerId, connection.Handshake.TimeMs, startedAt);
         _hasConnected = true;
         return connection;
     }

@@ -56,7 +56,7 @@ internal static class DeliveryFields
     public static DateTimeOffset? ToDeliverAt(this in DeliveryAttributes delivery) =>
         delivery.NotBefore > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(delivery.NotBefore) : null;
 
-    /// <summary>The record with the time at which it is due, where it has that until then.</summary>
+    /// <summary>Sets the due time of a delay by the local clock. The delay stays, to mark the record for <see cref="ToBrokerTime"/>.</summary>
     /// <exception cref="ArgumentException">It has both.</exception>
     public static ProducerRecord Schedule(this in ProducerRecord record, DateTimeOffset now)
     {
@@ -66,7 +66,15 @@ internal static class DeliveryFields
         }
 
         return record.DeliverAt is null
-            ? record with { DeliverAfter = null, DeliverAt = delay < DateTimeOffset.MaxValue - now ? now + delay : DateTimeOffset.MaxValue }
+            ? record with { DeliverAt = delay < DateTimeOffset.MaxValue - now ? now + delay : DateTimeOffset.MaxValue }
             : throw new ArgumentException("A record has either the time at which it is due or that until then.", nameof(record));
+    }
+
+    /// <summary>Converts the due time that <see cref="Schedule"/> set to the brokers' clock.</summary>
+    public static ProducerRecord ToBrokerTime(this in ProducerRecord record, long skewMilliseconds)
+    {
+        var due = record.Delivery.NotBefore;
+        due = due is 0 or DeliveryAttributes.NotBeforeMax ? due : Math.Clamp(due + skewMilliseconds, 0, DeliveryAttributes.NotBeforeMax);
+        return record with { DeliverAfter = null, Delivery = record.Delivery with { NotBefore = due } };
     }
 }

@@ -27,7 +27,7 @@ internal sealed record HandshakeRequest(
     /// <inheritdoc/>
     public static int FieldCount => 2;
 
-    /// <summary>Whether responses carry cluster and topic ids. Opt-in, because some clients accept no extra fields.</summary>
+    /// <summary>Whether responses carry cluster and topic ids, and the broker's time. Opt-in, because some clients accept no extra fields.</summary>
     public bool WantsIds { get; init; }
 
     /// <inheritdoc/>

@@ -12,6 +12,7 @@ namespace ClusterLog.Protocol.Messages;
 /// frameBytesMax   int                       the most bytes of a frame to this broker, prefix not counted
 /// recordBytesMax  int                       the most bytes of an encoded record
 /// apis            array of ApiVersionRange  what the broker serves
+/// timeMs          i64                       appended
 /// </code>
 /// </remarks>
 internal sealed record HandshakeResponse(
@@ -26,6 +27,12 @@ internal sealed record HandshakeResponse(
     /// <inheritdoc/>
     public static int FieldCount => 6;
 
+    /// <summary>The broker's clock in Unix milliseconds; 0 if absent. Sent with <see cref="HandshakeRequest.WantsIds"/>.</summary>
+    public long TimeMs { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => TimeMs != 0 ? 1 : 0;
+
     /// <inheritdoc/>
     public static HandshakeResponse Read(ref MessagePackReader reader) => new(
         reader.ReadInt32(),
@@ -36,6 +43,18 @@ internal sealed record HandshakeResponse(
         WireList.Read<ApiVersionRange>(ref reader));
 
     /// <inheritdoc/>
+    public static HandshakeResponse ReadAppended(HandshakeResponse fields, ref MessagePackReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left -= 1;
+        return fields with { TimeMs = reader.ReadInt64() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref MessagePackWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
@@ -44,5 +63,9 @@ internal sealed record HandshakeResponse(
         writer.Write(FrameBytesMax);
         writer.Write(RecordBytesMax);
         WireList.Write(ref writer, frame, Apis);
+        if (TimeMs != 0)
+        {
+            writer.Write(TimeMs);
+        }
     }
 }

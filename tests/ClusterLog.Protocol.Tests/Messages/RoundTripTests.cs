@@ -49,6 +49,7 @@ public partial class RoundTripTests
         Hold(Zip(Zip(Ints, Ints, Ints), Zip(Texts, Texts), ListOf(Ranges)).Select(
             all => new HandshakeResponse(
                 all.Item1.Item1, all.Item2.Item1, all.Item2.Item2, all.Item1.Item2, all.Item1.Item3, all.Item3)));
+        Hold(Longs.Select(time => new HandshakeResponse(1, "cluster", "1.0", 2, 3, []) { TimeMs = time }));
         var partitions = Zip(Zip(Ints, Ints), Ulongs, ListOf(Ints)).Select(
             all => new MetadataPartition(all.Item1.Item1, all.Item1.Item2, all.Item2, all.Item3));
         var topics = Zip(Zip(Texts, Ints), Errors, ListOf(partitions)).Select(
