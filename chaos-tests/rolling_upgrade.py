@@ -16,6 +16,7 @@ workloads (producers, consumers, a group, workers, gets) run and are judged on t
 import argparse
 import contextlib
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -74,7 +75,9 @@ class MixedCluster(Cluster):
 
     def level(self, broker):
         """The cluster's feature level as a broker knows it; also where it is of a version that knows none."""
-        return max(FIRST_LEVEL, int(self.metric(broker, "clusterlog_broker_feature_level")))
+        scrape = wait_for(f"a scrape of broker {broker}", lambda: self.http(broker, "/metrics"), 60)
+        found = re.search(r"^clusterlog_broker_feature_level\S* (\d+)", scrape, re.MULTILINE)
+        return int(found[1]) if found else FIRST_LEVEL
 
     def assert_level_stays(self):
         """With brokers of both versions there; and what needs a higher level is refused, and says because of whom."""
