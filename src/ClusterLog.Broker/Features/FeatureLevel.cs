@@ -24,7 +24,8 @@ namespace ClusterLog.Broker.Features;
 ///        cleanup=acked frees records behind those that are not done
 /// 12     records that come again keep their priority (in leases, and in the runs of states)
 /// 13     in.flight.max counts leased records alone (in leases)
-/// 14     unique cluster, topic and producer ids; safeguards in queues, groups and retention
+/// 14     topic id checks and resize flags (metadata commands 60 and 66); the file CLUSTER; append times and expiry (partition
+///        commands 11 and 12); isolated leases; added partitions in group plans; partition probes between peers
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
 /// command that it brings.
