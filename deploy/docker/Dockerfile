@@ -13,8 +13,6 @@ ENV RestoreLockedMode=true NuGetAudit=false
 RUN dotnet publish src/ClusterLog.Server -c Release -o /image/opt/clusterlog \
  && dotnet publish src/ClusterLog.Cli -c Release -o /image/opt/clusterlog \
  && cp LICENSE /image/opt/clusterlog/ \
- # For batches compressed with lz4 and zstd; the image below does not have them.
- && cp -L /usr/lib/*-linux-gnu/liblz4.so.1 /usr/lib/*-linux-gnu/libzstd.so.1 /image/opt/clusterlog/ \
  && mkdir -p /data/clusterlog
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled

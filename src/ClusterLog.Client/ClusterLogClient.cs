@@ -31,7 +31,6 @@ public sealed partial class ClusterLogClient : IAsyncDisposable
     public Admin Admin { get; }
 
     /// <summary>Makes a producer, which the caller disposes before the client.</summary>
-    /// <exception cref="ClusterLogException">Its compression needs a native library that is not there.</exception>
     public Producer CreateProducer(ProducerOptions? options = null)
     {
         options ??= new ProducerOptions();

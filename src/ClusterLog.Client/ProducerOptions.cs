@@ -22,8 +22,7 @@ public sealed class ProducerOptions
     /// <summary>
     /// How batches are compressed; default not at all. A batch that would not become smaller is sent as it is, and so is one
     /// that its broker does not take compressed. <see cref="BatchBytesMax"/> and <see cref="BufferBytesMax"/> count records
-    /// before they are compressed. <see cref="ClusterLogClient.CreateProducer"/> fails where a native library is needed
-    /// that is not there.
+    /// before they are compressed.
     /// </summary>
     public CompressionType Compression { get; set; } = CompressionType.None;
 
@@ -96,11 +95,6 @@ public sealed class ProducerOptions
         if (!RecordCompression.IsKnown(Compression))
         {
             throw new ArgumentOutOfRangeException(nameof(Compression), Compression, "No such compression is known.");
-        }
-
-        if (RecordCompression.WhyUnavailable(Compression) is { } missing)
-        {
-            throw new ClusterLogException(ErrorCode.UnsupportedCompression, $"A producer cannot compress here: {missing}.");
         }
 
         ArgumentOutOfRangeException.ThrowIfLessThan(BatchBytesMax, 1);

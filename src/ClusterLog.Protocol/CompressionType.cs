@@ -15,10 +15,10 @@ public enum CompressionType : byte
     /// <summary>Snappy, in its block format: fast, and saves less than the others.</summary>
     Snappy = 2,
 
-    /// <summary>LZ4, in its block format: the fastest. Needs the native library liblz4.</summary>
+    /// <summary>LZ4, in its block format: the fastest.</summary>
     Lz4 = 3,
 
-    /// <summary>Zstandard: saves about as much as gzip or more, several times as fast. Needs the native library libzstd.</summary>
+    /// <summary>Zstandard: saves about as much as gzip or more, several times as fast.</summary>
     Zstd = 4,
 
     /// <summary>Brotli: saves much of text, slow.</summary>

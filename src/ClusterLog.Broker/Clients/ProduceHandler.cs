@@ -79,7 +79,7 @@ internal sealed class ProduceHandler(ClientServices services)
             return validation;
         }
 
-        if (CompressionCheck.Refuse(partition.Config, header, metadata) is { } why)
+        if (CompressionCheck.Refuse(header, metadata) is { } why)
         {
             return new(ErrorCode.UnsupportedCompression, why);
         }

@@ -55,9 +55,5 @@ internal static partial class CompactionLog
     [LoggerMessage(5505, LogLevel.Warning, "The index of keys was not saved; the next start builds it again.")]
     public static partial void KeyIndexNotSaved(this ILogger logger, Exception exception);
 
-    [LoggerMessage(
-        5506,
-        LogLevel.Error,
-        "No key of group {Group} can be asked for at this broker, which others can read: {Reason}. Restart the broker afterwards.")]
-    public static partial void KeysUnreadable(this ILogger logger, GroupId group, string reason);
+    // Event id 5506 is retired.
 }

@@ -35,6 +35,6 @@ internal static class LetterForms
         }
 
         // Nobody can read past malformed bytes, so the rest of the batch fails too, and one copy serves all of it.
-        return offset == firstUndecodable || opened.Error == ErrorCode.UnsupportedCompression ? [whole, reference] : [reference];
+        return offset == firstUndecodable ? [whole, reference] : [reference];
     }
 }

@@ -23,7 +23,7 @@ internal sealed class ProduceSettings
         "--batch-bytes", "Maximum batch size. Default: 256KiB", BatchBytesMin, BatchBytesMax);
 
     private readonly Option<CompressionType> _compression = Options.Choice(
-        "--compression", "Batch compression; lz4 and zstd need native libraries", CompressionType.None);
+        "--compression", "Batch compression", CompressionType.None);
 
     private readonly Option<TimeSpan?> _deliveryTimeout = Options.Duration(
         "--delivery-timeout", "How long a record is retried before it counts as failed. Default: 2m");

@@ -100,7 +100,6 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
     /// Compresses the records as one block. They stay as they are where that does not make them smaller, and where they are
     /// more than a reader would decompress.
     /// </summary>
-    /// <exception cref="NotSupportedException">See <see cref="RecordCompression.WhyUnavailable"/>.</exception>
     public void Compress(CompressionType compression)
     {
         var records = Records;

@@ -143,11 +143,6 @@ internal ref struct RecordBatchReader
         ref ReadOnlyMemory<byte> records, in RecordBatchHeader header, RecordMemory? memory)
     {
         var compression = header.Attributes.Compression;
-        if (RecordCompression.WhyUnavailable(compression) is { } missing)
-        {
-            return new(ErrorCode.UnsupportedCompression, $"the records are compressed, and {missing}");
-        }
-
         var plain = memory?.Take(header.PlainBytes) ?? GC.AllocateUninitializedArray<byte>(header.PlainBytes);
         if (!RecordCompression.TryDecompress(compression, records.Span, plain.Span))
         {

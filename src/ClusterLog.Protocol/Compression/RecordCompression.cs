@@ -15,16 +15,7 @@ internal static class RecordCompression
     /// <summary>Whether this version knows the way of compressing.</summary>
     public static bool IsKnown(CompressionType compression) => compression <= CompressionType.Brotli;
 
-    /// <summary>What is missing here to read and write it, and where that is to be had; null if nothing is.</summary>
-    public static string? WhyUnavailable(CompressionType compression) => compression switch
-    {
-        CompressionType.Lz4 => Lz4Block.Library.WhyMissing,
-        CompressionType.Zstd => ZstdFrame.Library.WhyMissing,
-        _ => null,
-    };
-
     /// <summary>False where the result has no room; so a room smaller than the records says whether it is worth it.</summary>
-    /// <exception cref="NotSupportedException">It is not available here, see <see cref="WhyUnavailable"/>.</exception>
     public static bool TryCompress(
         CompressionType compression, ReadOnlySpan<byte> records, Span<byte> block, out int written) => compression switch
         {
@@ -38,7 +29,6 @@ internal static class RecordCompression
         };
 
     /// <summary>False unless the block holds exactly as many bytes as there is room for.</summary>
-    /// <inheritdoc cref="TryCompress" path="/exception"/>
     public static bool TryDecompress(CompressionType compression, ReadOnlySpan<byte> block, Span<byte> records) =>
         compression switch
         {

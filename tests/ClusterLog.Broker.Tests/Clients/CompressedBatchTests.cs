@@ -67,10 +67,10 @@ public sealed class CompressedBatchTests
     {
         var below = MetadataSnapshot.Empty with { FeatureLevel = FeatureLevel.Compression - 1 };
         var header = new RecordBatchHeader { Attributes = default(BatchAttributes).With(CompressionType.Gzip) };
-        var why = CompressionCheck.Refuse(new TopicConfig(), header, below);
+        var why = CompressionCheck.Refuse(header, below);
         Assert.Contains($"and compressed batches need {FeatureLevel.Compression}: no broker is registered", why, StringComparison.Ordinal);
-        Assert.Null(CompressionCheck.Refuse(new TopicConfig(), default, below));
-        Assert.Null(CompressionCheck.Refuse(new TopicConfig(), header, below with { FeatureLevel = FeatureLevel.Compression }));
+        Assert.Null(CompressionCheck.Refuse(default, below));
+        Assert.Null(CompressionCheck.Refuse(header, below with { FeatureLevel = FeatureLevel.Compression }));
     }
 
     private static ProducerOptions Options => new()

@@ -1,7 +1,6 @@
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Compression;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Client.Tests.Producing;
@@ -30,7 +29,6 @@ public sealed class CompressionTests : IAsyncDisposable
     [MemberData(nameof(All))]
     public async Task Produce_ThenConsume_GivesTheRecordsBack(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         await using var client = _cluster.CreateClient();
         await using var producer = client.CreateProducer(Options(compression));
         await EnqueueAsync(producer);

@@ -3,12 +3,30 @@ using System.Text;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Tests.Compression;
 using ClusterLog.Protocol.Tests.Golden;
+using ClusterLog.Testing;
 
 namespace ClusterLog.Protocol.Tests.Batches;
 
 public class CompressedBatchTests
 {
     public static TheoryData<CompressionType> All => RecordCompressionTests.All;
+
+    /// <summary>Commit df2471a1 wrote the file from Filled(200), with liblz4, libzstd and its own Snappy encoder.</summary>
+    [Theory]
+    [InlineData(CompressionType.Snappy)]
+    [InlineData(CompressionType.Lz4)]
+    [InlineData(CompressionType.Zstd)]
+    public void TryOpen_BatchWrittenByTheRelease_ReadsEveryRecord(CompressionType compression)
+    {
+        var path = Path.Combine(RepositoryRoot.Path, "tests/ClusterLog.Protocol.Tests/Golden/released-batches.hex");
+        var batch = Convert.FromHexString(
+            File.ReadLines(path).Select(line => line.Split(' ')).Single(parts => parts[0] == compression.ToString())[1]);
+        using var expected = Filled(200);
+
+        Assert.True(RecordBatchHeader.TryRead(batch, out var header));
+        Assert.Equal(compression, header.Attributes.Compression);
+        Assert.Equal(Read(expected.Build(7, 0, 3).ToArray()).Select(Describe), Read(batch).Select(Describe));
+    }
 
     [Theory]
     [InlineData("Batch.Gzip")]

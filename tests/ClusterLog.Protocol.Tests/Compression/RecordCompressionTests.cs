@@ -13,7 +13,6 @@ public class RecordCompressionTests
     [MemberData(nameof(All))]
     public void TryDecompress_OfWhatWasCompressed_GivesItBack(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         Check.One(
             Config.QuickThrowOnFailure.WithMaxTest(200),
             Prop.ForAll(Gen.Choose(0, int.MaxValue).ToArbitrary(), seed =>
@@ -31,7 +30,6 @@ public class RecordCompressionTests
     [MemberData(nameof(All))]
     public void TryDecompress_OfDamagedBlocks_StaysInItsRoom(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         Check.One(
             Config.QuickThrowOnFailure.WithMaxTest(500),
             Prop.ForAll(Gen.Choose(0, int.MaxValue).ToArbitrary(), seed =>
@@ -54,7 +52,6 @@ public class RecordCompressionTests
     [MemberData(nameof(All))]
     public void TryDecompress_OfMoreOrLessThanIsExpected_Fails(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         var block = Compress(compression, new byte[100_000]);
         Assert.False(RecordCompression.TryDecompress(compression, block, new byte[99_999]));
         Assert.False(RecordCompression.TryDecompress(compression, block, new byte[100_001]));
@@ -66,7 +63,6 @@ public class RecordCompressionTests
     [MemberData(nameof(All))]
     public void TryCompress_WithoutEnoughRoom_Fails(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         var noise = new byte[70_000];
         new Random(3).NextBytes(noise);
         foreach (var length in new[] { 1, 5, 100, 65_537, noise.Length })
@@ -89,7 +85,6 @@ public class RecordCompressionTests
     [InlineData(CompressionType.Brotli)]
     public void TryCompress_AndBack_AllocatesNothing(CompressionType compression)
     {
-        Assert.SkipWhen(RecordCompression.WhyUnavailable(compression) is not null, "The native library is not here.");
         var records = Samples.Of(new Random(5));
         var (block, back) = (new byte[records.Length * 2], new byte[records.Length]);
         RecordCompression.TryCompress(compression, records, block, out var written);
@@ -98,16 +93,29 @@ public class RecordCompressionTests
         RecordCompression.TryCompress(compression, records, block, out written);
         RecordCompression.TryDecompress(compression, block.AsSpan(0, written), back);
 
-        // Brotli's state has a handle, whatever the size of what it works on.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, compression == CompressionType.Brotli ? 500 : 0);
+        // Brotli and Snappier allocate a fixed-size state object per call, whatever the input size.
+        var bytesMax = compression switch { CompressionType.Brotli => 500, CompressionType.Snappy => 128, _ => 0 };
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, bytesMax);
+    }
+
+    [Theory]
+    [InlineData(CompressionType.Snappy, "80808080040061")]
+    [InlineData(CompressionType.Zstd, "28B52FFDA00000004009000061")]
+    public void TryDecompress_BlockThatClaimsOneGibibyte_FailsWithoutAllocatingIt(CompressionType compression, string block)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.False(RecordCompression.TryDecompress(compression, Convert.FromHexString(block), new byte[100]));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
     }
 
     [Fact]
-    public void WhyMissing_OfALibraryThatIsNotThere_NamesThePackage()
+    public void TryDecompress_Lz4MatchWithOffsetZero_ExposesNoPreviousBufferContents()
     {
-        var codec = new NativeCodec("lz5", ["libnot-there.so.1"], "liblz5 (Debian)");
-        Assert.Equal("lz5 needs the native library libnot-there.so.1, which was not found: install liblz5 (Debian)", codec.WhyMissing);
-        Assert.Contains("install liblz5", Assert.Throws<NotSupportedException>(() => codec.Find("f")).Message, StringComparison.Ordinal);
+        // One literal, a match of 18 bytes at offset 0, and 12 literals.
+        byte[] block = [0x1E, 1, 0, 0, 0xC0, .. new byte[12]];
+        var records = Enumerable.Repeat((byte)0xAA, 31).ToArray();
+        RecordCompression.TryDecompress(CompressionType.Lz4, block, records);
+        Assert.DoesNotContain((byte)0xAA, records);
     }
 
     private static byte[] Compress(CompressionType compression, byte[] records)

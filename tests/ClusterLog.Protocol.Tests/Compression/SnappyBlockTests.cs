@@ -5,7 +5,7 @@ using IronSnappy;
 
 namespace ClusterLog.Protocol.Tests.Compression;
 
-/// <summary>Snappy is the one codec that is our own: it is held against another's.</summary>
+/// <summary>Checks the Snappy codec against an independent implementation and malformed blocks.</summary>
 [Collection(AloneCollection.Name)]
 public class SnappyBlockTests
 {

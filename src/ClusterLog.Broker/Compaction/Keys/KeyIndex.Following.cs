@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Shards;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -143,14 +142,9 @@ internal sealed partial class KeyIndex
 
         // Keys of what was cut off the log meanwhile stay: whoever follows them finds nothing there.
         var (applied, term) = (found.From, found.Term ?? default);
-        var isReadable = true;
         foreach (var entry in entries)
         {
-            if (!(isReadable = TryApply(group, entry)))
-            {
-                break;
-            }
-
+            IndexKeys(group, entry);
             (applied, term) = (entry.Index, entry.Term);
         }
 
@@ -159,45 +153,26 @@ internal sealed partial class KeyIndex
             _store!.SetPosition(group, applied, term);
         }
 
-        // To go on behind what cannot be read would be to answer without its keys: it is tried again when the group grows.
-        return isReadable ? applied : found.Applied;
+        return applied;
     }
 
-    /// <summary>False where this broker misses what it needs to read the records, which others may have.</summary>
-    private bool TryApply(GroupId group, LogEntry entry)
+    private void IndexKeys(GroupId group, LogEntry entry)
     {
         if (entry.Kind != EntryKind.Data)
         {
-            return true;
+            return;
         }
 
         using var memory = new RecordMemory();
         var validation = RecordBatchReader.TryOpen(entry.Payload, memory, out var reader);
-        if (validation.Error == ErrorCode.UnsupportedCompression)
-        {
-            if (_unreadable.TryAdd(group, validation.Message))
-            {
-                _logger.KeysUnreadable(group, validation.Message);
-            }
-
-            return false;
-        }
-
         _appliedSinceCheckpoint += entry.SizeBytes;
-        if (!validation.IsValid)
-        {
-            return true;
-        }
-
-        while (reader.TryRead(out var record))
+        while (validation.IsValid && reader.TryRead(out var record))
         {
             if (record.Key is { } key)
             {
                 _store!.Put(group, KeyDigest.Of(key.Span), record.Offset, isDeletion: record.Value is null);
             }
         }
-
-        return true;
     }
 
     private void AnswerQuestions()

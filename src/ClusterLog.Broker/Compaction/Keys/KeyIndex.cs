@@ -29,7 +29,6 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
     private readonly SemaphoreSlim _wake = new(0, 1);
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<KeyQuestion> _questions = [];
-    private readonly ConcurrentDictionary<GroupId, string> _unreadable = new();
     private KeyStore? _store;
     private MetadataSnapshot? _seen;
     private long _appliedSinceCheckpoint;
@@ -78,16 +77,10 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
     /// when there is none, or when it deletes the key.
     /// </summary>
     /// <exception cref="BrokerException">
-    /// Too many wait, the time is up, the broker stops, or it cannot read what it holds.
+    /// Too many wait, the time is up, or the broker stops.
     /// </exception>
     public async Task<long?> FindAsync(GroupId group, KeyDigest key, LogIndex from, TimeSpan timeout)
     {
-        if (_unreadable.TryGetValue(group, out var reason))
-        {
-            throw new BrokerException(
-                ErrorCode.UnsupportedCompression, $"Broker {_broker} cannot look for keys in group {group}: {reason}.");
-        }
-
         var question = new KeyQuestion(group, key, from);
         if (!_asked.Writer.TryWrite(question))
         {
