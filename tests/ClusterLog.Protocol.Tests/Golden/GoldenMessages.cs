@@ -116,6 +116,7 @@ internal static partial class GoldenMessages
         Response(ApiKey.DeleteGroup, 26, new DeleteGroupResponse()),
         .. Subscriptions(),
         new GoldenRequest<HandshakeRequest>("HandshakeRequest.Ids", 1, new("golden", "0.1.0") { WantsIds = true }),
+        Response(ApiKey.Handshake, 1, new HandshakeResponse(2, "c", "v", 3, 4, []) { TimeMs = 1L << 40 }, "HandshakeResponse.Ids"),
         new GoldenRequest<DeleteTopicRequest>("DeleteTopicRequest.Ids", 1, new(Topic, 5) { TopicId = TopicId }),
         new GoldenRequest<AlterTopicRequest>("AlterTopicRequest.Ids", 1, new(Topic, 5, []) { TopicId = TopicId }),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids", 1, new(Topic, 2, 3, 5) { TopicId = TopicId }),

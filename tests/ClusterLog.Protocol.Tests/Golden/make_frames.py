@@ -197,6 +197,7 @@ FRAMES = {
     "TraceRecordResponse": [36, 0, [[2**33, 9, 1700000000000, 2**33, 1700000030000, 1, "me@10.0.0.7"],
                                     [2**33 + 1, 3, 1700000001000, 2**33, 1700000002000, 0, "no answer"]], 2**33 + 2],
     "HandshakeRequest.Ids": [0, 1, 1, "golden", "0.1.0", True],
+    "HandshakeResponse.Ids": [1, 0, 2, "c", "v", 3, 4, [], 1 << 40],
     "DeleteTopicRequest.Ids": [3, 1, 1, TOPIC, 5, TOPIC_ID],
     "AlterTopicRequest.Ids": [11, 1, 1, TOPIC, 5, {}, TOPIC_ID],
     "ResizeTopicRequest.Ids": [18, 1, 1, TOPIC, 2, 3, 5, TOPIC_ID],
