@@ -8,7 +8,7 @@ namespace ClusterLog.Client;
 /// A client of a cluster: one per application. Connects when it is first used, to each broker once, and again whenever
 /// a connection breaks. Thread safe.
 /// </summary>
-public sealed partial class ClusterLogClient : IAsyncDisposable
+public sealed partial class ClusterLogClient : IClusterLogClient
 {
     private readonly ClusterAccess _access;
     private readonly Requester _requester;
@@ -134,4 +134,10 @@ public sealed partial class ClusterLogClient : IAsyncDisposable
         await _access.DisposeAsync().ConfigureAwait(false);
         await _requester.DisposeAsync().ConfigureAwait(false);
     }
+
+    IProducer IClusterLogClient.CreateProducer(ProducerOptions? options) => CreateProducer(options);
+
+    IGroupConsumer IClusterLogClient.JoinGroup(GroupConsumerOptions options) => JoinGroup(options);
+
+    IWorker IClusterLogClient.OpenWorker(string subscription, WorkerOptions? options) => OpenWorker(subscription, options);
 }

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Registration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ public static class ClusterLogServices
     /// <summary>
     /// Adds a <see cref="ClusterLogClient"/> and a <see cref="Producer"/> as singletons, made when they are first asked for; the container
     /// disposes the producer first. Their settings are ordinary options, which can also be bound to a configuration, and are checked when
-    /// the host starts. Logs and time are those of the container, if it has any.
+    /// the host starts. Logs and time are those of the container, if it has any. Both are also registered under their interfaces.
     /// </summary>
     /// <param name="services">Where they are added; another call adds settings only.</param>
     /// <param name="client">Sets what the client needs; null for the defaults, or where it is configured otherwise.</param>
@@ -39,6 +40,8 @@ public static class ClusterLogServices
             new ClusterLogClient(provider.GetRequiredService<IOptions<ClusterLogClientOptions>>().Value));
         services.TryAddSingleton(static provider => provider.GetRequiredService<ClusterLogClient>()
             .CreateProducer(provider.GetRequiredService<IOptions<ProducerOptions>>().Value));
+        services.TryAddSingleton<IClusterLogClient, SharedClient>();
+        services.TryAddSingleton<IProducer, SharedProducer>();
         return services;
     }
 

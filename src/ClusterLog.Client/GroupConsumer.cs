@@ -12,7 +12,7 @@ namespace ClusterLog.Client;
 /// <remarks>
 /// Read from it by an enumeration, or by giving it a handler, one of them at a time. Everything else is thread safe.
 /// </remarks>
-public sealed partial class GroupConsumer : IAsyncDisposable
+public sealed partial class GroupConsumer : IGroupConsumer
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClusterAccess _access;

@@ -9,7 +9,7 @@ namespace ClusterLog.Client;
 /// Sends records in batches. Thread safe; the order in a partition is that of the calls. Made by
 /// <see cref="ClusterLogClient.CreateProducer"/>.
 /// </summary>
-public sealed partial class Producer : IAsyncDisposable
+public sealed partial class Producer : IProducer
 {
     private readonly ConcurrentDictionary<string, TopicProducer> _topics = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();

@@ -9,7 +9,7 @@ namespace ClusterLog.Client;
 /// </summary>
 /// <typeparam name="TKey">The type of the keys; null is no key.</typeparam>
 /// <typeparam name="TValue">The type of the values; null is no value, which deletes the key in a compacted topic.</typeparam>
-public sealed class TypedProducer<TKey, TValue>
+public sealed class TypedProducer<TKey, TValue> : ITypedProducer<TKey, TValue>
 {
     private readonly Producer _producer;
     private readonly ISerializer<TKey> _keys;

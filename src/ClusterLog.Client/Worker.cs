@@ -10,7 +10,7 @@ namespace ClusterLog.Client;
 /// is received has to be settled, by one of <see cref="AckAsync"/>, <see cref="ReleaseAsync"/>, <see cref="FailAsync"/> and
 /// <see cref="RejectAsync"/>. Thread safe.
 /// </summary>
-public sealed class Worker : IAsyncDisposable
+public sealed class Worker : IWorker
 {
     // Brokers keep no more of a reason, and a record's exception may say anything.
     private const int ReasonLengthMax = 128;

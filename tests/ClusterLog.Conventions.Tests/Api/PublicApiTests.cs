@@ -1,5 +1,6 @@
 using System.Reflection;
 using ClusterLog.Client;
+using ClusterLog.Client.Hosting;
 using ClusterLog.Client.Testing;
 using ClusterLog.Conventions.Tests.Sources;
 using ClusterLog.Protocol;
@@ -13,6 +14,9 @@ public class PublicApiTests
 
     [Fact]
     public void Client_PublicApi_IsAsAccepted() => Compare(typeof(ClusterLogClient).Assembly, "PublicApi.Client.txt");
+
+    [Fact]
+    public void Hosting_PublicApi_IsAsAccepted() => Compare(typeof(ClusterLogHosting).Assembly, "PublicApi.Client.Hosting.txt");
 
     [Fact]
     public void Testing_PublicApi_IsAsAccepted() => Compare(typeof(TestCluster).Assembly, "PublicApi.Client.Testing.txt");

@@ -11,9 +11,11 @@ public class SnippetTests
     [InlineData("docs/client-consumer.md")]
     [InlineData("docs/client-errors.md")]
     [InlineData("docs/client-from-kafka.md")]
+    [InlineData("docs/client-hosting.md")]
     [InlineData("docs/client-producer.md")]
     [InlineData("docs/client-testing.md")]
     [InlineData("docs/client-tuning.md")]
+    [InlineData("src/ClusterLog.Client.Hosting/README.md")]
     [InlineData("src/ClusterLog.Client.Testing/README.md")]
     [InlineData("src/ClusterLog.Client/README.md")]
     public void Snippets_OfADocument_Compile(string path)

@@ -11,6 +11,7 @@ public class ProjectDirectionTests
         ["ClusterLog.MessagePack"] = [],
         ["ClusterLog.Protocol"] = ["ClusterLog.MessagePack"],
         ["ClusterLog.Client"] = ["ClusterLog.Protocol"],
+        ["ClusterLog.Client.Hosting"] = ["ClusterLog.Client"],
         ["ClusterLog.Client.Testing"] = ["ClusterLog.Broker", "ClusterLog.Client"],
         ["ClusterLog.Raft"] = [],
         ["ClusterLog.Storage"] = ["ClusterLog.Raft"],
@@ -41,11 +42,12 @@ public class ProjectDirectionTests
 
     [Fact]
     public void EverySourceProject_HasATestProjectThatRefersToIt() => Report.None(
-        "tests/ mirrors src/:",
+        "tests/ mirrors src/, except that the packages built on the client share one test project:",
         from project in ProjectFile.InSource
-        let test = ProjectFile.All.SingleOrDefault(p => p.Path == $"tests/{project.Name}.Tests/{project.Name}.Tests.csproj")
+        let suite = project.Name.StartsWith("ClusterLog.Client.", StringComparison.Ordinal) ? "ClusterLog.Client.Testing" : project.Name
+        let test = ProjectFile.All.SingleOrDefault(p => p.Path == $"tests/{suite}.Tests/{suite}.Tests.csproj")
         where test is null || !test.Projects.Contains(project.Name)
-        select $"{project.Name} has no tests/{project.Name}.Tests that refers to it");
+        select $"{project.Name} has no tests/{suite}.Tests that refers to it");
 
     [Fact]
     public void Serilog_IsReferredToByTheServerOnly() => Report.None(

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterLog.Client.Hosting;
+
+/// <summary>Checks the hosted handlers and the cluster. The health check service reports exceptions and timeouts as failures.</summary>
+internal sealed class ClusterHealthCheck(ClusterLogClient client, IEnumerable<IHostedService> services) : IHealthCheck
+{
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        if (services.OfType<HandlerService>().FirstOrDefault(static service => service.Failure is not null) is { } failed)
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, $"The {failed.Name} has failed.", failed.Failure);
+        }
+
+        var brokers = await client.Admin.ListBrokersAsync(cancellationToken).ConfigureAwait(false);
+        if (!brokers.Any(static broker => broker.IsController))
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, "The cluster has no controller.");
+        }
+
+        var topics = await client.Admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        var leaderless = topics.Sum(static topic => topic.LeaderlessPartitions);
+        return leaderless == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded($"Partitions without a leader: {leaderless}.");
+    }
+}

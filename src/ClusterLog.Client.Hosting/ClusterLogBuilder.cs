@@ -1,0 +1,67 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterLog.Client.Hosting;
+
+/// <summary>Registers hosted consumers, workers and typed producers. Configuration overrides the options given here.</summary>
+public sealed class ClusterLogBuilder
+{
+    private readonly IServiceCollection _services;
+    private readonly IConfigurationSection _section;
+
+    internal ClusterLogBuilder(IServiceCollection services, IConfigurationSection section) => (_services, _section) = (services, section);
+
+    /// <summary>Runs a member of a consumer group, configured from <c>Consumers:{group}</c>.</summary>
+    /// <param name="topics">The topics to consume. May be empty if the configuration names them.</param>
+    public ClusterLogBuilder AddConsumer<THandler>(string group, params string[] topics)
+        where THandler : class, IRecordHandler =>
+        AddConsumer<THandler>(new GroupConsumerOptions { Group = group, Topics = topics });
+
+    /// <summary>Runs a member of a consumer group, configured from <c>Consumers:{group}</c>.</summary>
+    /// <param name="handling">Creates the concurrency, retry and dead-letter options, which the subsection <c>Handler</c> overrides.</param>
+    public ClusterLogBuilder AddConsumer<THandler>(GroupConsumerOptions options, Func<IServiceProvider, HandlerOptions>? handling = null)
+        where THandler : class, IRecordHandler
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentException.ThrowIfNullOrEmpty(options.Group);
+        var section = _section.GetSection($"Consumers:{options.Group}");
+
+        // Binding writes in place, so it gets copies: the caller may share its options between consumers.
+        return Add<THandler>(provider => new ConsumerService<THandler>(
+            provider,
+            StrictBinder.Bind(section, options with { }, "Handler"),
+            StrictBinder.Bind(section.GetSection("Handler"), (handling?.Invoke(provider) ?? new HandlerOptions()) with { })));
+    }
+
+    /// <summary>Runs a worker for an existing subscription, configured from <c>Workers:{subscription}</c>.</summary>
+    public ClusterLogBuilder AddWorker<THandler>(string subscription, WorkerOptions? options = null)
+        where THandler : class, IWorkHandler
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        var section = _section.GetSection($"Workers:{subscription}");
+        return Add<THandler>(provider => new WorkerService<THandler>(
+            provider, subscription, StrictBinder.Bind(section, (options ?? new WorkerOptions()) with { IsForHandlers = true })));
+    }
+
+    /// <summary>Registers an <see cref="ITypedProducer{TKey, TValue}"/> that sends through the shared producer.</summary>
+    /// <param name="keys">Serializes keys. Default: <see cref="Serializers.Default"/>.</param>
+    /// <param name="values">Serializes values. Default: <see cref="Serializers.Default"/>.</param>
+    public ClusterLogBuilder AddProducer<TKey, TValue>(ISerializer<TKey>? keys = null, ISerializer<TValue>? values = null)
+    {
+        _services.TryAddSingleton<ITypedProducer<TKey, TValue>>(provider =>
+            provider.GetRequiredService<Producer>().As(keys ?? Serializers.Default<TKey>(), values ?? Serializers.Default<TValue>()));
+        return this;
+    }
+
+    private ClusterLogBuilder Add<THandler>(Func<IServiceProvider, IHostedService> create)
+        where THandler : class
+    {
+        _services.TryAddScoped<THandler>();
+
+        // AddHostedService would drop a second registration with the same handler type.
+        _services.AddSingleton(create);
+        return this;
+    }
+}

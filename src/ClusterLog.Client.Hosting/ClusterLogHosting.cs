@@ -1,0 +1,47 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterLog.Client.Hosting;
+
+/// <summary>Adds ClusterLog to a .NET generic host.</summary>
+public static class ClusterLogHosting
+{
+    private static readonly TimeSpan HealthTimeoutDefault = TimeSpan.FromSeconds(5);
+
+    /// <summary>Registers the client and a producer, configured from the host's <c>ClusterLog</c> section.</summary>
+    public static ClusterLogBuilder AddClusterLog(this IHostApplicationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Services.AddClusterLogHosting(builder.Configuration.GetSection("ClusterLog"));
+    }
+
+    /// <summary>Registers the client and a producer. An unknown or invalid setting fails the host's start.</summary>
+    /// <param name="section">The client's options, with the subsections <c>Producer</c>, <c>Consumers</c> and <c>Workers</c>.</param>
+    public static ClusterLogBuilder AddClusterLogHosting(this IServiceCollection services, IConfigurationSection section)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        services.AddClusterLog(
+            client => StrictBinder.Bind(section, client, "Producer", "Consumers", "Workers"),
+            producer => StrictBinder.Bind(section.GetSection("Producer"), producer));
+        return new ClusterLogBuilder(services, section);
+    }
+
+    /// <summary>
+    /// Adds a check that fails if no broker answers, the cluster has no controller, or a hosted consumer or worker has failed.
+    /// It reports <see cref="HealthStatus.Degraded"/> while a partition has no leader.
+    /// </summary>
+    /// <param name="failureStatus">The status of a failed check. Default: <see cref="HealthStatus.Unhealthy"/>.</param>
+    /// <param name="timeout">How long to wait for the cluster. Default: 5 s.</param>
+    public static IHealthChecksBuilder AddClusterLog(
+        this IHealthChecksBuilder builder,
+        string name = "clusterlog",
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null,
+        TimeSpan? timeout = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.AddCheck<ClusterHealthCheck>(name, failureStatus, tags, timeout ?? HealthTimeoutDefault);
+    }
+}

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterLog.Client.Hosting;
+
+/// <summary>Keeps one member in a consumer group while the host runs.</summary>
+internal sealed class ConsumerService<THandler>(IServiceProvider services, GroupConsumerOptions options, HandlerOptions handling)
+    : HandlerService(services, typeof(THandler), $"consumer '{options.Group}'")
+    where THandler : IRecordHandler
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var consumer = Client.JoinGroup(options);
+        await using var leaving = consumer.ConfigureAwait(false);
+        await consumer.ConsumeAsync(HandleAsync, handling, stoppingToken).ConfigureAwait(false);
+    }
+
+    protected override void Validate()
+    {
+        options.Validate();
+        handling.Validate();
+        if (options.CommitMode == CommitMode.Manual)
+        {
+            throw new ArgumentException("A hosted handler cannot commit offsets. For CommitMode.Manual, call JoinGroup on the client.");
+        }
+    }
+
+    private async Task HandleAsync(ConsumedRecord record, CancellationToken cancellationToken)
+    {
+        var scope = CreateScope();
+        await using var disposal = scope.ConfigureAwait(false);
+        await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(record, cancellationToken).ConfigureAwait(false);
+    }
+}

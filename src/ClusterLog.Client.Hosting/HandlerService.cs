@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterLog.Client.Hosting;
+
+/// <summary>The startup checks and shutdown sequence that hosted consumers and workers share.</summary>
+internal abstract class HandlerService(IServiceProvider services, Type handlerType, string name) : BackgroundService, IHostedLifecycleService
+{
+    private Task? _stopping;
+
+    public string Name => name;
+
+    public Exception? Failure => ExecuteTask?.Exception?.InnerException;
+
+    protected IClusterLogClient Client { get; } = services.GetRequiredService<IClusterLogClient>();
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Validate();
+        }
+        catch (ArgumentException error)
+        {
+            throw new InvalidOperationException($"Invalid options for {Name}: {error.Message}", error);
+        }
+
+        // A handler with a missing dependency would otherwise fail, and dead-letter, every record.
+        var scope = CreateScope();
+        await using var disposal = scope.ConfigureAwait(false);
+        scope.ServiceProvider.GetRequiredService(handlerType);
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>The host stops services one by one. Beginning here lets all of them drain at once, within one shutdown timeout.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _stopping ??= base.StopAsync(cancellationToken);
+        return Task.CompletedTask;
+    }
+
+    public override Task StopAsync(CancellationToken cancellationToken) => _stopping ?? base.StopAsync(cancellationToken);
+
+    /// <summary>The host only logs a failed background service. Rethrowing gives the process a nonzero exit code.</summary>
+    public Task StoppedAsync(CancellationToken cancellationToken) => Failure is { } error ? Task.FromException(error) : Task.CompletedTask;
+
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    protected abstract void Validate();
+
+    protected AsyncServiceScope CreateScope() => services.CreateAsyncScope();
+}
