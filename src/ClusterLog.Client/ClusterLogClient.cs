@@ -30,6 +30,8 @@ public sealed partial class ClusterLogClient : IClusterLogClient
     /// <summary>Topics and the state of the cluster.</summary>
     public Admin Admin { get; }
 
+    internal ClusterAccess Access => _access;
+
     /// <summary>Makes a producer, which the caller disposes before the client.</summary>
     public Producer CreateProducer(ProducerOptions? options = null)
     {
