@@ -8,6 +8,10 @@ namespace ClusterLog.Client.Connections;
 internal sealed partial class BrokerConnection
 {
     private readonly Dictionary<uint, PendingRequest> _inFlight = [];
+    private int _responseCount;
+
+    /// <summary>The number of responses received; wraps around.</summary>
+    public int ResponseCount => Volatile.Read(ref _responseCount);
 
     private async Task ProcessReadsAsync(CancellationToken cancellationToken)
     {
@@ -42,6 +46,7 @@ internal sealed partial class BrokerConnection
         {
             wasFull = _inFlight.Count >= _options.RequestsInFlightMax;
             _inFlight.Remove(header.CorrelationId, out request);
+            _responseCount++;
         }
 
         if (request is null)
