@@ -15,7 +15,7 @@ namespace ClusterLog.Client.Testing;
 /// await using var client = cluster.CreateClient();
 /// </code>
 /// </example>
-/// <remarks>Thread safe, but for stopping and starting brokers, which one caller does at a time. Runs on Linux, as brokers do.</remarks>
+/// <remarks>Thread safe, but for stopping and starting brokers, which one caller does at a time.</remarks>
 public sealed class TestCluster : IAsyncDisposable
 {
     private const string Host = "127.0.0.1";
@@ -54,8 +54,9 @@ public sealed class TestCluster : IAsyncDisposable
         var cluster = new TestCluster(options);
         try
         {
-            foreach (var broker in cluster._brokers)
+            foreach (var (broker, ports) in cluster._brokers.Zip(cluster._ports.Chunk(PortsPerBroker)))
             {
+                Array.ForEach(ports, static port => port.AllowListener());
                 await broker.StartAsync(cancellationToken).ConfigureAwait(false);
             }
 

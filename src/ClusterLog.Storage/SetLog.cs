@@ -33,4 +33,7 @@ internal static partial class SetLog
         3604, LogLevel.Error,
         "Group {Group} cannot come back on this broker before its next start: no data directory can take it.")]
     public static partial void NoHome(ILogger logger, GroupId group);
+
+    [LoggerMessage(3620, LogLevel.Information, "The data directory {Directory} uses portable I/O.")]
+    public static partial void UsesPortableIo(ILogger logger, string directory);
 }

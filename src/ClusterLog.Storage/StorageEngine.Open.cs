@@ -23,7 +23,7 @@ internal sealed partial class StorageEngine
         Func<IStorageDisk, IStorageDisk>? layer = null)
     {
         RefuseBadOptions(options);
-        var disk = new LinuxDisk(options.DataDirectory, options.WalSyncMode, options.SegmentFilesOpenMax);
+        var disk = LocalDisk.Create(options.IsPortable, options.DataDirectory, options.WalSyncMode, options.SegmentFilesOpenMax);
         var directoryLock = disk.Lock();
         try
         {
@@ -59,6 +59,11 @@ internal sealed partial class StorageEngine
         bool threads)
     {
         var logger = loggers.CreateLogger("ClusterLog.Storage");
+        if (options.IsPortable)
+        {
+            SetLog.UsesPortableIo(logger, options.DataDirectory);
+        }
+
         var recovered = new DirectoryRecovery(disk, options, identity, logger).Run();
         return new StorageEngine(disk, options, time, logger, recovered, directoryLock, threads);
     }

@@ -78,10 +78,10 @@ internal sealed partial class StorageEngine : IAsyncDisposable
 
         if (threads)
         {
-            _walThread = new StorageThread("wal", Lane.RunOnce, Lane.Fail, () => Lane.IdleWait);
-            _filesThread = new StorageThread("wal-files", Files.RunOnce, Lane.Fail);
-            _segmentsThread = new StorageThread("segments", SegmentWriter.RunOnce, Lane.Fail);
-            _scrubThread = new StorageThread("scrub", Scrubber.RunOnce, Lane.Fail);
+            _walThread = new StorageThread("wal", options.IsPortable, Lane.RunOnce, Lane.Fail, () => Lane.IdleWait);
+            _filesThread = new StorageThread("wal-files", options.IsPortable, Files.RunOnce, Lane.Fail);
+            _segmentsThread = new StorageThread("segments", options.IsPortable, SegmentWriter.RunOnce, Lane.Fail);
+            _scrubThread = new StorageThread("scrub", options.IsPortable, Scrubber.RunOnce, Lane.Fail);
             Scrubber.Wake = _scrubThread.Signal;
             Files.Filler.Rest = _filesThread.Rest;
             (Lane.Wake, Files.Ready) = (_walThread.Signal, _walThread.Signal);
@@ -232,6 +232,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     {
         Scrubber.Stop();
         _scrubThread?.Stop();
+        Scrubber.Close();
         _walThread?.Stop();
         _filesThread?.Stop();
         _segmentsThread?.Stop();

@@ -18,6 +18,9 @@ internal sealed class StorageOptions
     /// <summary>How WAL writes are made lasting. Default <see cref="Storage.WalSyncMode.Auto"/>.</summary>
     public WalSyncMode WalSyncMode { get; set; } = WalSyncMode.Auto;
 
+    /// <summary>Whether to avoid Linux-only system calls. Default: <see cref="PortableIo.IsSelected"/>.</summary>
+    public bool IsPortable { get; set; } = PortableIo.IsSelected;
+
     /// <summary>
     /// Bytes of the WAL that may be written and not synced, where groups allow it (<see
     /// cref="GroupWrite.MaySyncLater"/>);
@@ -106,6 +109,8 @@ internal sealed class StorageOptions
             "a multiple of 4096 from 65536 to 1073741824");
         Check(WalSpareFilesMax is >= 0 and <= 64, nameof(WalSpareFilesMax), WalSpareFilesMax, "0 to 64");
         Check(Enum.IsDefined(WalSyncMode), nameof(WalSyncMode), WalSyncMode, "Auto, DirectSync, Fdatasync or None");
+        Check(!IsPortable || WalSyncMode != WalSyncMode.DirectSync, "Storage.WalSync", "direct", "auto or fdatasync with portable I/O");
+        Check(PortableIo.Parse(PortableIo.Setting) is not null, PortableIo.Variable, PortableIo.Setting, "1, true, 0 or false");
         Check(UnsyncedBytesMax is >= 0 and <= 64 << 20, nameof(UnsyncedBytesMax), UnsyncedBytesMax, "0 to 67108864");
         Check(
             UnsyncedTimeMax >= TimeSpan.FromMilliseconds(1) && UnsyncedTimeMax <= TimeSpan.FromMinutes(1),

@@ -84,7 +84,11 @@ internal sealed partial class StorageSet : IAsyncDisposable
     {
         foreach (var engine in Engines)
         {
-            engine.KeepRecordsInWal();
+            // Without hole punching, one live record would keep a whole WAL file on disk.
+            if (!engine.Options.IsPortable)
+            {
+                engine.KeepRecordsInWal();
+            }
         }
     }
 

@@ -13,16 +13,17 @@ internal sealed class StorageThread
     private readonly Action<Exception> _failed;
     private readonly Func<TimeSpan> _wait;
     private readonly Thread _thread;
-    private readonly WakeSignal _news = new();
-    private readonly WakeSignal _end = new();
+    private readonly WakeSignal _news;
+    private readonly WakeSignal _end;
     private volatile bool _isStopping;
 
     /// <param name="step">True when it did something.</param>
     /// <param name="failed">Told of an exception that ended the thread.</param>
     /// <param name="wait">How long to wait at most when there is nothing to do; <see cref="IdleWait"/> unless given.</param>
-    public StorageThread(string name, Func<bool> step, Action<Exception> failed, Func<TimeSpan>? wait = null)
+    public StorageThread(string name, bool portable, Func<bool> step, Action<Exception> failed, Func<TimeSpan>? wait = null)
     {
         (_step, _failed, _wait) = (step, failed, wait ?? (static () => IdleWait));
+        (_news, _end) = (new WakeSignal(portable), new WakeSignal(portable));
         _thread = new Thread(Run) { IsBackground = true, Name = name };
     }
 

@@ -6,7 +6,8 @@ namespace ClusterLog.Storage;
 /// Wakes one thread that waits for work; signals that come before it waits again are one. Any thread may give it. A futex (Drepper,
 /// "Futexes Are Tricky"): a monitor wakes the thread into two locks that the waker still holds, and so for each write of the log twice.
 /// </summary>
-internal sealed unsafe partial class WakeSignal
+/// <param name="portable">Use a monitor instead: only Linux has futexes.</param>
+internal sealed unsafe partial class WakeSignal(bool portable)
 {
     private const int None = 0;
     private const int Given = 1;
@@ -30,7 +31,16 @@ internal sealed unsafe partial class WakeSignal
     /// <summary>Lets the thread go on, or not wait the next time. Calls the system only where it waits.</summary>
     public void Give()
     {
-        if (Interlocked.Exchange(ref _state[0], Given) == Awaited)
+        if (Interlocked.Exchange(ref _state[0], Given) != Awaited)
+        {
+            return;
+        }
+
+        if (portable)
+        {
+            PulseMonitor();
+        }
+        else
         {
             Call(WakeOperation, 1, timeout: null);
         }
@@ -42,12 +52,39 @@ internal sealed unsafe partial class WakeSignal
     {
         if (Interlocked.CompareExchange(ref _state[0], Awaited, None) == None)
         {
-            var (seconds, ticks) = Math.DivRem(Math.Max(0, atMost.Ticks), TimeSpan.TicksPerSecond);
-            var timeout = stackalloc nint[] { (nint)seconds, (nint)(ticks * TimeSpan.NanosecondsPerTick) };
-            Call(WaitOperation, Awaited, timeout);
+            if (portable)
+            {
+                WaitOnMonitor(atMost);
+            }
+            else
+            {
+                var (seconds, ticks) = Math.DivRem(Math.Max(0, atMost.Ticks), TimeSpan.TicksPerSecond);
+                var timeout = stackalloc nint[] { (nint)seconds, (nint)(ticks * TimeSpan.NanosecondsPerTick) };
+                Call(WaitOperation, Awaited, timeout);
+            }
         }
 
         return Interlocked.Exchange(ref _state[0], None) == Given;
+    }
+
+    private void PulseMonitor()
+    {
+        lock (_state)
+        {
+            Monitor.Pulse(_state);
+        }
+    }
+
+    private void WaitOnMonitor(TimeSpan atMost)
+    {
+        lock (_state)
+        {
+            if (Volatile.Read(ref _state[0]) == Awaited)
+            {
+                // Rounded up: a timeout of zero would make the caller spin until its deadline.
+                Monitor.Wait(_state, (int)Math.Clamp(Math.Ceiling(atMost.TotalMilliseconds), 0, int.MaxValue));
+            }
+        }
     }
 
     // Whatever it returns, the state tells what has happened.

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace ClusterLog.Storage.Tests;
 
 /// <summary>A real file system that is full.</summary>
-public sealed class FullFileSystemTests
+public abstract class FullFileSystemTests(bool portable)
 {
     [Fact]
     public async Task Submit_OnAFullFileSystem_WaitsAndGoesOnWhenThereIsRoom()
@@ -23,6 +23,7 @@ public sealed class FullFileSystemTests
                 DataDirectory = Path.Combine(folder.Path, "data"),
                 WalFileBytes = 1 << 20,
                 MinFreeBytes = 0,
+                IsPortable = portable,
             };
             await using var engine = StorageEngine.Open(
                 options, Submissions.Identity, TimeProvider.System, NullLoggerFactory.Instance);
@@ -66,4 +67,8 @@ public sealed class FullFileSystemTests
         process.WaitForExit();
         return process.ExitCode == 0;
     }
+
+    public sealed class Linux() : FullFileSystemTests(portable: false);
+
+    public sealed class Portable() : FullFileSystemTests(portable: true);
 }

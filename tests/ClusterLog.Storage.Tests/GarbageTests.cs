@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace ClusterLog.Storage.Tests;
 
 /// <summary>Every batch goes from here to the write-ahead log and to a segment, and leaves memory again.</summary>
-public sealed class GarbageTests : IStorageCompletion
+public abstract class GarbageTests(bool portable) : IStorageCompletion
 {
     /// <summary>The entry, 64 bytes, and the list that the test hands it over in, 24.</summary>
     private const int WriteBytesMax = 96;
@@ -34,7 +34,7 @@ public sealed class GarbageTests : IStorageCompletion
         var engine = StorageEngine.OpenByHand(
             options,
             Submissions.Identity,
-            new LinuxDisk(folder.Path, options.WalSyncMode),
+            LocalDisk.Create(portable, folder.Path, options.WalSyncMode),
             new ManualTime(),
             NullLoggerFactory.Instance);
         var log = engine.OpenLog(new GroupId(1));
@@ -70,4 +70,8 @@ public sealed class GarbageTests : IStorageCompletion
             // Until there is nothing left to do.
         }
     }
+
+    public sealed class Linux() : GarbageTests(portable: false);
+
+    public sealed class Portable() : GarbageTests(portable: true);
 }

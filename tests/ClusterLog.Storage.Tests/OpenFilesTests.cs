@@ -4,7 +4,7 @@ using ClusterLog.Storage.Tests.Support;
 namespace ClusterLog.Storage.Tests;
 
 /// <summary>Files kept open for reading: how many, and that none outlives its name.</summary>
-public sealed class OpenFilesTests
+public abstract class OpenFilesTests(bool portable)
 {
     [Fact]
     public void Open_MoreThanMayStayOpen_ClosesTheLeastRecentlyRead()
@@ -40,10 +40,10 @@ public sealed class OpenFilesTests
     }
 
     [Fact]
-    public void LinuxDisk_FileReplacedOrDeleted_IsNotServedFromTheOldOne()
+    public void Disk_FileReplacedOrDeleted_IsNotServedFromTheOldOne()
     {
         using var folder = new TemporaryFolder();
-        var disk = new LinuxDisk(folder.Path, WalSyncMode.None, filesOpenMax: 8);
+        var disk = LocalDisk.Create(portable, folder.Path, WalSyncMode.None, filesOpenMax: 8);
         Make(folder, "a.log");
         using var before = disk.Open("a.log", FileUse.Read);
         Make(folder, "b.tmp");
@@ -65,10 +65,10 @@ public sealed class OpenFilesTests
         return path;
     }
 
-    private static LinuxFile Open(string path, List<string> opened)
+    private IStorageFile Open(string path, List<string> opened)
     {
         opened.Add(path);
-        return new LinuxFile(path, PosixFile.Open(path, PosixFile.ReadOnly), syncs: false);
+        return LocalDisk.Create(portable, Path.GetDirectoryName(path)!, WalSyncMode.None).Open(Path.GetFileName(path), FileUse.Read);
     }
 
     private static char Read(IStorageFile file)
@@ -77,4 +77,8 @@ public sealed class OpenFilesTests
         Assert.Equal(1, file.ReadAt(0, one));
         return (char)one[0];
     }
+
+    public sealed class Linux() : OpenFilesTests(portable: false);
+
+    public sealed class Portable() : OpenFilesTests(portable: true);
 }

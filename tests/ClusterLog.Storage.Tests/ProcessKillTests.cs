@@ -11,8 +11,10 @@ public sealed class ProcessKillTests
     private const string FolderVariable = "CLUSTERLOG_TEST_KILL_FOLDER";
     private static readonly GroupId Group = new(1);
 
-    [Fact]
-    public async Task Open_AfterKills_FindsEverythingAcknowledged()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Open_AfterKills_FindsEverythingAcknowledged(bool portable)
     {
         using var folder = new TemporaryFolder();
         var acknowledged = Path.Combine(folder.Path, "acknowledged");
@@ -21,7 +23,7 @@ public sealed class ProcessKillTests
             var start = new ProcessStartInfo(
                 Environment.ProcessPath!, ["-method", "*.ChildWritesUntilKilled", "-explicit", "only"])
             {
-                Environment = { [FolderVariable] = folder.Path },
+                Environment = { [FolderVariable] = folder.Path, [PortableIo.Variable] = portable.ToString() },
                 RedirectStandardOutput = true,
             };
             using var child = Process.Start(start)!;
@@ -38,7 +40,9 @@ public sealed class ProcessKillTests
 
             var last = Acknowledged(acknowledged);
             Assert.True(last >= before + 200, $"round {round}: {last} acknowledged, {before} before");
-            await using var engine = Open(folder.Path);
+
+            // The second round recovers with the other implementation: they share one format.
+            await using var engine = Open(folder.Path, round == 2 ? !portable : portable);
             var log = engine.OpenLog(Group);
             Assert.True(log.LastIndex.Value >= last, $"round {round}: found {log.LastIndex}, acknowledged {last}");
             var entries = ModelGroup.ReadAll(log);
@@ -51,7 +55,7 @@ public sealed class ProcessKillTests
     {
         var folder = Environment.GetEnvironmentVariable(FolderVariable);
         Assert.SkipWhen(folder is null, "Runs only as the child of the test above.");
-        await using var engine = Open(folder);
+        await using var engine = Open(folder, PortableIo.IsSelected);
         var log = engine.OpenLog(Group);
         var completion = new Completion();
         await using var acknowledged = new FileStream(
@@ -79,7 +83,7 @@ public sealed class ProcessKillTests
         return whole == 0 ? 0 : BitConverter.ToUInt64(bytes, (whole - 1) * sizeof(ulong));
     }
 
-    private static StorageEngine Open(string folder) => StorageEngine.Open(
+    private static StorageEngine Open(string folder, bool portable) => StorageEngine.Open(
         new StorageOptions
         {
             DataDirectory = Path.Combine(folder, "data"),
@@ -87,6 +91,7 @@ public sealed class ProcessKillTests
             SegmentBytesMax = 512 << 10,
             SegmentFlushBytes = 64 << 10,
             TailBytesMax = 1 << 20,
+            IsPortable = portable,
         },
         Submissions.Identity,
         TimeProvider.System,

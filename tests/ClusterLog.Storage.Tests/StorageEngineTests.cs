@@ -4,11 +4,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Storage.Tests;
 
-public sealed class StorageEngineTests : IDisposable
+public abstract class StorageEngineTests(bool portable) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Theory]
     [InlineData(nameof(WalSyncMode.Auto))]
@@ -204,7 +208,7 @@ public sealed class StorageEngineTests : IDisposable
         // The version is at byte 8 of the header, which a file has as soon as it has a record.
         uint[] Versions(ulong group) =>
             [.. Directory.GetFiles(_folder.Path, "*.log", SearchOption.AllDirectories)
-                .Where(path => path.Contains($"/segments/{group}/", StringComparison.Ordinal))
+                .Where(path => path.Replace('\\', '/').Contains($"/segments/{group}/", StringComparison.Ordinal))
                 .Select(HeadOf).Where(head => head.Length == 12).Select(head => BitConverter.ToUInt32(head, 8))];
 
         static byte[] HeadOf(string path)
@@ -255,9 +259,14 @@ public sealed class StorageEngineTests : IDisposable
                 SegmentBytesMax = 64 << 10,
                 SegmentFlushBytes = 8 << 10,
                 WalSyncMode = mode,
+                IsPortable = portable,
                 RunBytesMin = 4 << 10,
             },
             identity ?? Submissions.Identity,
             TimeProvider.System,
             NullLoggerFactory.Instance);
+
+    public sealed class Linux() : StorageEngineTests(portable: false);
+
+    public sealed class Portable() : StorageEngineTests(portable: true);
 }

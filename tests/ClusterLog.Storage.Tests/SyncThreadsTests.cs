@@ -2,12 +2,12 @@ using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Tests;
 
-public sealed class SyncThreadsTests
+public abstract class SyncThreadsTests(bool portable)
 {
     [Fact]
     public void Run_AsManyAsItMay_HasAllUnderWayAtOnceOffThePool()
     {
-        using var threads = new SyncThreads(4);
+        using var threads = new SyncThreads(4, portable);
         using var all = new Barrier(4);
         var caller = Thread.CurrentThread;
         threads.Run([1, 2, 3, 4], _ =>
@@ -22,7 +22,7 @@ public sealed class SyncThreadsTests
     [Trait("Category", "Sweep")]
     public void Run_AgainAndAgain_ReturnsWithEachDoneOnce()
     {
-        using var threads = new SyncThreads(8);
+        using var threads = new SyncThreads(8, portable);
         for (var round = 0; round < 3_000; round++)
         {
             var done = new int[round % 20];
@@ -38,7 +38,7 @@ public sealed class SyncThreadsTests
     [Fact]
     public void Run_OneFindsTheDiskFullAndOneFails_ThrowsTheFailureOnceAllAreDone()
     {
-        using var threads = new SyncThreads(2);
+        using var threads = new SyncThreads(2, portable);
         List<IOException> errors = [new DiskFullException("full"), new IOException("failed"), new DiskFullException("full")];
         var done = 0;
         var thrown = Assert.Throws<IOException>(() => threads.Run(errors, error =>
@@ -48,4 +48,8 @@ public sealed class SyncThreadsTests
         }));
         Assert.Equal(("failed", 3), (thrown.Message, done));
     }
+
+    public sealed class Linux() : SyncThreadsTests(portable: false);
+
+    public sealed class Portable() : SyncThreadsTests(portable: true);
 }

@@ -1,13 +1,13 @@
 namespace ClusterLog.Storage.Tests;
 
-public sealed class WakeSignalTests
+public abstract class WakeSignalTests(bool portable)
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
 
     [Fact]
     public void Wait_AfterSeveralSignals_TakesThemAsOne()
     {
-        var signal = new WakeSignal();
+        var signal = new WakeSignal(portable);
         signal.Give();
         signal.Give();
         Assert.True(signal.Wait(Long));
@@ -18,7 +18,7 @@ public sealed class WakeSignalTests
     [Fact]
     public async Task Give_BackAndForthBetweenTwoThreads_IsNeverLost()
     {
-        WakeSignal there = new(), back = new();
+        WakeSignal there = new(portable), back = new(portable);
         there.Give();
         await Task.WhenAll(PassOnAsync(there, back), PassOnAsync(back, there)).WaitAsync(Long, TestContext.Current.CancellationToken);
 
@@ -36,4 +36,8 @@ public sealed class WakeSignalTests
             },
             TaskCreationOptions.LongRunning);
     }
+
+    public sealed class Linux() : WakeSignalTests(portable: false);
+
+    public sealed class Portable() : WakeSignalTests(portable: true);
 }

@@ -10,6 +10,11 @@ internal static class SystemConsole
     /// <summary>Takes the process's standard streams and finds out which of them are terminals.</summary>
     public static CliConsole Open(Func<string, string?> variable)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsConsole.Configure();
+        }
+
         var outputIsTerminal = !Console.IsOutputRedirected;
         var errorIsTerminal = !Console.IsErrorRedirected;
         return new CliConsole
@@ -33,14 +38,15 @@ internal static class SystemConsole
     /// </summary>
     private static Stream OpenOutput()
     {
-        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+        if (!Console.IsOutputRedirected)
         {
             return Console.OpenStandardOutput();
         }
 
         try
         {
-            var handle = new SafeFileHandle(StandardOutputDescriptor, ownsHandle: false);
+            var output = OperatingSystem.IsWindows() ? WindowsConsole.OutputHandle : StandardOutputDescriptor;
+            var handle = new SafeFileHandle(output, ownsHandle: false);
             var stream = new FileStream(handle, FileAccess.Write, bufferSize: 0);
             return stream.CanSeek ? Console.OpenStandardOutput() : stream;
         }

@@ -19,5 +19,14 @@ internal sealed class ReservedPort : IDisposable
 
     public int Number { get; }
 
+    /// <summary>Call before listening. On macOS and Windows this ends the reservation, which would block the listener.</summary>
+    public void AllowListener()
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            _socket.Dispose();
+        }
+    }
+
     public void Dispose() => _socket.Dispose();
 }

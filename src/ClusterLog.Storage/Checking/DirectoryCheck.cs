@@ -48,7 +48,7 @@ internal sealed class DirectoryCheck
             throw new DataDirectoryException($"There is no directory {directory}.");
         }
 
-        var disk = new LinuxDisk(directory, WalSyncMode.None);
+        var disk = LocalDisk.Create(PortableIo.IsSelected, directory, WalSyncMode.None);
         using var held = disk.LockForReading();
         return Run(disk, directory, logger);
     }

@@ -5,12 +5,15 @@ namespace ClusterLog.Storage.Disk;
 /// <summary>The process's limit on file descriptors (RLIMIT_NOFILE), and how many of them storage uses.</summary>
 internal static partial class OpenFileLimit
 {
-    private const int NoFileResource = 7;
+    private const int LinuxNoFile = 7;
+    private const int MacNoFile = 8;
     private const int LowLimit = 4096;
 
-    /// <summary>The soft limit, which the runtime raises to the hard limit at startup.</summary>
+    /// <summary>The soft limit, which the runtime raises to the hard limit at startup. Windows has none.</summary>
     public static int Current { get; } =
-        OperatingSystem.IsLinux() && GetLimit(NoFileResource, out var limit) == 0 ? (int)Math.Min(limit.Soft, int.MaxValue) : int.MaxValue;
+        !OperatingSystem.IsWindows() && GetLimit(OperatingSystem.IsLinux() ? LinuxNoFile : MacNoFile, out var limit) == 0
+            ? (int)Math.Min(limit.Soft, int.MaxValue)
+            : int.MaxValue;
 
     /// <summary>Maximum concurrent syncs per data directory. Each may open a directory.</summary>
     public static int SyncsMax => Current < LowLimit ? 16 : 64;

@@ -7,10 +7,10 @@ namespace ClusterLog.Storage.Disk;
 /// </summary>
 internal sealed class OpenFiles
 {
-    private readonly int _filesMax;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, LinkedListNode<Shared>> _byPath = [];
     private readonly LinkedList<Shared> _byUse = [];
+    private int _filesMax;
 
     /// <param name="filesMax">How many stay open that nobody reads at the moment; 0 for none.</param>
     public OpenFiles(int filesMax)
@@ -31,7 +31,7 @@ internal sealed class OpenFiles
     }
 
     /// <summary>Opens a file, or shares one that is open. The caller disposes what it gets, as if it were its own.</summary>
-    public IStorageFile Open(string path, Func<string, LinuxFile> open)
+    public IStorageFile Open(string path, Func<string, IStorageFile> open)
     {
         lock (_gate)
         {
@@ -63,6 +63,16 @@ internal sealed class OpenFiles
                 _byUse.Remove(node);
                 Close(node.Value);
             }
+        }
+    }
+
+    /// <summary>Closes idle files now, and every other file when its last reader is done.</summary>
+    public void StopCaching()
+    {
+        lock (_gate)
+        {
+            _filesMax = 0;
+            CloseUnused();
         }
     }
 
@@ -107,11 +117,11 @@ internal sealed class OpenFiles
         }
     }
 
-    private sealed class Shared(string path, LinuxFile file)
+    private sealed class Shared(string path, IStorageFile file)
     {
         public string Path => path;
 
-        public LinuxFile File => file;
+        public IStorageFile File => file;
 
         public int Readers { get; set; }
 

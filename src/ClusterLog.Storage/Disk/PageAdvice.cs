@@ -40,7 +40,7 @@ internal static unsafe partial class PageAdvice
 
     private static void Advise(nuint first, nuint end, int advice)
     {
-        if (OperatingSystem.IsLinux() && first < end)
+        if (!PortableIo.IsSelected && first < end)
         {
             _ = MadviseCall(first, end - first, advice);
         }

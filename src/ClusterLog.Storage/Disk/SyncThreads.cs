@@ -7,13 +7,14 @@ namespace ClusterLog.Storage.Disk;
 /// its own, started when they are first needed: those of the pool must not wait for a disk. One caller at a time.
 /// </summary>
 /// <param name="atOnceMax">How many at most; with 1 the caller's thread does them all, in order.</param>
-internal sealed class SyncThreads(int atOnceMax) : IDisposable
+/// <param name="portable">Whether to wait without a futex.</param>
+internal sealed class SyncThreads(int atOnceMax, bool portable) : IDisposable
 {
     // Nothing is due by the clock: each wait here ends by a signal.
     private static readonly TimeSpan LongWait = TimeSpan.FromHours(1);
 
     private readonly List<StorageThread> _helpers = [];
-    private readonly WakeSignal _allDone = new();
+    private readonly WakeSignal _allDone = new(portable);
     private volatile Round? _round;
 
     /// <summary>
@@ -60,7 +61,8 @@ internal sealed class SyncThreads(int atOnceMax) : IDisposable
         while (_helpers.Count < count)
         {
             // A round keeps what its syncs throw, so nothing ends these threads.
-            var helper = new StorageThread("sync", () => _round?.DoNext() ?? false, ExceptionDispatchInfo.Throw, static () => LongWait);
+            var helper = new StorageThread(
+                "sync", portable, () => _round?.DoNext() ?? false, ExceptionDispatchInfo.Throw, static () => LongWait);
             helper.Start();
             _helpers.Add(helper);
         }

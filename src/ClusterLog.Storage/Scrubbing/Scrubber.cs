@@ -78,6 +78,9 @@ internal sealed partial class Scrubber
     /// <summary>Nothing more is begun. Any thread.</summary>
     public void Stop() => _stopping = true;
 
+    /// <summary>Closes the segment being read. Call after the thread has ended.</summary>
+    public void Close() => _pass?.Dispose();
+
     /// <summary>Reads a little; false when there is nothing to do, or nothing before the rate allows it.</summary>
     public bool RunOnce()
     {

@@ -53,7 +53,7 @@ internal sealed partial class SegmentWriter : IDisposable
         ILogger logger)
     {
         (_disk, _options, _counters, _stores, _groups) = (disk, options, counters, stores, groups);
-        (_time, _logger, _syncs) = (time, logger, new SyncThreads(disk.SyncsAtOnceMax));
+        (_time, _logger, _syncs) = (time, logger, new SyncThreads(disk.SyncsAtOnceMax, options.IsPortable));
     }
 
     /// <summary>Called after each change of what segments hold: the WAL may have a file to recycle.</summary>

@@ -4,19 +4,23 @@ using ClusterLog.Storage.Tests.Support;
 namespace ClusterLog.Storage.Tests;
 
 /// <summary>What a file system may refuse: then nothing has changed.</summary>
-public sealed class LinuxFileTests : IDisposable
+public abstract class StorageFileTests(bool portable) : IDisposable
 {
     private const int PageBytes = 4096;
     private readonly TemporaryFolder _folder = new();
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public void TryGiveBack_OfPagesInTheMiddle_LeavesZerosThereAndAllElseAsItWas()
     {
         var bytes = new byte[16 * PageBytes];
         new Random(1).NextBytes(bytes);
-        using var file = new LinuxDisk(_folder.Path, WalSyncMode.Fdatasync).Open("file", FileUse.Create);
+        using var file = LocalDisk.Create(portable, _folder.Path, WalSyncMode.Fdatasync).Open("file", FileUse.Create);
         file.WriteAt(0, bytes);
         file.Sync();
         if (file.TryGiveBack(2 * PageBytes, 10 * PageBytes))
@@ -31,7 +35,7 @@ public sealed class LinuxFileTests : IDisposable
     [Fact]
     public void TryReserve_OfAnEmptyFile_MakesItThatLongAndFullOfZeros()
     {
-        using var file = new LinuxDisk(_folder.Path, WalSyncMode.Fdatasync).Open("file", FileUse.Create);
+        using var file = LocalDisk.Create(portable, _folder.Path, WalSyncMode.Fdatasync).Open("file", FileUse.Create);
         var length = file.TryReserve(16 * PageBytes) ? 16 * PageBytes : 0;
         file.Sync();
         Assert.Equal(new byte[length], ReadAll(file));
@@ -43,4 +47,8 @@ public sealed class LinuxFileTests : IDisposable
         Assert.Equal(bytes.Length, file.ReadAt(0, bytes));
         return bytes;
     }
+
+    public sealed class Linux() : StorageFileTests(portable: false);
+
+    public sealed class Portable() : StorageFileTests(portable: true);
 }
