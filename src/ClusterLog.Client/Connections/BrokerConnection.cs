@@ -92,10 +92,12 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         BrokerAddress address, ClusterLogClientOptions options, ILogger logger, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        NoticeGoneHosts(socket);
         try
         {
             await socket.ConnectAsync(address.Host, address.Port, cancellationToken).ConfigureAwait(false);
+
+            // After connecting: on Unix, .NET opens a new socket for each address of a host and cannot carry over every option.
+            NoticeGoneHosts(socket);
         }
         catch (Exception)
         {
