@@ -29,6 +29,11 @@ public sealed class UserTextTests : IDisposable
         await server.WaitForOutputAsync(" is one", cancellation);
         Assert.Contains(server.Output, line => line.Contains(@" is one\u001b[2J\ntwo", StringComparison.Ordinal));
 
+        using var http = new HttpClient();
+        using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{port + 2}/a%1B%0Ab"), cancellation);
+        await server.WaitForOutputAsync("responded 404", cancellation);
+        Assert.Contains(server.Output, line => line.Contains(@"HTTP GET /a\u001b\nb responded 404", StringComparison.Ordinal));
+
         ClusterLogClient Connect(string name) =>
             new(new ClusterLogClientOptions { Bootstrap = [$"tcp://127.0.0.1:{port}"], ClientName = name });
     }

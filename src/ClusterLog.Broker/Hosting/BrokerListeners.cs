@@ -62,6 +62,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime>(new EmbeddedLifetime());
         builder.Services.AddRoutingCore();
+        options.AddHttpServices?.Invoke(builder.Services);
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(static sockets =>
         {

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Compaction;
 using ClusterLog.Broker.Groups;
 using ClusterLog.Broker.Moves;
 using ClusterLog.Broker.Peers;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -98,6 +99,9 @@ internal sealed class BrokerOptions
     public ReplicationOptions Replication { get; } = new();
 
     public GroupOptions Groups { get; } = new();
+
+    /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
+    internal Action<IServiceCollection>? AddHttpServices { get; set; }
 
     /// <summary>
     /// Where <see cref="Cluster"/> and <see cref="Join"/> are both given, a broker that is none of the first members joins.

@@ -64,6 +64,7 @@ internal sealed class BrokerRunner
         foreach (var options in _options)
         {
             var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);
+            options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
             try
             {
                 _brokers.Add(await RestartingBroker.StartAsync(

@@ -52,6 +52,8 @@ internal sealed class ServerLogging : IDisposable
     public ILoggerFactory ForBroker(int brokerId) =>
         new SerilogLoggerFactory(_logger.ForContext("BrokerId", brokerId));
 
+    public HttpRequestLogging ForHttpRequests(int brokerId) => new(_logger.ForContext("BrokerId", brokerId));
+
     public void Dispose()
     {
         Factory.Dispose();
