@@ -20,6 +20,7 @@ public sealed class OtlpTests : IAsyncLifetime
         CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
 
     private WebApplication _collector = null!;
+    private int _status = StatusCodes.Status200OK;
 
     public async ValueTask InitializeAsync()
     {
@@ -59,6 +60,57 @@ public sealed class OtlpTests : IAsyncLifetime
         Assert.Equal(0, await broker.ExitCodeAsync(_timeout.Token));
     }
 
+    [Fact]
+    public async Task Dev_WithStandardVariables_ExportsEachBrokerUnderTheServiceName()
+    {
+        await using var server = StartDev(_collector.Urls.Single(), "http/protobuf");
+
+        // Protobuf attributes: the resource has the broker's id as a string, the meter as an integer.
+        static string Instance(int id) => $"service.instance.id\u0012\u0003\n\u0001{id}";
+        static string Meter(int id) => $"clusterlog.broker\u0012\u0002\u0018{(char)id}";
+        foreach (var id in new[] { 1, 2, 3 })
+        {
+            await ReceivedAsync("/v1/metrics", "orders-log", Instance(id), Meter(id), "clusterlog.broker.groups.led");
+        }
+
+        Assert.DoesNotContain(
+            _received.Select(message => Encoding.Latin1.GetString(message.Body)),
+            body => body.Contains(Instance(1), StringComparison.Ordinal) && body.Contains(Meter(2), StringComparison.Ordinal));
+        Assert.DoesNotContain(server.Output, line => line.Contains("OTLP export failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Dev_CollectorRejectsExports_LogsOnceWithoutThePassword()
+    {
+        _status = StatusCodes.Status401Unauthorized;
+        await using var server = StartDev(_collector.Urls.Single().Replace("://", "://me:secret@", StringComparison.Ordinal), "http/protobuf");
+        await server.WaitForOutputAsync("OTLP export failed", _timeout.Token);
+        while (_received.Count < 9)
+        {
+            await _arrived.WaitAsync(_timeout.Token);
+        }
+
+        var line = Assert.Single(server.Output, line => line.Contains("OTLP export failed", StringComparison.Ordinal));
+        Assert.Contains("401 (Unauthorized)", line, StringComparison.Ordinal);
+        Assert.Contains(_collector.Urls.Single(), line, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Dev_GrpcToAnHttpCollector_LogsTheFailure()
+    {
+        await using var server = StartDev(_collector.Urls.Single(), "grpc");
+
+        await server.WaitForOutputAsync("OTLP export failed", _timeout.Token);
+
+        Assert.Contains(server.Output, line => line.Contains(_collector.Urls.Single(), StringComparison.Ordinal));
+    }
+
+    private ServerProcess StartDev(string endpoint, string protocol) => ServerProcess.Start(
+        [("OTEL_EXPORTER_OTLP_ENDPOINT", endpoint), ("OTEL_EXPORTER_OTLP_PROTOCOL", protocol),
+            ("OTEL_SERVICE_NAME", "orders-log"), ("OTEL_METRIC_EXPORT_INTERVAL", "200")],
+        ["dev", "--data-dir", _data, "--port-base", $"{FreePorts.FindBase()}"]);
+
     /// <summary>A handshake, and a ClusterStatus that names its trace, as docs/protocol.md has them.</summary>
     private async Task AskForStatusAsync(int port)
     {
@@ -84,6 +136,7 @@ public sealed class OtlpTests : IAsyncLifetime
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
         _received.Enqueue((context.Request.Path, body.ToArray()));
+        context.Response.StatusCode = _status;
         _arrived.Release();
     }
 

@@ -166,7 +166,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
     {
         var logger = loggers.CreateLogger<BrokerHost>();
         var meters = _meters.GetRequiredService<IMeterFactory>();
-        Metrics = new BrokerMetrics(meters);
+        Metrics = new BrokerMetrics(meters, Options.BrokerId);
         Exporter = new PrometheusExporter(meters);
         Storage = StorageSet.Open(
             Options.ToDirectories(),

@@ -38,9 +38,10 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _sessionsExpired;
 
     /// <param name="meters">Owns the meter: a broker's exporter shows only what came from the same factory.</param>
-    public BrokerMetrics(IMeterFactory meters)
+    /// <param name="brokerId">Distinguishes the meters of several brokers in one process.</param>
+    public BrokerMetrics(IMeterFactory meters, int brokerId = 0)
     {
-        _meter = meters.Create(new MeterOptions(MeterName));
+        _meter = meters.Create(new MeterOptions(MeterName) { Tags = [MeterTag(brokerId)] });
         _produceBatches = Counter("produce.batches", "{batch}", "Record batches acknowledged.");
         _produceRecords = Counter("produce.records", "{record}", "Records acknowledged.");
         _produceBytes = Counter("produce.bytes", "By", "Bytes of record batches acknowledged.");
@@ -73,6 +74,9 @@ internal sealed partial class BrokerMetrics : IDisposable
             "consumer_groups.expired", "{member}", "Members taken for gone, since their sessions had ended.");
         CreateQueueCounters();
     }
+
+    /// <summary>The tag that a broker's meter carries.</summary>
+    public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);
 
     /// <summary>A batch was acknowledged.</summary>
     public void Produced(int records, int bytes)

@@ -5,6 +5,7 @@ using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
+using ClusterLog.Server.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Server.Commands;
@@ -89,6 +90,9 @@ internal sealed class DevCommand
         // That the second broker is not there while the first one starts is no news, and neither is it at the end.
         using var logs = new ServerLogging(
             level, LogFormat.Text, quietCategory: level == LogLevel.Warning ? PeersCategory : null);
+        var telemetry = OpenTelemetrySource.Read(_console.Variables);
+        ConfigurationText.WriteWarnings(_console.Error, telemetry.Warnings);
+        using var export = OtlpExport.Start(ConfigurationLoader.Load(telemetry).Options, brokers, logs.Factory);
         using var signals = new StopSignals();
         var runner = new BrokerRunner(brokers, logs, signals, _console);
         return await runner.RunAsync(() => _console.Output.WriteLine(DevCluster.Welcome(brokers)));

@@ -54,6 +54,7 @@ internal sealed class RunCommand
     {
         var file = parsed.GetResult(_config)?.Tokens is [.., var last] ? last.Value : null;
         return ConfigurationLoader.Load(
+            OpenTelemetrySource.Read(_console.Variables),
             file is null ? new SourceContent([], []) : JsonSource.Read(file),
             EnvironmentSource.Read(_console.Variables),
             _settings.Read(parsed));
@@ -76,7 +77,7 @@ internal sealed class RunCommand
         }
 
         using var logs = new ServerLogging(configuration.Options.LogLevel, configuration.Options.LogFormat);
-        using var export = OtlpExport.Start(configuration.Options);
+        using var export = OtlpExport.Start(configuration.Options, [configuration.Options.Broker], logs.Factory);
         using var signals = new StopSignals();
         var broker = configuration.Options.Broker;
         var runner = new BrokerRunner([broker], logs, signals, _console);

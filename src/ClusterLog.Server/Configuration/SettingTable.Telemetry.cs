@@ -14,8 +14,11 @@ internal static partial class SettingTable
             options => options.OtlpEndpoint?.OriginalString ?? "",
             TryWriteEndpoint),
         Setting.Choice("Otlp.Protocol", null, "How that collector is spoken to.",
-            o => o.OtlpProtocol, (o, v) => o.OtlpProtocol = v),
+            o => o.OtlpProtocol, (o, v) => o.OtlpProtocol = v).Normalized(CanonicalProtocol),
     ];
+
+    private static string CanonicalProtocol(string text) =>
+        text.Trim().Equals("http/protobuf", StringComparison.OrdinalIgnoreCase) ? "http" : text;
 
     // The names that other logging libraries use, and the abbreviations in our own text logs.
     private static string CanonicalLevel(string text) => text.Trim().ToLowerInvariant() switch

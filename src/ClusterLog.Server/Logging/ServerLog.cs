@@ -25,4 +25,7 @@ internal static partial class ServerLog
 
     [LoggerMessage(6006, LogLevel.Warning, "Broker {Broker} restarts, to mend what it has met: {Reason}")]
     public static partial void BrokerRestarts(this ILogger logger, int broker, string reason);
+
+    [LoggerMessage(6007, LogLevel.Warning, "OTLP export failed (repeats are logged once a minute): {Reason}")]
+    public static partial void ExportFailed(this ILogger logger, string reason);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Telemetry;
 using ClusterLog.Server.Configuration;
+using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
@@ -18,39 +19,52 @@ internal sealed class OtlpExport : IDisposable
 {
     private const string RuntimeMeter = "System.Runtime";
 
-    private readonly MeterProvider _metrics;
-    private readonly TracerProvider _traces;
+    private readonly ExportFailureListener _failures;
+    private readonly List<IDisposable> _providers = [];
 
-    private OtlpExport(ServerOptions options, Uri endpoint)
+    private OtlpExport(Uri endpoint, OtlpProtocol protocol, IReadOnlyList<BrokerOptions> brokers, ILogger logger)
     {
-        var resource = ResourceBuilder.CreateDefault().AddService(
-            "clusterlog",
-            options.Broker.ClusterName,
-            BrokerVersion.Text,
-            autoGenerateServiceInstanceId: false,
-            options.Broker.BrokerId.ToString(CultureInfo.InvariantCulture));
-        _metrics = Sdk.CreateMeterProviderBuilder()
-            .SetResourceBuilder(resource)
-            .AddMeter(BrokerMetrics.MeterName, RuntimeMeter)
-            .AddOtlpExporter(exporter => Configure(exporter, options.OtlpProtocol, endpoint, "v1/metrics"))
-            .Build();
-        _traces = Sdk.CreateTracerProviderBuilder()
-            .SetResourceBuilder(resource)
+        _failures = new ExportFailureListener(logger, TimeProvider.System);
+        foreach (var broker in brokers)
+        {
+            var tag = BrokerMetrics.MeterTag(broker.BrokerId);
+            _providers.Add(Sdk.CreateMeterProviderBuilder()
+                .SetResourceBuilder(CreateResource(broker.ClusterName, broker.BrokerId))
+                .AddMeter(BrokerMetrics.MeterName, RuntimeMeter)
+                .AddView(instrument => instrument.Meter.Name == RuntimeMeter || instrument.Meter.Tags?.Contains(tag) == true
+                    ? null
+                    : MetricStreamConfiguration.Drop)
+                .AddOtlpExporter(exporter => Configure(exporter, protocol, endpoint, "v1/metrics"))
+                .Build());
+        }
+
+        // Brokers in one process share the activity source; each span names its broker.
+        _providers.Add(Sdk.CreateTracerProviderBuilder()
+            .SetResourceBuilder(CreateResource(brokers[0].ClusterName, brokers is [var only] ? only.BrokerId : null))
             .AddSource(RequestTracing.SourceName)
-            .AddOtlpExporter(exporter => Configure(exporter, options.OtlpProtocol, endpoint, "v1/traces"))
-            .Build();
+            .AddOtlpExporter(exporter => Configure(exporter, protocol, endpoint, "v1/traces"))
+            .Build());
     }
 
-    /// <summary>Begins to send, before the broker is made; null where no collector is set.</summary>
-    public static OtlpExport? Start(ServerOptions options) =>
-        options.OtlpEndpoint is { } endpoint ? new OtlpExport(options, endpoint) : null;
+    /// <summary>Starts exporting; call it before the brokers start. Returns null if no collector is configured.</summary>
+    public static OtlpExport? Start(ServerOptions options, IReadOnlyList<BrokerOptions> brokers, ILoggerFactory loggers) =>
+        options.OtlpEndpoint is { } endpoint
+            ? new OtlpExport(endpoint, options.OtlpProtocol, brokers, loggers.CreateLogger<OtlpExport>())
+            : null;
 
     /// <summary>Sends what is left, for some seconds at most.</summary>
     public void Dispose()
     {
-        _traces.Dispose();
-        _metrics.Dispose();
+        Parallel.ForEach(_providers, static provider => provider.Dispose());
+        _failures.Dispose();
     }
+
+    private static ResourceBuilder CreateResource(string cluster, int? brokerId) => ResourceBuilder.CreateDefault().AddService(
+        Environment.GetEnvironmentVariable("OTEL_SERVICE_NAME")?.Trim() is { Length: > 0 } name ? name : "clusterlog",
+        cluster,
+        BrokerVersion.Text,
+        autoGenerateServiceInstanceId: false,
+        brokerId?.ToString(CultureInfo.InvariantCulture));
 
     private static void Configure(OtlpExporterOptions exporter, OtlpProtocol protocol, Uri endpoint, string path)
     {
