@@ -70,10 +70,12 @@ public sealed partial class Producer
                 $"A record for topic '{record.Topic}' may take {bytesMax} bytes; the limit is {Options.RecordBytesMax}.");
         }
 
-        var queue = !_waiting.Contains(record.Topic, WaitingRecords.Unassigned) && FindTopic(record.Topic) is { } topic
-            ? Put(topic, WaitingRecords.Unassigned, record, headers, bytesMax, handler)
-            : WaitingRecords.Unassigned;
-        return queue is null ? ValueTask.CompletedTask : new ValueTask(_waiting.AddAsync(queue.Value, record, handler, cancellationToken));
+        var topic = _waiting.Contains(record.Topic, WaitingRecords.Unassigned) ? null : FindTopic(record.Topic);
+        var binding = topic?.GetBinding();
+        var queue = topic is null ? WaitingRecords.Unassigned : Put(topic, WaitingRecords.Unassigned, record, headers, bytesMax, handler);
+        return queue is null
+            ? ValueTask.CompletedTask
+            : new ValueTask(_waiting.AddAsync(queue.Value, new WaitingRecord(record, handler, cancellationToken) { RoutedFor = binding }));
     }
 
     private TopicProducer? FindTopic(string name)
@@ -106,7 +108,6 @@ public sealed partial class Producer
 
         while (true)
         {
-            // A waiting record is routed again, as the topic may have changed. It stays first in its queue.
             var (accumulator, partition, isSticky) = topic.Choose(record);
             var result = assigned == WaitingRecords.Unassigned && _waiting.Contains(record.Topic, partition)
                 ? AppendResult.BufferFull
@@ -132,6 +133,16 @@ public sealed partial class Producer
         if ((FindTopic(record.Topic) ?? TryAddTopic(waiting)) is not { } topic)
         {
             return assigned;
+        }
+
+        if (assigned == WaitingRecords.Unassigned)
+        {
+            waiting.RoutedFor = topic.GetBinding();
+        }
+        else if (waiting.RoutedFor == topic.GetBinding())
+        {
+            // It keeps its partition when the topic grows: in another one it would follow later records of its key.
+            record = record with { Partition = assigned };
         }
 
         var headers = RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);

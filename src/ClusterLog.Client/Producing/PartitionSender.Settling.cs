@@ -9,6 +9,7 @@ internal sealed partial class PartitionSender
     private static readonly TimeSpan CompressionPause = TimeSpan.FromMinutes(1);
 
     private Action<Exception>? _onHandlerFault;
+    private bool _isRetryImmediate;
     private long _uncompressedUntil = long.MinValue;
 
     /// <summary>Gives up what is older than the delivery timeout.</summary>
@@ -83,9 +84,10 @@ internal sealed partial class PartitionSender
                 _access.Metadata.Learn(_partition, leader);
             }
 
-            if (!_isRecovering)
+            // A refusal and the sequence errors behind it need no pause, but may arrive before an error that does.
+            if (!_isRecovering || (_isRetryImmediate && error.Code is not (ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer)))
             {
-                _isRecovering = true;
+                (_isRecovering, _isRetryImmediate) = (true, false);
                 if (error.Code == ErrorCode.QueueFull)
                 {
                     // It comes again when the leader says, which is the right one: nothing has failed.
@@ -108,10 +110,11 @@ internal sealed partial class PartitionSender
     {
         if (batch.LastError is { IsOutcomeUnknown: true } || RecordRule.Of(error) is not { } rule)
         {
-            GiveUp(batch, error);
+            GiveUp(batch, error.After(batch.LastError));
             return;
         }
 
+        _isRetryImmediate |= !_isRecovering;
         _isRecovering = true;
         if (_inFlight[0] != batch)
         {

@@ -27,6 +27,8 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
 
         if (!lookup.Task.IsCompleted)
         {
+            // It takes over from a cancelled record, or callers with short deadlines would never get a result.
+            _lookups[name] = (waiting, lookup.Task);
             return null;
         }
 

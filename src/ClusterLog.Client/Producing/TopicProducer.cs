@@ -70,6 +70,13 @@ internal sealed class TopicProducer
                 $"Topic '{Name}' has partitions 0 to {senders.Length - 1}, and the record is for {partition}.");
     }
 
+    /// <summary>The current binding, which changes when the topic is created again.</summary>
+    public TopicBinding GetBinding()
+    {
+        FollowMetadata();
+        return _binding;
+    }
+
     private void FollowMetadata()
     {
         if (ReferenceEquals(_metadata.Current, _seen))

@@ -21,6 +21,9 @@ internal sealed class WaitingRecord
 
     public object? Handler { get; }
 
+    /// <summary>The topic for which its partition was chosen; null before that.</summary>
+    public TopicBinding? RoutedFor { get; set; }
+
     public TaskCompletionSource Completion => _completion;
 
     /// <summary>

@@ -34,13 +34,12 @@ internal sealed class WaitingRecords(
     public bool Contains(string topic, int partition) => _count > 0 && _queues.ContainsKey((topic, partition));
 
     /// <summary>Adds a record to the end of a queue of its topic. Completes when it is in the buffer.</summary>
-    public Task AddAsync(int partition, in ProducerRecord record, object? handler, CancellationToken cancellationToken)
+    public Task AddAsync(int partition, WaitingRecord waiting)
     {
-        var waiting = new WaitingRecord(record, handler, cancellationToken);
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_ended, typeof(Producer));
-            if (_count >= recordsMax && Contains(record.Topic, partition))
+            if (_count >= recordsMax && Contains(waiting.Record.Topic, partition))
             {
                 throw new ClusterLogException(
                     ErrorCode.TooManyRequests, $"{recordsMax} records wait for room in the producer's buffer.");

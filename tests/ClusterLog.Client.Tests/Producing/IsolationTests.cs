@@ -1,4 +1,5 @@
 using ClusterLog.Client.Tests.Support;
+using ClusterLog.Protocol;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Client.Tests.Producing;
@@ -96,5 +97,72 @@ public sealed class IsolationTests : IAsyncDisposable
         }
 
         Assert.Equal([0, 2], used);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task Produce_WithoutAKey_LeavesAnOpenBatchOnABrokerThatStoppedAnswering()
+    {
+        _cluster.AddTopic("t", 2);
+        await Task.WhenAll(_producer.ProduceAsync(Text.Record("v", 0), Cancel), _producer.ProduceAsync(Text.Record("v", 1), Cancel));
+        var keyless = Text.Record("v", partition: null);
+        var frozen = (await _producer.ProduceAsync(keyless, Cancel)).Partition.Partition;
+        _cluster.IsHeld = (_, number) => number == frozen;
+        await _producer.EnqueueAsync(keyless, null, Cancel);
+        await _cluster.WaitUntilAsync(() => _cluster.ReceivedProduces == 4);
+        var stuck = _producer.ProduceAsync(keyless, Cancel);
+
+        // The round trip ends after the sender's periodic visit.
+        _time.Advance(TimeSpan.FromSeconds(2));
+        await _producer.ProduceAsync(Text.Record("v", 1 - frozen), Cancel);
+        await _producer.ProduceAsync(Text.Record("v", 1 - frozen), Cancel);
+
+        Assert.Equal(1 - frozen, (await _producer.ProduceAsync(keyless, Cancel)).Partition.Partition);
+        Assert.False(stuck.IsCompleted);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task Produce_WhileRecordsWaitAndTheTopicGrows_KeepsTheOrderInEachPartition()
+    {
+        _cluster.AddTopic("t");
+        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var producer = _client.CreateProducer(new ProducerOptions
+        {
+            Linger = TimeSpan.Zero, BatchBytesMax = 500, RecordBytesMax = 500, BufferBytesMax = 20_000, Partitioner = static (_, count) => count - 1,
+        });
+        await SendAsync(0);
+        _cluster.ProduceGate = gate.Task;
+        Task[] waiting = [.. Enumerable.Range(1, 500).Select(SendAsync)];
+
+        _cluster.Grow("t");
+        await producer.Access.Metadata.RefreshAsync();
+        await producer.Access.Metadata.RefreshAsync();
+        var last = SendAsync(501);
+        gate.SetResult();
+        await Task.WhenAll([.. waiting, last]);
+
+        var read = await Text.ReadAsync(_client, new ConsumeOptions { Topic = "t", UntilEnd = true });
+        Assert.Equal(Enumerable.Range(0, 502).Select(static i => $"{i:D100}"), read.OrderBy(static one => one.Partition).Select(Text.Value));
+        ProducerAssert.BufferEmpties(producer);
+
+        Task SendAsync(int i) => producer.ProduceAsync(Text.Record($"{i:D100}", partition: null), Cancel);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task Produce_WhenARefusalOvertakesATransientError_StillBacksOff()
+    {
+        _cluster.AddTopic("t");
+        _cluster.AddTopic("other");
+        _cluster.ProduceFaults.Enqueue(ProduceFault.Reject(ErrorCode.QueueFull) with { IsOvertaken = true, RetryAfterMs = 1000 });
+        _cluster.ProduceFaults.Enqueue(ProduceFault.Reject(ErrorCode.KeyRequired));
+        for (var i = 0; i < 3; i++)
+        {
+            await _producer.EnqueueAsync(Text.Record(new string('x', 300)), null, Cancel);
+        }
+
+        await _cluster.WaitUntilAsync(() => _cluster.ReceivedProduces >= 2);
+        await _producer.ProduceAsync(Text.Record("v", topic: "other"), Cancel);
+        await _producer.ProduceAsync(Text.Record("v", topic: "other"), Cancel);
+
+        Assert.Equal(4, _cluster.ReceivedProduces);
     }
 }

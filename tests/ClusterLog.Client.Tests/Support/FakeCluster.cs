@@ -54,6 +54,12 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Whether brokers are of a version that does not tell of changes. Set before they are connected to.</summary>
     public bool AreTooOldToTell { get; set; }
 
+    /// <summary>Whether waiting watches miss changes, while immediate requests see them.</summary>
+    public bool WatchesLag { get; set; }
+
+    /// <summary>The ids that watches and grants carry. Other topics have none, as on earlier brokers.</summary>
+    public ConcurrentDictionary<string, Guid> TopicIds { get; } = new();
+
     /// <summary>Whether brokers that do not lead say who does.</summary>
     public bool GivesHints { get; set; }
 

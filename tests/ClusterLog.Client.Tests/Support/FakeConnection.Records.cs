@@ -10,6 +10,7 @@ internal sealed partial class FakeConnection
 {
     private async Task AnswerProducesAsync()
     {
+        Func<Task>? overtaken = null;
         await foreach (var (id, request) in _produces.Reader.ReadAllAsync(_closing.Token))
         {
             if (_cluster.IsHeld(request.Topic, request.Partition))
@@ -31,6 +32,12 @@ internal sealed partial class FakeConnection
                 throw new IOException("Dropped.");
             }
 
+            if (fault.IsOvertaken)
+            {
+                overtaken = () => RefuseAsync(id, fault.Error, retryAfterMs: fault.RetryAfterMs);
+                continue;
+            }
+
             if (answer.Error != ErrorCode.None)
             {
                 await RefuseAsync(id, answer.Error, HintOf(request, answer.Error), fault.RetryAfterMs);
@@ -39,6 +46,9 @@ internal sealed partial class FakeConnection
             {
                 await AnswerAsync(id, new ProduceResponse(answer.BaseOffset, answer.IsDuplicate));
             }
+
+            await (overtaken?.Invoke() ?? Task.CompletedTask);
+            overtaken = null;
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed partial class FakeConnection
                 .. request.Topics!.Select(name => isKnown ? ChangeOf(before[name], now[name]) : now[name]).OfType<MetadataTopic>(),
                 .. request.NewTopics.Select(name => now[name]),
             ];
-            if (changes.Length == 0 && isKnown && !isLast)
+            if ((changes.Length == 0 || _cluster.WatchesLag) && isKnown && !isLast)
             {
                 return null;
             }
@@ -86,7 +86,7 @@ internal sealed partial class FakeConnection
     }
 
     private MetadataTopic Describe(string name) => _cluster.Topics.TryGetValue(name, out var partitions)
-        ? Topic(name) with { CreatedAt = _cluster.CreatedAt[partitions] }
+        ? Topic(name) with { CreatedAt = _cluster.CreatedAt[partitions], TopicId = _cluster.TopicIds.GetValueOrDefault(name) }
         : Topic(name);
 
     private static MetadataTopic? ChangeOf(MetadataTopic before, MetadataTopic now)

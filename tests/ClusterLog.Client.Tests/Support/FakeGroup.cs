@@ -24,6 +24,12 @@ internal sealed partial class FakeGroup(FakeCluster cluster)
     /// <summary>Members that have said themselves that they leave.</summary>
     public List<string> Left { get; } = [];
 
+    /// <summary>Heartbeats that have waited for their whole interval.</summary>
+    public int Heartbeats { get; private set; }
+
+    /// <summary>Drops all grants and offsets, as when the topics are deleted.</summary>
+    public void ForgetTopics() => _shares.Clear();
+
     public long OffsetOf(TopicPartition partition) => _shares.GetValueOrDefault(partition)?.Offset ?? -1;
 
     public string? OwnerOf(TopicPartition partition) => _shares.GetValueOrDefault(partition)?.Owner?.Id;
@@ -54,11 +60,20 @@ internal sealed partial class FakeGroup(FakeCluster cluster)
         }
 
         Plan();
+        if (isOver)
+        {
+            Heartbeats++;
+            cluster.SignalChange();
+        }
+
         return member.Epoch == request.MemberEpoch && !isOver
             ? (ErrorCode.None, null)
             : (ErrorCode.None, new GroupHeartbeatResponse(member.Epoch, [.. _shares
                 .Where(pair => pair.Value.Owner == member && pair.Value.RevokedAt == 0)
-                .Select(static pair => new Grant(pair.Key.Topic, pair.Key.Partition, pair.Value.GrantedAt, pair.Value.Offset))]));
+                .Select(pair => new Grant(pair.Key.Topic, pair.Key.Partition, pair.Value.GrantedAt, pair.Value.Offset)
+                {
+                    TopicId = cluster.TopicIds.GetValueOrDefault(pair.Key.Topic),
+                })]));
     }
 
     public void Leave(string memberId)

@@ -8,6 +8,9 @@ internal sealed record ProduceFault(ErrorCode Error = ErrorCode.None, bool Appli
     /// <summary>What the broker asks to wait before the next attempt, in milliseconds.</summary>
     public int RetryAfterMs { get; init; }
 
+    /// <summary>Whether the refusal is sent only after the answer to the next request.</summary>
+    public bool IsOvertaken { get; init; }
+
     public static ProduceFault None { get; } = new();
 
     public static ProduceFault DropBefore { get; } = new(Applies: false, Drops: true);
