@@ -75,7 +75,10 @@ public sealed partial class Admin
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var call = new PinnedTopicCall<ResizeTopicRequest, ResizeTopicResponse>(
-            _access, name, id => new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs) { TopicId = id, Force = force });
+            _access, name, id => new(name, partitions ?? 0, replicas ?? 0, _access.BrokerTimeoutMs) { TopicId = id, Force = force })
+        {
+            RefreshesMetadata = partitions is not null,
+        };
         await _access.RetryAsync(call.AttemptAsync, cancellationToken).ConfigureAwait(false);
     }
 }

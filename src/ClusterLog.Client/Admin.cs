@@ -43,8 +43,10 @@ public sealed partial class Admin
         {
             Config = Ordered(options.Config),
         };
-        await ChangeAsync<CreateTopicRequest, CreateTopicResponse>(
-            request, ErrorCode.TopicAlreadyExists, cancellationToken).ConfigureAwait(false);
+        await ChangeAsync(
+            token => _access.CallAnyOnceAsync<CreateTopicRequest, CreateTopicResponse>(request, token, changedTopic: name),
+            ErrorCode.TopicAlreadyExists,
+            cancellationToken).ConfigureAwait(false);
         return await RetryWhileUnknownAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
@@ -182,7 +184,14 @@ public sealed partial class Admin
             {
                 try
                 {
-                    return await DescribeOnceAsync(name, token).ConfigureAwait(false);
+                    var described = await DescribeOnceAsync(name, token).ConfigureAwait(false);
+                    if (TopicIds.Differ(described.Id, _access.Metadata.Current.FindTopicId(name)))
+                    {
+                        await _access.Metadata.RefreshAsync().WaitAsync(token).ConfigureAwait(false);
+                        throw new ClusterLogException(ErrorCode.TopicIdMismatch, $"Topic '{name}' was created, but a broker still reports the earlier one.");
+                    }
+
+                    return described;
                 }
                 catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownTopic)
                 {

@@ -57,8 +57,9 @@ internal sealed class ClusterAccess : IAsyncDisposable
     }
 
     /// <summary>Asks one broker after another until one does not fail with a transient error; each once.</summary>
+    /// <remarks>On success the cache is current for <paramref name="changedTopic"/>, even if the watch or other brokers lag.</remarks>
     public async Task<TResponse> CallAnyOnceAsync<TRequest, TResponse>(
-        TRequest request, CancellationToken cancellationToken, Lane lane = Lane.Main)
+        TRequest request, CancellationToken cancellationToken, Lane lane = Lane.Main, string? changedTopic = null)
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
@@ -67,7 +68,13 @@ internal sealed class ClusterAccess : IAsyncDisposable
         {
             try
             {
-                return await CallAsync<TRequest, TResponse>(broker, request, cancellationToken, lane).ConfigureAwait(false);
+                var response = await CallAsync<TRequest, TResponse>(broker, request, cancellationToken, lane).ConfigureAwait(false);
+                if (changedTopic is not null)
+                {
+                    await RefreshFromAsync(broker, changedTopic, cancellationToken).ConfigureAwait(false);
+                }
+
+                return response;
             }
             catch (ClusterLogException error) when (error.IsTransient && !error.IsOutcomeUnknown)
             {
@@ -123,5 +130,19 @@ internal sealed class ClusterAccess : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Metadata.DisposeAsync().ConfigureAwait(false);
         await Connections.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task RefreshFromAsync(BrokerAddress broker, string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Metadata.Watch(topic);
+            var connection = await Connections.GetAsync(broker).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await Metadata.AskAsync(connection, Metadata.Topics, wait: TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException)
+        {
+            // The change has been made, and must not be retried or reported as failed.
+        }
     }
 }

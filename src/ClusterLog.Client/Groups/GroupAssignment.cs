@@ -71,6 +71,18 @@ internal sealed class GroupAssignment
         }
     }
 
+    /// <summary>Keeps the first id seen of each topic. After a broker upgrade, ids arrive without a change of the assignment.</summary>
+    public void LearnTopicIds(IReadOnlyList<Grant> assignment)
+    {
+        lock (_gate)
+        {
+            foreach (var grant in assignment.Where(static grant => grant.TopicId != Guid.Empty))
+            {
+                _firstTopicIds.TryAdd(grant.Topic, grant.TopicId);
+            }
+        }
+    }
+
     /// <summary>The coordinator has said what the member is to have: what is missing is to be let go, what is new is to be started.</summary>
     public async Task FollowAsync(MemberSession session, IReadOnlyList<Grant> assignment)
     {
@@ -91,7 +103,6 @@ internal sealed class GroupAssignment
             foreach (var (id, grant) in granted.Where(pair => !_isClosed && !_partitions.ContainsKey(pair.Key)))
             {
                 _access.Metadata.Watch(id.Topic);
-                _firstTopicIds.TryAdd(id.Topic, grant.TopicId);
                 var partition = new GroupPartition(grant, session, FindStart(grant), _fetching, HasWork.Set);
                 _partitions.Add(id, partition);
                 _new.Add(partition);
@@ -186,7 +197,7 @@ internal sealed class GroupAssignment
             OffsetResetPolicy.Earliest => StartPosition.Earliest,
 
             // Every record of a topic that was created again is later than the start of this consumer.
-            OffsetResetPolicy.Latest when TopicIds.Differ(_firstTopicIds[grant.Topic], grant.TopicId) => StartPosition.Earliest,
+            OffsetResetPolicy.Latest when TopicIds.Differ(_firstTopicIds.GetValueOrDefault(grant.Topic), grant.TopicId) => StartPosition.Earliest,
             OffsetResetPolicy.Latest => StartPosition.Latest,
             _ => throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange,

@@ -136,6 +136,7 @@ internal sealed class GroupMember : IAsyncDisposable
 
                 end.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
                 (_hasJoined, failures, last) = (true, 0, null);
+                _assignment.LearnTopicIds(response.Assignment);
                 if (response.MemberEpoch != epoch)
                 {
                     epoch = response.MemberEpoch;

@@ -16,6 +16,9 @@ internal sealed class PinnedTopicCall<TRequest, TResponse>(ClusterAccess access,
     private Guid _id;
     private bool _mayBeDone;
 
+    /// <summary>Whether the client's metadata must show the change when the call returns.</summary>
+    public bool RefreshesMetadata { get; init; }
+
     public async Task<TResponse> AttemptAsync(CancellationToken cancellationToken)
     {
         if (!_mayBeDone)
@@ -25,7 +28,8 @@ internal sealed class PinnedTopicCall<TRequest, TResponse>(ClusterAccess access,
 
         try
         {
-            return await access.CallAnyOnceAsync<TRequest, TResponse>(toRequest(_id), cancellationToken).ConfigureAwait(false);
+            return await access.CallAnyOnceAsync<TRequest, TResponse>(
+                toRequest(_id), cancellationToken, changedTopic: RefreshesMetadata ? topic : null).ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.TopicRecreated && !_mayBeDone)
         {

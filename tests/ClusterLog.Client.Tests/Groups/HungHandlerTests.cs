@@ -113,6 +113,33 @@ public sealed class HungHandlerTests : GroupTest
         Assert.IsType<TimeoutException>(error.InnerException);
     }
 
+    [Theory(Timeout = 60_000)]
+    [InlineData(null)]
+    [InlineData(Partitions)]
+    public async Task Rebalance_WhileHandlersHang_HandsTheirRecordsOverAfterTheTimeout(int? workers)
+    {
+        await ProduceAsync(Partitions);
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var stuck = Client.JoinGroup(Timed);
+        var consuming = stuck.ConsumeAsync(
+            (_, _) =>
+            {
+                started.TrySetResult();
+                return _unblocked.Task;
+            },
+            new HandlerOptions { Workers = workers, Retry = new RetryPolicy { Attempts = 1000 } },
+            Cancelled);
+        await started.Task;
+
+        await using var other = NewClient().JoinGroup(Options);
+        var moved = await ReadAsync(other, Partitions / 2);
+        Assert.False(consuming.IsCompleted);
+        await stuck.DisposeAsync();
+        await consuming;
+
+        AssertOnceInOrder([.. moved, .. await ReadAsync(other, Partitions / 2)], Partitions);
+    }
+
     private Task HangAsync(string how, CancellationToken cancellationToken)
     {
         if (how == "blocks")
