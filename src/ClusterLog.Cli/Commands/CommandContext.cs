@@ -57,4 +57,7 @@ internal sealed class CommandContext
 
     /// <summary>A connection to the cluster, which opens with its first call.</summary>
     public ICluster Connect() => _host.Connect(_clientOptions);
+
+    /// <summary>A client for libraries that need the real one. The caller disposes it.</summary>
+    public ClusterLogClient CreateClient() => new(_clientOptions);
 }

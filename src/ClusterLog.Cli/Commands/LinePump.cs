@@ -13,13 +13,13 @@ namespace ClusterLog.Cli.Commands;
 /// </summary>
 internal sealed class LinePump
 {
-    private readonly IRecordProducer _producer;
+    private readonly IRecordSink _producer;
     private readonly ProduceRequest _request;
     private readonly DeliveryTally _tally;
     private readonly TimeProvider _time;
 
     /// <summary>A pump into the given producer.</summary>
-    public LinePump(IRecordProducer producer, ProduceRequest request, DeliveryTally tally, TimeProvider time)
+    public LinePump(IRecordSink producer, ProduceRequest request, DeliveryTally tally, TimeProvider time)
     {
         _producer = producer;
         _request = request;

@@ -24,6 +24,7 @@ internal static class ProduceCommand
         new("Copy a topic", "clusterlog consume orders -o json | clusterlog produce orders-copy --format json"),
         new("Deliver to workers in an hour", "echo order-7 | clusterlog produce reminders --deliver-after 1h"),
         new("Make an import safe to retry", "clusterlog produce orders --file orders.jsonl --message-id-from field:id"),
+        new("Keep accepting input during an outage", "tail -F app.log | clusterlog produce logs --spool logs.spool"),
     ];
 
     /// <summary>Builds the command.</summary>
@@ -33,13 +34,17 @@ internal static class ProduceCommand
         var file = Options.Text("--file", "FILE", "Read from this file. Default: standard input ('-')");
         var records = new ProduceRecordOptions();
         var settings = new ProduceSettings();
+        var spool = new SpoolSettings();
         var command = new CliCommand("produce", "Send records to a topic, one per line", Examples) { topic, file };
         command.Details = Details;
-        records.All.Concat(settings.All).ToList().ForEach(command.Options.Add);
+        records.All.Concat(settings.All).Concat(spool.All).ToList().ForEach(command.Options.Add);
         command.SetAction((parse, cancellationToken) =>
         {
             var request = records.ToRequest(parse, parse.GetRequiredValue(topic), settings);
-            return new ProduceRun(new CommandContext(host, parse), request, parse.GetValue(file)).RunAsync(cancellationToken);
+            var (context, path) = (new CommandContext(host, parse), parse.GetValue(file));
+            return spool.ToOptions(parse, request) is { } options
+                ? new ProduceSpoolRun(context, request, path, options).RunAsync(cancellationToken)
+                : new ProduceRun(context, request, path).RunAsync(cancellationToken);
         });
         return command;
     }

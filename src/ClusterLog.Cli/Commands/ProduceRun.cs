@@ -67,10 +67,7 @@ internal sealed class ProduceRun
         ICluster cluster, InputFile input, int partitionCount, CancellationToken cancellationToken)
     {
         await using var tally = new DeliveryTally();
-        var lines = new LineReader(await OpenAsync(input, cancellationToken)) { SplitsAtReturn = _request.Format == InputFormat.Text };
-        IRecordReader reader = _request.Format == InputFormat.Json
-            ? new JsonRecordReader(new JsonObjectReader(lines), _request.Template, partitionCount, _request.KeepPartitions)
-            : new LineRecordReader(lines, _request.Format, _request.Template, _request.Keys, _context.Warn);
+        var (lines, reader) = await OpenReaderAsync(input, partitionCount, cancellationToken);
         var producer = cluster.CreateProducer(_request.Options);
         var pump = new LinePump(producer, _request, tally, _context.Time);
         var started = _context.Time.GetTimestamp();
@@ -112,6 +109,16 @@ internal sealed class ProduceRun
             FirstRefusedLine = pump.FirstRefusedLine,
             InputError = pump.InputError,
         };
+    }
+
+    /// <summary>Opens the input in the requested format.</summary>
+    public async Task<(LineReader Lines, IRecordReader Records)> OpenReaderAsync(InputFile input, int partitionCount, CancellationToken cancellationToken)
+    {
+        var lines = new LineReader(await OpenAsync(input, cancellationToken)) { SplitsAtReturn = _request.Format == InputFormat.Text };
+        IRecordReader reader = _request.Format == InputFormat.Json
+            ? new JsonRecordReader(new JsonObjectReader(lines), _request.Template, partitionCount, _request.KeepPartitions)
+            : new LineRecordReader(lines, _request.Format, _request.Template, _request.Keys, _context.Warn);
+        return (lines, reader);
     }
 
     private async Task<Stream> OpenAsync(InputFile input, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal static class Closing
 
     /// <summary>Flushes for a bounded time.</summary>
     /// <returns>Whether everything was acknowledged or has failed.</returns>
-    public static async Task<bool> FlushAsync(IRecordProducer producer, TimeProvider time)
+    public static async Task<bool> FlushAsync(IRecordSink producer, TimeProvider time)
     {
         using var timeout = new CancellationTokenSource(FlushMax, time);
         try

@@ -3,11 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Cli.Connection;
 
-/// <summary>Without --verbose: prints only the client's warnings about unavailable leaders, so that no command waits silently.</summary>
+/// <summary>Without --verbose: prints only the client's warnings about outages, so that no command waits silently.</summary>
 internal sealed class OutageLoggerFactory(TextWriter target) : ILoggerFactory, ILogger
 {
-    private const string EventName = "LeaderUnavailable";
-
     private readonly TextWriter _target = TextWriter.Synchronized(target);
 
     public ILogger CreateLogger(string categoryName) => this;
@@ -21,7 +19,7 @@ internal sealed class OutageLoggerFactory(TextWriter target) : ILoggerFactory, I
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (eventId.Name == EventName)
+        if (eventId.Name is "LeaderUnavailable" or "SpoolRetrying")
         {
             _target.WriteLine($"warning: {PrintableText.Escape(formatter(state, exception))}");
         }

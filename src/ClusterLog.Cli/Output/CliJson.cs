@@ -21,6 +21,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(TopicResizedJson))]
 [JsonSerializable(typeof(PartitionMovedJson))]
 [JsonSerializable(typeof(ProduceSummaryJson))]
+[JsonSerializable(typeof(SpoolSummaryJson))]
 [JsonSerializable(typeof(BenchProduceJson))]
 [JsonSerializable(typeof(BenchConsumeJson))]
 [JsonSerializable(typeof(BenchLatencyJson))]
