@@ -8,6 +8,7 @@ public class LogEventTests
     private static readonly Dictionary<string, (int First, int Last)> Ranges = new()
     {
         ["ClusterLog.Client"] = (1000, 1999),
+        ["ClusterLog.Client.Spool"] = (2600, 2699),
         ["ClusterLog.Storage"] = (3000, 3999),
         ["ClusterLog.Broker"] = (4000, 5999),
         ["ClusterLog.Server"] = (6000, 6999),

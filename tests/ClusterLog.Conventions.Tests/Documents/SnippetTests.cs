@@ -13,6 +13,8 @@ public class SnippetTests
     [InlineData("docs/client-from-kafka.md")]
     [InlineData("docs/client-hosting.md")]
     [InlineData("docs/client-producer.md")]
+    [InlineData("docs/client-spool.md")]
+    [InlineData("src/ClusterLog.Client.Spool/README.md")]
     [InlineData("docs/client-testing.md")]
     [InlineData("docs/client-tuning.md")]
     [InlineData("src/ClusterLog.Client.Hosting/README.md")]
