@@ -132,6 +132,17 @@ internal sealed partial class MetadataCache
         return await GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Asks another broker in the background if the watch is on one that may be frozen, and so would report nothing.</summary>
+    public void RefreshWithout(BrokerAddress silent)
+    {
+        if ((_watch.Broker ?? silent) == silent && Current.Brokers.Count > 1)
+        {
+            // The caller asks again while the broker stays silent, so a failure needs no handling.
+            var asking = RefreshAsync(askLast: silent);
+            asking.GetAwaiter().OnCompleted(() => _ = asking.Exception);
+        }
+    }
+
     /// <summary>Whether a broker knows no leader in a term of which one is known. The caller holds the lock.</summary>
     private bool TakesALeaderAway(MetadataResponse told) => told.Topics.Any(topic => topic.Partitions.Any(partition =>
         partition.LeaderId == 0

@@ -63,7 +63,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     /// Asks one broker after another until one answers, or joins those who are asking. Fails with a transient error if
     /// none answers.
     /// </summary>
-    public Task<ClusterSnapshot> RefreshAsync()
+    public Task<ClusterSnapshot> RefreshAsync(BrokerAddress? askLast = null)
     {
         lock (_gate)
         {
@@ -74,7 +74,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
 
             if (_refresh is null or { IsCompleted: true })
             {
-                _refresh = AskInTurnAsync(_closing.Token);
+                _refresh = AskInTurnAsync(askLast, _closing.Token);
             }
 
             return _refresh;
@@ -251,14 +251,14 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         }
     }
 
-    private async Task<ClusterSnapshot> AskInTurnAsync(CancellationToken cancellationToken)
+    private async Task<ClusterSnapshot> AskInTurnAsync(BrokerAddress? askLast, CancellationToken cancellationToken)
     {
         // The caller holds the lock.
         await Task.Yield();
         var topics = Topics;
         Interlocked.Exchange(ref _askedAt, _options.TimeProvider.GetTimestamp());
         var errors = new List<string>();
-        foreach (var address in GetCandidates())
+        foreach (var address in GetCandidates().OrderBy(address => address == askLast))
         {
             try
             {

@@ -46,6 +46,9 @@ internal sealed class MetadataWatch : IAsyncDisposable
     /// <summary>Whether a broker has told all that it knew, and tells what comes.</summary>
     public bool IsTold => _isTold;
 
+    /// <summary>The broker that was last chosen for watching, if any. A hint: read without a lock.</summary>
+    public BrokerAddress? Broker => _last;
+
     /// <summary>Somebody uses a topic, of which changes are to be told from now on.</summary>
     public void Follow(string topic)
     {

@@ -14,6 +14,7 @@ internal sealed partial class PartitionSender
 
     private readonly PartitionRoute _route;
     private Task? _awaited;
+    private StallMonitor? _stall;
     private Task<BrokerConnection>? _connecting;
     private Task<ProducerIdentity>? _identifying;
     private BrokerConnection? _lastConnection;
@@ -50,6 +51,12 @@ internal sealed partial class PartitionSender
 
     /// <summary>Whether it waits for a leader that can be reached, so that news of another may end that.</summary>
     public bool AwaitsLeader(long now) => now < _pausedUntil || _connecting is not null;
+
+    /// <summary>Whether batches have been sent and not answered.</summary>
+    public bool AwaitsResponse => _outstanding > 0;
+
+    /// <summary>Checks for a frozen leader. Only while <see cref="AwaitsResponse"/>.</summary>
+    public void CheckStall(long now) => (_stall ??= new StallMonitor(_access)).Check(_lastConnection!, Leader, now);
 
     /// <summary>How suitable the partition is for records without a key. Any thread.</summary>
     public PartitionHealth GetHealth()

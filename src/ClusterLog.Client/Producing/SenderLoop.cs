@@ -25,6 +25,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     private Func<bool, ClusterLogException> _endError;
     private PartitionSender? _alone;
     private long _nextExpiry;
+    private long _nextStallCheck = long.MaxValue;
     private int _hasNews;
 
     public SenderLoop(ClusterAccess access, TimeSpan deliveryTimeout, Func<bool, ClusterLogException> endError)
@@ -153,6 +154,7 @@ internal sealed class SenderLoop : IAsyncDisposable
 
         VisitWaiting(now);
         VisitScheduled(now);
+        CheckStalls(now);
         Arm(now);
     }
 
@@ -208,6 +210,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     private void Visit(PartitionSender sender, long now)
     {
         var wakeAt = sender.Advance(now);
+        ScheduleStallCheck(sender, now);
         if (wakeAt < sender.ScheduledAt)
         {
             sender.ScheduledAt = wakeAt;
@@ -215,10 +218,36 @@ internal sealed class SenderLoop : IAsyncDisposable
         }
     }
 
+    private void CheckStalls(long now)
+    {
+        if (now < _nextStallCheck)
+        {
+            return;
+        }
+
+        _nextStallCheck = long.MaxValue;
+        foreach (var sender in _senders)
+        {
+            if (sender.AwaitsResponse)
+            {
+                sender.CheckStall(now);
+                ScheduleStallCheck(sender, now);
+            }
+        }
+    }
+
+    private void ScheduleStallCheck(PartitionSender sender, long now)
+    {
+        if (_nextStallCheck == long.MaxValue && sender.AwaitsResponse)
+        {
+            _nextStallCheck = now + _access.Time.ToTimestamps(StallMonitor.Interval);
+        }
+    }
+
     private void Arm(long now)
     {
         var next = _schedule.TryPeek(out _, out var time) ? Math.Min(time, _nextExpiry) : _nextExpiry;
-        var wait = TimeSpan.FromSeconds(Math.Max(0, next - now) / (double)_access.Time.TimestampFrequency);
+        var wait = TimeSpan.FromSeconds(Math.Max(0, Math.Min(next, _nextStallCheck) - now) / (double)_access.Time.TimestampFrequency);
 
         // Timers count in milliseconds: one that is set to less would fire at once, again and again.
         _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
