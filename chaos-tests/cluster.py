@@ -1,6 +1,7 @@
 """Starts, watches and kills brokers as real processes on this machine, for the scripts beside this file.
 
 Every process is ended by its own id, at the latest when the script ends. Ports are taken from PORT_BASE (19400).
+CLUSTERLOG_TOOLS names a folder with installed `clusterlog-server` and `clusterlog` programs to run instead of a build.
 """
 import argparse
 import json
@@ -20,12 +21,20 @@ SERVER = ROOT / "src/ClusterLog.Server/bin/Release/net10.0/clusterlog-server.dll
 POWER_LOSS = ROOT / "chaos-tests/ClusterLog.PowerLoss/bin/Release/net10.0/ClusterLog.PowerLoss.dll"
 CLI = ROOT / "src/ClusterLog.Cli/bin/Release/net10.0/clusterlog.dll"
 PORT_BASE = int(os.environ.get("PORT_BASE", "19400"))
+TOOLS = os.environ.get("CLUSTERLOG_TOOLS")
+if TOOLS:
+    SERVER, CLI = (pathlib.Path(TOOLS).resolve() / name for name in ("clusterlog-server", "clusterlog"))
+
+
+def launcher(program):
+    """The command that runs an assembly or an executable."""
+    return ["dotnet", str(program)] if str(program).endswith(".dll") else [str(program)]
 
 
 def build(*others):
     """Builds server and CLI, and what else is named, in Release, unless NO_BUILD is set."""
     if "NO_BUILD" not in os.environ:
-        for project in ("src/ClusterLog.Server", "src/ClusterLog.Cli", *others):
+        for project in others if TOOLS else ("src/ClusterLog.Server", "src/ClusterLog.Cli", *others):
             # A compiler that stays optimises its own code for another minute, on a core that measurements would lack.
             subprocess.run(["dotnet", "build", "-c", "Release", "--nologo", "-v", "quiet", "--disable-build-servers", project],
                            cwd=ROOT, check=True)
@@ -146,7 +155,7 @@ class Cluster:
         port = self.port(broker)
         with open(self.folder / f"broker-{broker}.log", "ab") as log:
             self.processes[broker] = subprocess.Popen(
-                ["dotnet", str(self.server), "run", "--broker-id", str(broker),
+                [*launcher(self.server), "run", "--broker-id", str(broker),
                  "--client-listen", f"127.0.0.1:{port}", "--peer-listen", f"127.0.0.1:{port + 1}",
                  "--http-listen", f"127.0.0.1:{port + 2}", "--data-dir", str(self.data(broker)),
                  *self.way_in(broker), *self.extra, *self.arguments_of(broker)],
@@ -192,7 +201,7 @@ class Cluster:
         return sum(self.metric(broker, "clusterlog_broker_produce_records_total") for broker in self.ids())
 
     def command(self, *arguments):
-        return ["dotnet", str(CLI), *arguments, "--bootstrap", self.bootstrap]
+        return [*launcher(CLI), *arguments, "--bootstrap", self.bootstrap]
 
     def cli(self, *arguments, check=True):
         """Runs the CLI with JSON output and returns what it wrote."""

@@ -89,7 +89,7 @@ class MixedCluster(Cluster):
             say(f"brokers {earlier} are of the earlier version; the feature level is {self.level_before}")
             return
         done = subprocess.run(
-            ["dotnet", str(harness.CLI), "broker", "remove", "3", "--yes", "--bootstrap", f"127.0.0.1:{self.port(upgraded)}"],
+            [*harness.launcher(harness.CLI), "broker", "remove", "3", "--yes", "--bootstrap", f"127.0.0.1:{self.port(upgraded)}"],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         expected = [f"feature level is {self.level_before}", *(f"broker {broker} runs version" for broker in earlier)]
         assert done.returncode == 1 and all(words in done.stdout for words in expected), f"{done.returncode}: {done.stdout}"
