@@ -1,7 +1,7 @@
 using System.Buffers;
 using BenchmarkDotNet.Attributes;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Micro;
 
@@ -34,7 +34,7 @@ public class CodecBenchmarks
     public void Write()
     {
         _output.Reset();
-        var writer = new MessagePackWriter(_output);
+        var writer = new WireWriter(_output);
         for (var i = 0; i < Records; i++)
         {
             writer.WriteArrayHeader(4);
@@ -50,13 +50,13 @@ public class CodecBenchmarks
     [Benchmark(OperationsPerInvoke = Records)]
     public long Read()
     {
-        var reader = new MessagePackReader(_written);
+        var reader = new WireReader(_written);
         long sum = 0;
         for (var i = 0; i < Records; i++)
         {
             sum += reader.ReadArrayHeader() + reader.ReadInt64();
             sum += reader.ReadBinary().Length + reader.ReadBinary().Length;
-            reader.ReadNil();
+            sum += reader.TryReadNil() ? 1 : 0;
         }
 
         return reader.Ok ? sum : throw new InvalidOperationException(reader.Error);
@@ -65,7 +65,7 @@ public class CodecBenchmarks
     [Benchmark(OperationsPerInvoke = Records)]
     public long Skip()
     {
-        var reader = new MessagePackReader(_written);
+        var reader = new WireReader(_written);
         for (var i = 0; i < Records; i++)
         {
             reader.Skip();

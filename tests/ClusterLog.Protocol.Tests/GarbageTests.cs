@@ -1,8 +1,8 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Protocol.Tests;
@@ -65,14 +65,14 @@ public sealed class GarbageTests : IDisposable
 
     private void ReadRequest(in ReadOnlySequence<byte> frame)
     {
-        var reader = new MessagePackReader(frame) { Names = _names };
+        var reader = new WireReader(frame) { Names = _names };
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         Assert.True(RequestFrame.TryReadBody<ProduceRequest>(ref reader, header, out _));
     }
 
     private static void ReadResponse(in ReadOnlySequence<byte> frame)
     {
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header));
         Assert.True(ResponseFrame.TryReadBody<FetchResponse>(ref reader, header, out _));
     }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Balancing;
 
@@ -19,7 +19,7 @@ internal static class LeavingNotice
     public static ReadOnlyMemory<byte> Encode()
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(1);
         writer.Write(Kind);
         writer.Flush();
@@ -30,7 +30,7 @@ internal static class LeavingNotice
     public static ReadOnlyMemory<byte> EncodeResponse()
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(0);
         writer.Flush();
         return output.WrittenMemory;

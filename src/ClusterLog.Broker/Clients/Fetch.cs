@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Threads;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Clients;
@@ -57,7 +57,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     }
 
     /// <summary>Begins to serve the request whose body is in the reader.</summary>
-    public void Start(ref MessagePackReader reader, ClientRequest request)
+    public void Start(ref WireReader reader, ClientRequest request)
     {
         if (!FetchRequest.TryReadBody(ref reader, request.Header, _wanted, out var body))
         {

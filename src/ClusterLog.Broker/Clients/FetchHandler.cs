@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -14,6 +14,6 @@ internal sealed class FetchHandler(ClientServices services)
     private readonly SizedSpares<Fetch> _spares = new(SparesBytesMax, SpareBytesMax);
 
     /// <summary>Starts the request whose body is in the reader.</summary>
-    public void Handle(ref MessagePackReader reader, ClientRequest request) =>
+    public void Handle(ref WireReader reader, ClientRequest request) =>
         (_spares.Take() ?? new Fetch(services, _spares)).Start(ref reader, request);
 }

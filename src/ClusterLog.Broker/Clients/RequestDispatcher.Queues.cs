@@ -1,12 +1,12 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Clients;
 
 /// <content>Subscriptions, and the work that they hand out.</content>
 internal sealed partial class RequestDispatcher
 {
-    private void StartQueue(ref MessagePackReader reader, ClientRequest request)
+    private void StartQueue(ref WireReader reader, ClientRequest request)
     {
         switch (request.Header.Api)
         {

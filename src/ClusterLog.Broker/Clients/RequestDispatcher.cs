@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Diagnostics;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Clients;
 
@@ -20,7 +20,7 @@ internal sealed partial class RequestDispatcher
     private const int CollectionCountMax = 10_000;
 
     private readonly ClientServices _services;
-    private readonly MessagePackLimits _limits;
+    private readonly WireLimits _limits;
     private readonly NameCache _names = new();
     private readonly HandshakeHandler _handshake;
     private readonly MetadataHandler _metadata;
@@ -45,7 +45,7 @@ internal sealed partial class RequestDispatcher
     public RequestDispatcher(ClientServices services)
     {
         _services = services;
-        _limits = new MessagePackLimits
+        _limits = new WireLimits
         {
             StringBytesMax = StringBytesMax,
             BinaryBytesMax = services.Options.Limits.FrameBytesMax,
@@ -75,7 +75,7 @@ internal sealed partial class RequestDispatcher
     /// <summary>Starts a request. False when the connection must end: what came is no request, or may not come here.</summary>
     public bool Dispatch(ClientConnection connection, in ReadOnlySequence<byte> frame)
     {
-        var reader = new MessagePackReader(frame, _limits) { Names = _names };
+        var reader = new WireReader(frame, _limits) { Names = _names };
         connection.Window.Enter();
         var isRequest = RequestFrame.TryReadHeader(ref reader, out var header);
         var request = ClientRequest.Of(connection, header, _services.Time.GetTimestamp());
@@ -111,7 +111,7 @@ internal sealed partial class RequestDispatcher
         return true;
     }
 
-    private void Start(ref MessagePackReader reader, ClientRequest request)
+    private void Start(ref WireReader reader, ClientRequest request)
     {
         switch (request.Header.Api)
         {
@@ -169,7 +169,7 @@ internal sealed partial class RequestDispatcher
         }
     }
 
-    private void StartMove(ref MessagePackReader reader, ClientRequest request)
+    private void StartMove(ref WireReader reader, ClientRequest request)
     {
         switch (request.Header.Api)
         {
@@ -194,7 +194,7 @@ internal sealed partial class RequestDispatcher
         }
     }
 
-    private void StartGroup(ref MessagePackReader reader, ClientRequest request)
+    private void StartGroup(ref WireReader reader, ClientRequest request)
     {
         switch (request.Header.Api)
         {
@@ -225,7 +225,7 @@ internal sealed partial class RequestDispatcher
         }
     }
 
-    private static bool Read<TRequest>(ref MessagePackReader reader, ClientRequest request, out TRequest body)
+    private static bool Read<TRequest>(ref WireReader reader, ClientRequest request, out TRequest body)
         where TRequest : IRequest<TRequest>
     {
         if (RequestFrame.TryReadBody(ref reader, request.Header, out body))

@@ -1,6 +1,7 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Text;
+using MessagePack;
 
 namespace ClusterLog.Broker.Clients;
 

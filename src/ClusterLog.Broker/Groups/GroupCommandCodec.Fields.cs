@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Groups;
 
@@ -13,7 +13,7 @@ internal static partial class GroupCommandCodec
     private const int PlannedFieldCount = 3;
     private const int DeletedFieldCount = 2;
 
-    private static void Write(ref MessagePackWriter writer, GroupCommand command)
+    private static void Write(ref WireWriter writer, GroupCommand command)
     {
         switch (command)
         {
@@ -61,14 +61,14 @@ internal static partial class GroupCommandCodec
         }
     }
 
-    private static void WriteHeader(ref MessagePackWriter writer, int kind, string group)
+    private static void WriteHeader(ref WireWriter writer, int kind, string group)
     {
         writer.WriteArrayHeader(FieldCount(kind));
         writer.Write(kind);
         writer.Write(group);
     }
 
-    private static void Write(ref MessagePackWriter writer, GroupLimits limits)
+    private static void Write(ref WireWriter writer, GroupLimits limits)
     {
         writer.WriteArrayHeader(LimitsFieldCount);
         writer.Write(limits.GroupsMax);
@@ -77,7 +77,7 @@ internal static partial class GroupCommandCodec
         writer.Write(limits.BytesMax);
     }
 
-    private static GroupLimits ReadLimits(ref MessagePackReader reader)
+    private static GroupLimits ReadLimits(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, LimitsFieldCount, "limits");
@@ -86,7 +86,7 @@ internal static partial class GroupCommandCodec
         return limits;
     }
 
-    private static void WriteReleased(ref MessagePackWriter writer, ReleaseCommand release)
+    private static void WriteReleased(ref WireWriter writer, ReleaseCommand release)
     {
         writer.WriteArrayHeader(release.Partitions.Length);
         foreach (var (topic, partition, grantedAt) in release.Partitions)
@@ -98,7 +98,7 @@ internal static partial class GroupCommandCodec
         }
     }
 
-    private static (string Topic, int Partition, long GrantedAt) ReadRelease(ref MessagePackReader reader)
+    private static (string Topic, int Partition, long GrantedAt) ReadRelease(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, ReleaseFieldCount, "a released partition");
@@ -107,7 +107,7 @@ internal static partial class GroupCommandCodec
         return released;
     }
 
-    private static void WriteOffsets(ref MessagePackWriter writer, ImmutableArray<CommittedOffset> offsets)
+    private static void WriteOffsets(ref WireWriter writer, ImmutableArray<CommittedOffset> offsets)
     {
         writer.WriteArrayHeader(offsets.Length);
         foreach (var offset in offsets)
@@ -122,7 +122,7 @@ internal static partial class GroupCommandCodec
         }
     }
 
-    private static CommittedOffset ReadOffset(ref MessagePackReader reader)
+    private static CommittedOffset ReadOffset(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, OffsetFieldCount, "an offset");
@@ -137,7 +137,7 @@ internal static partial class GroupCommandCodec
         return offset;
     }
 
-    private static void WritePlan(ref MessagePackWriter writer, PlanCommand plan)
+    private static void WritePlan(ref WireWriter writer, PlanCommand plan)
     {
         writer.Write(plan.ChangedAt);
         writer.Write(plan.MetadataAt);
@@ -174,20 +174,20 @@ internal static partial class GroupCommandCodec
         }
     }
 
-    private static PlannedTopic ReadPlanned(ref MessagePackReader reader)
+    private static PlannedTopic ReadPlanned(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, PlannedFieldCount, "a planned topic");
         var topic = new PlannedTopic(
             reader.ReadString(),
             reader.ReadInt64(),
-            GroupFields.ReadList(ref reader, static (ref MessagePackReader element) => element.ReadInt32()),
+            GroupFields.ReadList(ref reader, static (ref WireReader element) => element.ReadInt32()),
             count > PlannedFieldCount ? reader.ReadInt32() : null);
         StateFields.SkipRest(ref reader, count, PlannedFieldCount + 1);
         return topic;
     }
 
-    private static (string Topic, long CreatedAt) ReadDeleted(ref MessagePackReader reader)
+    private static (string Topic, long CreatedAt) ReadDeleted(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, DeletedFieldCount, "a deleted topic");

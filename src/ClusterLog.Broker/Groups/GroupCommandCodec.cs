@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Groups;
@@ -33,7 +33,7 @@ internal static partial class GroupCommandCodec
     public static ReadOnlyMemory<byte> Encode(GroupCommand command)
     {
         var output = new ArrayBufferWriter<byte>(initialCapacity: 64);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         Write(ref writer, command);
         writer.Flush();
         return output.WrittenMemory;
@@ -42,7 +42,7 @@ internal static partial class GroupCommandCodec
     /// <summary>Decodes a command; null with the reason in words where the bytes are none that this version knows.</summary>
     public static GroupCommand? Decode(ReadOnlyMemory<byte> bytes, out string? error)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         var known = FieldCount(kind);
@@ -73,7 +73,7 @@ internal static partial class GroupCommandCodec
         _ => 0,
     };
 
-    private static GroupCommand? Read(ref MessagePackReader reader, int kind) => kind switch
+    private static GroupCommand? Read(ref WireReader reader, int kind) => kind switch
     {
         Note => new NoteAssignmentCommand(new LogIndex(reader.ReadUInt64())),
         Join => new JoinCommand(reader.ReadString(), GroupFields.ReadMember(ref reader), reader.ReadInt64(), ReadLimits(ref reader)),
@@ -90,7 +90,7 @@ internal static partial class GroupCommandCodec
             reader.ReadString(),
             reader.ReadInt64(),
             reader.ReadInt64(),
-            GroupFields.ReadList(ref reader, static (ref MessagePackReader element) => element.ReadInt64()),
+            GroupFields.ReadList(ref reader, static (ref WireReader element) => element.ReadInt64()),
             GroupFields.ReadList(ref reader, ReadPlanned),
             GroupFields.ReadList(ref reader, ReadDeleted)),
         Delete => new DeleteCommand(reader.ReadString()),

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Groups;
 
@@ -16,9 +16,9 @@ internal static class GroupFields
     private const int MemberFieldCount = 8;
 
     /// <summary>Reads one element of a list.</summary>
-    public delegate T ReadElement<out T>(ref MessagePackReader reader);
+    public delegate T ReadElement<out T>(ref WireReader reader);
 
-    public static void Write(ref MessagePackWriter writer, MemberInfo info)
+    public static void Write(ref WireWriter writer, MemberInfo info)
     {
         writer.WriteArrayHeader(MemberFieldCount);
         writer.Write(info.Id);
@@ -31,7 +31,7 @@ internal static class GroupFields
         writer.Write(info.Subscription.Pattern);
     }
 
-    public static MemberInfo ReadMember(ref MessagePackReader reader)
+    public static MemberInfo ReadMember(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, MemberFieldCount, "a member");
@@ -47,7 +47,7 @@ internal static class GroupFields
         return info;
     }
 
-    public static void WriteTexts(ref MessagePackWriter writer, IReadOnlyCollection<string> texts)
+    public static void WriteTexts(ref WireWriter writer, IReadOnlyCollection<string> texts)
     {
         writer.WriteArrayHeader(texts.Count);
         foreach (var text in texts)
@@ -56,11 +56,11 @@ internal static class GroupFields
         }
     }
 
-    public static ImmutableArray<string> ReadTexts(ref MessagePackReader reader) =>
-        ReadList(ref reader, static (ref MessagePackReader element) => element.ReadString());
+    public static ImmutableArray<string> ReadTexts(ref WireReader reader) =>
+        ReadList(ref reader, static (ref WireReader element) => element.ReadString());
 
     /// <summary>Reads a list; it ends at the first element that fails the reader.</summary>
-    public static ImmutableArray<T> ReadList<T>(ref MessagePackReader reader, ReadElement<T> read)
+    public static ImmutableArray<T> ReadList<T>(ref WireReader reader, ReadElement<T> read)
     {
         // A header that announces more elements than bytes are left has failed the reader: the count is safe to size by.
         var list = ImmutableArray.CreateBuilder<T>(reader.ReadArrayHeader());

@@ -1,11 +1,11 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Groups;
 
 internal static partial class GroupTableCodec
 {
-    private static ConsumerGroup ReadGroup(ref MessagePackReader reader)
+    private static ConsumerGroup ReadGroup(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, GroupFieldCount, "a group");
@@ -46,7 +46,7 @@ internal static partial class GroupTableCodec
         return group;
     }
 
-    private static Member ReadMember(ref MessagePackReader reader)
+    private static Member ReadMember(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, MemberFieldCount, "a member");
@@ -56,7 +56,7 @@ internal static partial class GroupTableCodec
         return member;
     }
 
-    private static void ReadTopic(ref MessagePackReader reader, ConsumerGroup group, List<Member> places)
+    private static void ReadTopic(ref WireReader reader, ConsumerGroup group, List<Member> places)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, TopicFieldCount, "a topic");
@@ -89,7 +89,7 @@ internal static partial class GroupTableCodec
     }
 
     private static void ReadPartition(
-        ref MessagePackReader reader, ConsumerGroup group, GroupPartition partition, List<Member> places)
+        ref WireReader reader, ConsumerGroup group, GroupPartition partition, List<Member> places)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, PartitionFieldCount, "a partition");
@@ -112,7 +112,7 @@ internal static partial class GroupTableCodec
         }
     }
 
-    private static Member? ReadPlace(ref MessagePackReader reader, List<Member> places)
+    private static Member? ReadPlace(ref WireReader reader, List<Member> places)
     {
         var place = reader.ReadInt32();
         if (reader.Ok && (place < 0 || place > places.Count))

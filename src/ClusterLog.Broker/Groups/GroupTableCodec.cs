@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Groups;
@@ -31,7 +31,7 @@ internal static partial class GroupTableCodec
     public static ReadOnlyMemory<byte> Encode(GroupTable table)
     {
         var output = new StateWriter();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(table.NotedAssignment.Value);
         writer.WriteArrayHeader(table.Groups.Count);
@@ -47,7 +47,7 @@ internal static partial class GroupTableCodec
     /// <exception cref="InvalidDataException">The bytes are no state of a coordinator, or are damaged.</exception>
     public static GroupTable Decode(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(StateEnvelope.Open(bytes, StateEnvelope.Groups, Version));
+        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Groups, Version));
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "the state of a coordinator");
         var table = new GroupTable { NotedAssignment = new LogIndex(reader.ReadUInt64()) };
@@ -76,7 +76,7 @@ internal static partial class GroupTableCodec
             : throw new InvalidDataException($"The captured state of a coordinator cannot be read. {reader.Error}");
     }
 
-    private static void Write(ref MessagePackWriter writer, ConsumerGroup group)
+    private static void Write(ref WireWriter writer, ConsumerGroup group)
     {
         writer.WriteArrayHeader(GroupFieldCount);
         writer.Write(group.Name);
@@ -105,7 +105,7 @@ internal static partial class GroupTableCodec
         }
     }
 
-    private static void Write(ref MessagePackWriter writer, GroupTopic topic, Dictionary<Member, int> places)
+    private static void Write(ref WireWriter writer, GroupTopic topic, Dictionary<Member, int> places)
     {
         writer.WriteArrayHeader(TopicFieldCount + (topic.FirstAdded is null ? 0 : 1));
         writer.Write(topic.Name);

@@ -4,9 +4,9 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Growth;
@@ -48,7 +48,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
                 ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
                 : new PartitionFacts(-1, -1, string.Empty))));
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(ResponseFieldCount);
         WireList.WriteLongs(ref writer, Array.ConvertAll(facts, static one => one.FirstOffset));
         WireList.WriteLongs(ref writer, Array.ConvertAll(facts, static one => one.EndOffset));
@@ -75,7 +75,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     private static ReadOnlyMemory<byte> EncodeRequest(PartitionInfo[] partitions)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(Kind);
         WireList.WriteLongs(ref writer, Array.ConvertAll(partitions, static partition => (long)partition.Group.Value));
@@ -85,14 +85,14 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
     private static GroupId[] DecodeRequest(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var groups = reader.ReadArrayHeader() >= FieldCount && reader.ReadInt32() == Kind ? WireList.ReadLongs(ref reader) : [];
         return reader.Ok ? [.. groups.Select(static group => new GroupId((ulong)group))] : [];
     }
 
     private static PartitionFacts[] DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         reader.ReadArrayHeader();
         var (starts, ends, obstacles) = (WireList.ReadLongs(ref reader), WireList.ReadLongs(ref reader), WireList.ReadStrings(ref reader));
         return reader.Ok ? [.. starts.Zip(ends, obstacles).Select(static one => new PartitionFacts(one.First, one.Second, one.Third))] : [];

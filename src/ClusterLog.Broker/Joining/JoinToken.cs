@@ -1,7 +1,7 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
-using ClusterLog.MessagePack;
-using System.Buffers;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Joining;
 
@@ -21,7 +21,7 @@ internal static class JoinToken
     public static byte[] Prove(string token, string clusterName, int brokerId, long directoryId, string peerAddress)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(5);
         writer.Write("clusterlog join 1");
         writer.Write(clusterName);

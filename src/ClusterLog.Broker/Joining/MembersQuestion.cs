@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Joining;
@@ -22,7 +22,7 @@ internal static class MembersQuestion
     public static ReadOnlyMemory<byte> EncodeRequest()
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(1);
         writer.Write(Kind);
         writer.Flush();
@@ -32,7 +32,7 @@ internal static class MembersQuestion
     public static ReadOnlyMemory<byte> EncodeResponse(KnownMembers known)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(ResponseFieldCount);
         writer.Write(known.Version.Value);
         writer.Write(known.ClusterId);
@@ -47,7 +47,7 @@ internal static class MembersQuestion
     /// </summary>
     public static KnownMembers? DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var (version, clusterId, members) = (reader.ReadUInt64(), reader.ReadInt64(), reader.ReadString());
         return reader.Ok && count >= ResponseFieldCount

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.MessageIds;
 
@@ -14,7 +14,7 @@ internal static class MessageIdSpanCodec
     private const int FieldCount = 4;
     private const int MarkFieldCount = 2;
 
-    public static void Write(ref MessagePackWriter writer, MessageIdSpan span)
+    public static void Write(ref WireWriter writer, MessageIdSpan span)
     {
         writer.WriteArrayHeader(FieldCount);
         writer.Write(span.From);
@@ -29,7 +29,7 @@ internal static class MessageIdSpanCodec
     }
 
     /// <summary>Reads a span of ids below an offset.</summary>
-    public static MessageIdSpan Read(ref MessagePackReader reader, long highWatermark)
+    public static MessageIdSpan Read(ref WireReader reader, long highWatermark)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "the message ids of a partition");
@@ -44,7 +44,7 @@ internal static class MessageIdSpanCodec
         return new MessageIdSpan(from, end, clock, marks);
     }
 
-    private static List<MessageIdMark> ReadMarks(ref MessagePackReader reader, long from, long end, long clock)
+    private static List<MessageIdMark> ReadMarks(ref WireReader reader, long from, long end, long clock)
     {
         var (marks, last) = (new List<MessageIdMark>(), new MessageIdMark(from, 0));
         for (var left = reader.ReadArrayHeader(); left >= MarkFieldCount && reader.Ok; left -= MarkFieldCount)

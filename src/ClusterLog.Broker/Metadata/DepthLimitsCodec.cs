@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -15,7 +15,7 @@ internal static class DepthLimitsCodec
 {
     private const int FieldCount = 4;
 
-    public static void Write(ref MessagePackWriter writer, DepthLimits limits)
+    public static void Write(ref WireWriter writer, DepthLimits limits)
     {
         writer.WriteArrayHeader(FieldCount);
         writer.Write(limits.Records);
@@ -24,7 +24,7 @@ internal static class DepthLimitsCodec
         writer.Write((byte)limits.Overflow);
     }
 
-    public static DepthLimits Read(ref MessagePackReader reader)
+    public static DepthLimits Read(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "limits of depth");
@@ -39,7 +39,7 @@ internal static class DepthLimitsCodec
         return limits;
     }
 
-    public static void Write(ref MessagePackWriter writer, DepthLimitsChange change)
+    public static void Write(ref WireWriter writer, DepthLimitsChange change)
     {
         writer.WriteArrayHeader(FieldCount);
         OptionalField.Write(ref writer, change.Records);
@@ -48,7 +48,7 @@ internal static class DepthLimitsCodec
         OptionalField.Write(ref writer, (long?)change.Overflow);
     }
 
-    public static DepthLimitsChange ReadChange(ref MessagePackReader reader)
+    public static DepthLimitsChange ReadChange(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "a change of limits of depth");

@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -24,7 +24,7 @@ internal static partial class MetadataCommandCodec
         _ => 0,
     };
 
-    private static bool TryWriteBrokerCommand(ref MessagePackWriter writer, MetadataCommand command)
+    private static bool TryWriteBrokerCommand(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
@@ -64,7 +64,7 @@ internal static partial class MetadataCommandCodec
         return true;
     }
 
-    private static MetadataCommand ReadBrokerCommand(ref MessagePackReader reader, int kind)
+    private static MetadataCommand ReadBrokerCommand(ref WireReader reader, int kind)
     {
         switch (kind)
         {
@@ -83,13 +83,13 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static void WriteHeader(ref MessagePackWriter writer, int kind, int count)
+    private static void WriteHeader(ref WireWriter writer, int kind, int count)
     {
         writer.WriteArrayHeader(count);
         writer.Write(kind);
     }
 
-    private static void WriteBroker(ref MessagePackWriter writer, BrokerInfo broker)
+    private static void WriteBroker(ref WireWriter writer, BrokerInfo broker)
     {
         writer.Write(broker.BrokerId);
         writer.Write(broker.ClientHost);
@@ -104,7 +104,7 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static BrokerInfo ReadBroker(ref MessagePackReader reader) => new(
+    private static BrokerInfo ReadBroker(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadString(),
         reader.ReadInt32(),

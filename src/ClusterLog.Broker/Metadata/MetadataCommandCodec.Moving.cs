@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -23,7 +23,7 @@ internal static partial class MetadataCommandCodec
     private const int SetRebalancing = 34;
     private const int AddPartitionsEmpty = 66;
 
-    private static void WriteMoving(ref MessagePackWriter writer, MetadataCommand command)
+    private static void WriteMoving(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
@@ -61,7 +61,7 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static void WriteHeader(ref MessagePackWriter writer, int kind)
+    private static void WriteHeader(ref WireWriter writer, int kind)
     {
         writer.WriteArrayHeader(MovingFieldCount(kind));
         writer.Write(kind);
@@ -77,7 +77,7 @@ internal static partial class MetadataCommandCodec
         _ => 0,
     };
 
-    private static MetadataCommand ReadMoving(ref MessagePackReader reader, int kind) => kind switch
+    private static MetadataCommand ReadMoving(ref WireReader reader, int kind) => kind switch
     {
         ReachAssignment => new ReachAssignmentCommand(
             new GroupId(reader.ReadUInt64()), new LogIndex(reader.ReadUInt64())),
@@ -88,7 +88,7 @@ internal static partial class MetadataCommandCodec
         _ => new SetRebalancingCommand(reader.ReadBoolean()),
     };
 
-    private static void WriteAssign(ref MessagePackWriter writer, AssignReplicasCommand assign)
+    private static void WriteAssign(ref WireWriter writer, AssignReplicasCommand assign)
     {
         var isLong = assign.Expected != LogIndex.Zero || assign.AskedAt != 0;
         writer.WriteArrayHeader(isLong ? 5 : 3);

@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -15,7 +15,7 @@ internal static partial class MetadataCommandCodec
     private const int AlterTopicWide = 40;
     private const int ReachDurability = 41;
 
-    private static void WriteSettings(ref MessagePackWriter writer, MetadataCommand command)
+    private static void WriteSettings(ref WireWriter writer, MetadataCommand command)
     {
         writer.WriteArrayHeader(3);
         if (command is AlterTopicCommand alter)
@@ -32,7 +32,7 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static MetadataCommand ReadSettings(ref MessagePackReader reader, int kind) => kind == ReachDurability
+    private static MetadataCommand ReadSettings(ref WireReader reader, int kind) => kind == ReachDurability
         ? new ReachDurabilityCommand(new GroupId(reader.ReadUInt64()), new LogIndex(reader.ReadUInt64()))
         : new AlterTopicCommand(reader.ReadString(), TopicConfigCodec.ReadChange(ref reader)) { IsWide = kind == AlterTopicWide };
 }

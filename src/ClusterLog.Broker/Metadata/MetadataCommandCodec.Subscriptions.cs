@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -19,7 +19,7 @@ internal static partial class MetadataCommandCodec
     private const int DeleteSubscription = 52;
     private const int CreatePatternSubscription = 53;
 
-    private static void WriteSubscriptionCommand(ref MessagePackWriter writer, MetadataCommand command)
+    private static void WriteSubscriptionCommand(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
@@ -59,7 +59,7 @@ internal static partial class MetadataCommandCodec
         _ => 0,
     };
 
-    private static MetadataCommand ReadSubscriptionCommand(ref MessagePackReader reader, int kind) => kind switch
+    private static MetadataCommand ReadSubscriptionCommand(ref WireReader reader, int kind) => kind switch
     {
         CreateSubscription => new CreateSubscriptionCommand(
             reader.ReadString(),

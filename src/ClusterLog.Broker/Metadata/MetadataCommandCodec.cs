@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -47,7 +47,7 @@ internal static partial class MetadataCommandCodec
     public static ReadOnlyMemory<byte> Encode(MetadataCommand command)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         Write(ref writer, command);
         writer.Flush();
         return output.WrittenMemory;
@@ -56,7 +56,7 @@ internal static partial class MetadataCommandCodec
     /// <summary>Decodes a command; null with the reason in words where the bytes are none that this version knows.</summary>
     public static MetadataCommand? Decode(ReadOnlyMemory<byte> bytes, out string? error)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var command = Read(ref reader);
         error = reader.Error;
         return reader.Ok ? command : null;
@@ -65,14 +65,14 @@ internal static partial class MetadataCommandCodec
     /// <summary>Whether the bytes are a command of a kind that this version does not know, and so of a later one.</summary>
     public static bool IsOfALaterVersion(ReadOnlyMemory<byte> bytes, out int kind)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         reader.ReadArrayHeader();
         kind = reader.ReadInt32();
         return reader.Ok && FieldCount(kind) == 0;
     }
 
     /// <summary>Writes a command as one MessagePack value.</summary>
-    public static void Write(ref MessagePackWriter writer, MetadataCommand command)
+    public static void Write(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
@@ -127,7 +127,7 @@ internal static partial class MetadataCommandCodec
     }
 
     /// <summary>Reads a command; null, and a failed reader, where there is none.</summary>
-    public static MetadataCommand? Read(ref MessagePackReader reader, bool isGuarded = false)
+    public static MetadataCommand? Read(ref WireReader reader, bool isGuarded = false)
     {
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
@@ -174,7 +174,7 @@ internal static partial class MetadataCommandCodec
         return reader.Ok ? command : null;
     }
 
-    private static MetadataCommand? ReadGuarded(ref MessagePackReader reader)
+    private static MetadataCommand? ReadGuarded(ref WireReader reader)
     {
         var guard = TopicGuard.Of(reader.ReadString(), WireId.Read(ref reader));
         return Read(ref reader, isGuarded: true) is { } command ? command with { Guard = guard } : null;
@@ -195,7 +195,7 @@ internal static partial class MetadataCommandCodec
         _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
     };
 
-    private static MetadataCommand ReadBody(ref MessagePackReader reader, int kind) => kind switch
+    private static MetadataCommand ReadBody(ref WireReader reader, int kind) => kind switch
     {
         RegisterBroker => new RegisterBrokerCommand(ReadBroker(ref reader)),
         CreateTopic => new CreateTopicCommand(
@@ -212,7 +212,7 @@ internal static partial class MetadataCommandCodec
         _ => ReadBrokerCommand(ref reader, kind),
     };
 
-    private static void WriteCreateTopic(ref MessagePackWriter writer, CreateTopicCommand create)
+    private static void WriteCreateTopic(ref WireWriter writer, CreateTopicCommand create)
     {
         var hasConfig = create.Config != TopicConfig.Default;
         writer.WriteArrayHeader(hasConfig ? 7 : 6);
@@ -233,7 +233,7 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static void WriteBrokers(ref MessagePackWriter writer, ImmutableArray<int> brokers)
+    private static void WriteBrokers(ref WireWriter writer, ImmutableArray<int> brokers)
     {
         writer.WriteArrayHeader(brokers.Length);
         foreach (var broker in brokers)
@@ -242,7 +242,7 @@ internal static partial class MetadataCommandCodec
         }
     }
 
-    private static ImmutableArray<ImmutableArray<int>> ReadPlacement(ref MessagePackReader reader)
+    private static ImmutableArray<ImmutableArray<int>> ReadPlacement(ref WireReader reader)
     {
         // A header that announces more elements than bytes are left has failed the reader: the counts are safe to size by.
         var partitions = ImmutableArray.CreateBuilder<ImmutableArray<int>>(reader.ReadArrayHeader());
@@ -254,7 +254,7 @@ internal static partial class MetadataCommandCodec
         return partitions.ToImmutable();
     }
 
-    private static ImmutableArray<int> ReadBrokers(ref MessagePackReader reader)
+    private static ImmutableArray<int> ReadBrokers(ref WireReader reader)
     {
         var brokers = ImmutableArray.CreateBuilder<int>(reader.ReadArrayHeader());
         for (var broker = 0; broker < brokers.Capacity && reader.Ok; broker++)

@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -22,7 +22,7 @@ internal static class MetadataForward
     public static ReadOnlyMemory<byte> EncodeRequest(MetadataCommand command)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(2);
         writer.Write(Kind);
         MetadataCommandCodec.Write(ref writer, command);
@@ -33,7 +33,7 @@ internal static class MetadataForward
     /// <summary>Decodes a request; null with the reason in words where there is none.</summary>
     public static MetadataCommand? DecodeRequest(ReadOnlyMemory<byte> bytes, out string? error)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         if (reader.Ok && (count < 2 || kind != Kind))
@@ -50,7 +50,7 @@ internal static class MetadataForward
     public static ReadOnlyMemory<byte> EncodeResponse(MetadataResult result)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(ResponseFieldCount);
         writer.Write((short)result.Error);
         writer.Write(result.Message);
@@ -63,7 +63,7 @@ internal static class MetadataForward
     /// <summary>Decodes a response; null with the reason in words where there is none.</summary>
     public static MetadataResult? DecodeResponse(ReadOnlyMemory<byte> bytes, out string? error)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count < ResponseFieldCount)
         {

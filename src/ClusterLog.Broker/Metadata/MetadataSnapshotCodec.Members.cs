@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -17,7 +17,7 @@ internal static partial class MetadataSnapshotCodec
 
     private static bool HasCluster(MetadataSnapshot snapshot) => snapshot.ClusterId != 0 || !snapshot.Removed.IsEmpty;
 
-    private static void WriteCluster(ref MessagePackWriter writer, MetadataSnapshot snapshot)
+    private static void WriteCluster(ref WireWriter writer, MetadataSnapshot snapshot)
     {
         writer.WriteArrayHeader(ClusterFieldCount);
         writer.Write(snapshot.ClusterId);
@@ -32,7 +32,7 @@ internal static partial class MetadataSnapshotCodec
         }
     }
 
-    private static MetadataSnapshot ReadCluster(ref MessagePackReader reader, MetadataSnapshot snapshot)
+    private static MetadataSnapshot ReadCluster(ref WireReader reader, MetadataSnapshot snapshot)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, ClusterFieldCount, "the cluster");
@@ -47,7 +47,7 @@ internal static partial class MetadataSnapshotCodec
         return snapshot;
     }
 
-    private static void WriteIds(ref MessagePackWriter writer, ImmutableSortedSet<int> ids)
+    private static void WriteIds(ref WireWriter writer, ImmutableSortedSet<int> ids)
     {
         writer.WriteArrayHeader(ids.Count);
         foreach (var id in ids)
@@ -56,7 +56,7 @@ internal static partial class MetadataSnapshotCodec
         }
     }
 
-    private static ImmutableSortedSet<int> ReadIds(ref MessagePackReader reader)
+    private static ImmutableSortedSet<int> ReadIds(ref WireReader reader)
     {
         var ids = ImmutableSortedSet.CreateBuilder<int>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -67,7 +67,7 @@ internal static partial class MetadataSnapshotCodec
         return ids.ToImmutable();
     }
 
-    private static ImmutableSortedDictionary<int, long> ReadRemoved(ref MessagePackReader reader)
+    private static ImmutableSortedDictionary<int, long> ReadRemoved(ref WireReader reader)
     {
         var removed = ImmutableSortedDictionary.CreateBuilder<int, long>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -83,7 +83,7 @@ internal static partial class MetadataSnapshotCodec
     }
 
     private static void WriteMetadataReplicas(
-        ref MessagePackWriter writer, ImmutableSortedDictionary<int, MetadataReplica> replicas)
+        ref WireWriter writer, ImmutableSortedDictionary<int, MetadataReplica> replicas)
     {
         writer.WriteArrayHeader(replicas.Count);
         foreach (var (broker, replica) in replicas)
@@ -95,7 +95,7 @@ internal static partial class MetadataSnapshotCodec
         }
     }
 
-    private static ImmutableSortedDictionary<int, MetadataReplica> ReadMetadataReplicas(ref MessagePackReader reader)
+    private static ImmutableSortedDictionary<int, MetadataReplica> ReadMetadataReplicas(ref WireReader reader)
     {
         var replicas = ImmutableSortedDictionary.CreateBuilder<int, MetadataReplica>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)

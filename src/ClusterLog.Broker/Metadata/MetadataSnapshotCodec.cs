@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -41,7 +41,7 @@ internal static partial class MetadataSnapshotCodec
     public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
     {
         var output = new StateWriter();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         var fields = !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
             : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel
             : HasCluster(snapshot) ? FieldCountWithCluster
@@ -103,7 +103,7 @@ internal static partial class MetadataSnapshotCodec
             throw NotSpoken(level);
         }
 
-        var reader = new MessagePackReader(body);
+        var reader = new WireReader(body);
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "the metadata");
         var snapshot = new MetadataSnapshot
@@ -154,7 +154,7 @@ internal static partial class MetadataSnapshotCodec
         $"The cluster is at feature level {level}, and does not go back; this version speaks {FeatureLevel.Spoken}: a "
         + $"version that speaks level {level} is needed");
 
-    private static void WriteBroker(ref MessagePackWriter writer, BrokerInfo broker)
+    private static void WriteBroker(ref WireWriter writer, BrokerInfo broker)
     {
         var isPlain = broker.State == BrokerState.Active && broker.Rack.Length == 0;
         writer.WriteArrayHeader(isPlain ? BrokerFieldCount : BrokerFieldCountWithRack);
@@ -173,7 +173,7 @@ internal static partial class MetadataSnapshotCodec
         }
     }
 
-    private static void WriteTopic(ref MessagePackWriter writer, TopicInfo topic)
+    private static void WriteTopic(ref WireWriter writer, TopicInfo topic)
     {
         var hasFlags = topic.WasReplicaCountLowered || topic.WasEmptyAtResize;
         var hasConfig = topic.Config != TopicConfig.Default || hasFlags;
@@ -200,7 +200,7 @@ internal static partial class MetadataSnapshotCodec
         }
     }
 
-    private static ImmutableSortedDictionary<int, BrokerInfo> ReadBrokers(ref MessagePackReader reader)
+    private static ImmutableSortedDictionary<int, BrokerInfo> ReadBrokers(ref WireReader reader)
     {
         var brokers = ImmutableSortedDictionary.CreateBuilder<int, BrokerInfo>();
         var left = reader.ReadArrayHeader();
@@ -234,7 +234,7 @@ internal static partial class MetadataSnapshotCodec
         return brokers.ToImmutable();
     }
 
-    private static MetadataSnapshot ReadTopics(ref MessagePackReader reader, MetadataSnapshot snapshot)
+    private static MetadataSnapshot ReadTopics(ref WireReader reader, MetadataSnapshot snapshot)
     {
         var topics = snapshot.Topics.ToBuilder();
         var byGroup = snapshot.ByGroup.ToBuilder();
@@ -261,7 +261,7 @@ internal static partial class MetadataSnapshotCodec
         return snapshot with { Topics = topics.ToImmutable(), ByGroup = byGroup.ToImmutable() };
     }
 
-    private static TopicInfo ReadTopic(ref MessagePackReader reader, LogIndex version)
+    private static TopicInfo ReadTopic(ref WireReader reader, LogIndex version)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, TopicFieldCount, "a topic");

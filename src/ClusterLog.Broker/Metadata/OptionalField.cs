@@ -1,11 +1,11 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
 /// <summary>Values in changes of settings: nil where the setting stays.</summary>
 internal static class OptionalField
 {
-    public static void Write(ref MessagePackWriter writer, long? value)
+    public static void Write(ref WireWriter writer, long? value)
     {
         if (value is { } some)
         {
@@ -17,7 +17,7 @@ internal static class OptionalField
         }
     }
 
-    public static void Write(ref MessagePackWriter writer, bool? value)
+    public static void Write(ref WireWriter writer, bool? value)
     {
         if (value is { } some)
         {
@@ -29,9 +29,9 @@ internal static class OptionalField
         }
     }
 
-    public static bool? ReadBoolean(ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.ReadBoolean();
+    public static bool? ReadBoolean(ref WireReader reader) => reader.TryReadNil() ? null : reader.ReadBoolean();
 
-    public static int? ReadInt32(ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.ReadInt32();
+    public static int? ReadInt32(ref WireReader reader) => reader.TryReadNil() ? null : reader.ReadInt32();
 
-    public static long? ReadInt64(ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.ReadInt64();
+    public static long? ReadInt64(ref WireReader reader) => reader.TryReadNil() ? null : reader.ReadInt64();
 }

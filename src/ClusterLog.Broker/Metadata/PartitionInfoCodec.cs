@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Peers;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -21,7 +21,7 @@ internal static class PartitionInfoCodec
     private const int FieldCountWithMove = 8;
     private const int FieldCountWithDurability = 10;
 
-    public static void Write(ref MessagePackWriter writer, PartitionInfo partition)
+    public static void Write(ref WireWriter writer, PartitionInfo partition)
     {
         var hasDurability = partition.DurabilityAt != LogIndex.Zero;
         var hasMoved = hasDurability || partition.IsMoving || partition.AssignedAt != partition.LastPlacedAt;
@@ -50,7 +50,7 @@ internal static class PartitionInfoCodec
         }
     }
 
-    public static PartitionInfo Read(ref MessagePackReader reader, string topic, int number)
+    public static PartitionInfo Read(ref WireReader reader, string topic, int number)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, FieldCount, "a partition");
@@ -84,7 +84,7 @@ internal static class PartitionInfoCodec
         return partition;
     }
 
-    private static void WriteReplicas(ref MessagePackWriter writer, ImmutableArray<ReplicaId> replicas)
+    private static void WriteReplicas(ref WireWriter writer, ImmutableArray<ReplicaId> replicas)
     {
         writer.WriteArrayHeader(replicas.Length);
         foreach (var replica in replicas)
@@ -93,7 +93,7 @@ internal static class PartitionInfoCodec
         }
     }
 
-    private static ImmutableArray<int> ReadBrokerIds(ref MessagePackReader reader)
+    private static ImmutableArray<int> ReadBrokerIds(ref WireReader reader)
     {
         var brokers = ImmutableArray.CreateBuilder<int>(reader.ReadArrayHeader());
         while (brokers.Count < brokers.Capacity && reader.Ok)
@@ -104,7 +104,7 @@ internal static class PartitionInfoCodec
         return brokers.ToImmutable();
     }
 
-    private static ImmutableArray<ReplicaId> ReadReplicas(ref MessagePackReader reader)
+    private static ImmutableArray<ReplicaId> ReadReplicas(ref WireReader reader)
     {
         var replicas = ImmutableArray.CreateBuilder<ReplicaId>(reader.ReadArrayHeader());
         while (replicas.Count < replicas.Capacity && reader.Ok)

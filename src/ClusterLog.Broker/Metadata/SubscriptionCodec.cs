@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Queues.Filters;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Metadata;
@@ -28,7 +28,7 @@ internal static class SubscriptionCodec
     private const int WideSettingsFieldCount = 12;
     private const int DepthSettingsFieldCount = 13;
 
-    public static void Write(ref MessagePackWriter writer, ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
+    public static void Write(ref WireWriter writer, ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
     {
         writer.WriteArrayHeader(subscriptions.Count);
         foreach (var subscription in subscriptions.Values)
@@ -53,7 +53,7 @@ internal static class SubscriptionCodec
     }
 
     /// <summary>Reads the subscriptions of captured metadata, whose topics have been read before.</summary>
-    public static ImmutableSortedDictionary<string, SubscriptionInfo> Read(ref MessagePackReader reader, MetadataSnapshot snapshot)
+    public static ImmutableSortedDictionary<string, SubscriptionInfo> Read(ref WireReader reader, MetadataSnapshot snapshot)
     {
         var subscriptions = snapshot.Subscriptions.ToBuilder();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -92,7 +92,7 @@ internal static class SubscriptionCodec
         return subscriptions.ToImmutable();
     }
 
-    public static void WriteStarts(ref MessagePackWriter writer, ImmutableArray<long> starts)
+    public static void WriteStarts(ref WireWriter writer, ImmutableArray<long> starts)
     {
         writer.WriteArrayHeader(starts.Length);
         foreach (var start in starts)
@@ -101,7 +101,7 @@ internal static class SubscriptionCodec
         }
     }
 
-    public static ImmutableArray<long> ReadStarts(ref MessagePackReader reader)
+    public static ImmutableArray<long> ReadStarts(ref WireReader reader)
     {
         // A header that announces more elements than bytes are left has failed the reader: the count is safe to size by.
         var starts = ImmutableArray.CreateBuilder<long>(reader.ReadArrayHeader());
@@ -113,7 +113,7 @@ internal static class SubscriptionCodec
         return starts.ToImmutable();
     }
 
-    public static void Write(ref MessagePackWriter writer, SubscriptionSettings settings)
+    public static void Write(ref WireWriter writer, SubscriptionSettings settings)
     {
         var hasDepth = settings.Depth.IsSet;
         writer.WriteArrayHeader(FieldCountOf(settings.IsWide, hasDepth));
@@ -139,7 +139,7 @@ internal static class SubscriptionCodec
         }
     }
 
-    public static SubscriptionSettings ReadSettings(ref MessagePackReader reader)
+    public static SubscriptionSettings ReadSettings(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, SettingsFieldCount, "a subscription's settings");
@@ -172,7 +172,7 @@ internal static class SubscriptionCodec
         return settings;
     }
 
-    public static void Write(ref MessagePackWriter writer, SubscriptionSettingsChange change)
+    public static void Write(ref WireWriter writer, SubscriptionSettingsChange change)
     {
         writer.WriteArrayHeader(FieldCountOf(change.IsWide, change.Depth is not null));
         OptionalField.Write(ref writer, change.LeaseMs);
@@ -197,7 +197,7 @@ internal static class SubscriptionCodec
         }
     }
 
-    public static SubscriptionSettingsChange ReadChange(ref MessagePackReader reader)
+    public static SubscriptionSettingsChange ReadChange(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, SettingsFieldCount, "a change of a subscription's settings");

@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -18,7 +18,7 @@ internal static class TopicConfigCodec
     private const int FieldCountWithDeduplication = 8;
     private const int FieldCountWithWasAcked = 9;
 
-    public static void Write(ref MessagePackWriter writer, TopicConfig config)
+    public static void Write(ref WireWriter writer, TopicConfig config)
     {
         var hasDeduplication = config.WasAcked || config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
         var hasDepth = hasDeduplication || config.Depth.IsSet;
@@ -50,7 +50,7 @@ internal static class TopicConfigCodec
         }
     }
 
-    public static TopicConfig Read(ref MessagePackReader reader)
+    public static TopicConfig Read(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count < FieldCount)
@@ -90,7 +90,7 @@ internal static class TopicConfigCodec
         return config;
     }
 
-    public static void Write(ref MessagePackWriter writer, TopicConfigChange change)
+    public static void Write(ref WireWriter writer, TopicConfigChange change)
     {
         var hasDeduplication = change.DeduplicationMs is not null;
         var hasDepth = hasDeduplication || change.Depth is not null;
@@ -121,7 +121,7 @@ internal static class TopicConfigCodec
         }
     }
 
-    public static TopicConfigChange ReadChange(ref MessagePackReader reader)
+    public static TopicConfigChange ReadChange(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count < FieldCount)
@@ -162,7 +162,7 @@ internal static class TopicConfigCodec
         : hasRecordBytes ? FieldCountWithRecordBytes
         : FieldCount;
 
-    private static void SkipFrom(int field, int count, ref MessagePackReader reader)
+    private static void SkipFrom(int field, int count, ref WireReader reader)
     {
         for (; field < count && reader.Ok; field++)
         {

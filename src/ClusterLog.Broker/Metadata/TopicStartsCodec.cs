@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Metadata;
 
@@ -14,7 +14,7 @@ internal static class TopicStartsCodec
 {
     private const int FieldCount = 2;
 
-    public static void Write(ref MessagePackWriter writer, ImmutableSortedDictionary<string, ImmutableArray<long>> starts)
+    public static void Write(ref WireWriter writer, ImmutableSortedDictionary<string, ImmutableArray<long>> starts)
     {
         writer.WriteArrayHeader(starts.Count);
         foreach (var (topic, offsets) in starts)
@@ -25,7 +25,7 @@ internal static class TopicStartsCodec
         }
     }
 
-    public static ImmutableSortedDictionary<string, ImmutableArray<long>> Read(ref MessagePackReader reader)
+    public static ImmutableSortedDictionary<string, ImmutableArray<long>> Read(ref WireReader reader)
     {
         var starts = SubscriptionInfo.NoStarts.ToBuilder();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Partitions;
 
@@ -14,7 +14,7 @@ internal static partial class PartitionCommandCodec
     public static ReadOnlyMemory<byte> Encode(FreeCommand command)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FreeFieldCount);
         writer.Write(Free);
         QueueRangesCodec.Write(ref writer, command.Ranges, start: 0);
@@ -22,7 +22,7 @@ internal static partial class PartitionCommandCodec
         return output.WrittenMemory;
     }
 
-    private static FreeCommand ReadFree(ref MessagePackReader reader, int count)
+    private static FreeCommand ReadFree(ref WireReader reader, int count)
     {
         StateFields.Require(ref reader, count, FreeFieldCount, "records to be freed");
         var command = new FreeCommand(QueueRangesCodec.ReadKept(ref reader, start: 0, end: long.MaxValue));

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Partitions;
 
@@ -22,7 +22,7 @@ internal static partial class PartitionCommandCodec
         command.Batch.RecordCount,
         command.Batch.BaseOffset);
 
-    private static MessageIdClockCommand ReadMessageIdClock(ref MessagePackReader reader, int count)
+    private static MessageIdClockCommand ReadMessageIdClock(ref WireReader reader, int count)
     {
         StateFields.Require(ref reader, count, MessageIdClockFieldCount, "a clock of message ids");
         var command = new MessageIdClockCommand(ReadNumber(ref reader, "a time"), ReadNumber(ref reader, "a time"));
@@ -30,7 +30,7 @@ internal static partial class PartitionCommandCodec
         return command;
     }
 
-    private static DuplicatesCommand ReadDuplicates(ref MessagePackReader reader, int count)
+    private static DuplicatesCommand ReadDuplicates(ref WireReader reader, int count)
     {
         StateFields.Require(ref reader, count, DuplicatesFieldCount, "a batch of duplicates");
         var (producer, epoch) = (ReadNumber(ref reader, "a producer"), reader.ReadInt32());

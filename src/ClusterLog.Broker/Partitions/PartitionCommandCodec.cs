@@ -2,7 +2,7 @@ using System.Buffers;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Retention;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Partitions;
@@ -46,14 +46,14 @@ internal static partial class PartitionCommandCodec
     /// <summary>Whether these bytes say that they are a <see cref="DurabilityCommand"/>; reads no further.</summary>
     public static bool IsOfDurability(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         return reader.ReadArrayHeader() > 0 && reader.ReadInt32() == DurabilityKind;
     }
 
     /// <summary>Decodes a command; null with the reason in words where the bytes are none that this version knows.</summary>
     public static IPartitionCommand? Decode(ReadOnlyMemory<byte> bytes, out string? error)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         if (kind == QueueCommandCodec.Kind)
@@ -112,7 +112,7 @@ internal static partial class PartitionCommandCodec
     public static ReadOnlyMemory<byte> Encode(int kind, params ReadOnlySpan<long> fields)
     {
         var output = new ArrayBufferWriter<byte>(initialCapacity: 24);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(1 + fields.Length);
         writer.Write(kind);
         foreach (var field in fields)
@@ -124,7 +124,7 @@ internal static partial class PartitionCommandCodec
         return output.WrittenMemory;
     }
 
-    private static long ReadNumber(ref MessagePackReader reader, string what)
+    private static long ReadNumber(ref WireReader reader, string what)
     {
         var number = reader.ReadInt64();
         if (reader.Ok && number < 0)

@@ -1,14 +1,14 @@
 using ClusterLog.Broker.MessageIds;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Retention;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Partitions;
 
 /// <content>The fields from the queues on.</content>
 internal static partial class PartitionStateCodec
 {
-    private static void WriteWhatIsWork(ref MessagePackWriter writer, int count, in PartitionState state)
+    private static void WriteWhatIsWork(ref WireWriter writer, int count, in PartitionState state)
     {
         if (count >= FieldCountWithQueues)
         {
@@ -40,7 +40,7 @@ internal static partial class PartitionStateCodec
         }
     }
 
-    private static PartitionState ReadWhatIsWork(ref MessagePackReader reader, int count, PartitionState state, ref int known)
+    private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
     {
         if (count >= FieldCountWithQueues)
         {

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Partitions;
@@ -46,7 +46,7 @@ internal static partial class PartitionStateCodec
     public static ReadOnlyMemory<byte> Encode(in PartitionState state)
     {
         var output = new StateWriter();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         var hasRetention = state.ExpiredTo > 0 || state.AppendTimes is not null;
         var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
@@ -95,7 +95,7 @@ internal static partial class PartitionStateCodec
     /// <exception cref="InvalidDataException">The bytes are no state of a partition, or are damaged.</exception>
     public static PartitionState Decode(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(StateEnvelope.Open(bytes, StateEnvelope.Partition, Version));
+        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Partition, Version));
         var count = reader.ReadArrayHeader();
         var known = count == FieldCountWithoutHorizon ? FieldCountWithoutHorizon : FieldCount;
         StateFields.Require(ref reader, count, known, "the state of a partition");
@@ -138,7 +138,7 @@ internal static partial class PartitionStateCodec
             : throw new InvalidDataException($"The captured state of a partition cannot be read. {reader.Error}");
     }
 
-    private static void WriteProducer(ref MessagePackWriter writer, ProducerState producer)
+    private static void WriteProducer(ref WireWriter writer, ProducerState producer)
     {
         writer.WriteArrayHeader(ProducerFieldCount);
         writer.Write(producer.ProducerId);
@@ -158,7 +158,7 @@ internal static partial class PartitionStateCodec
         }
     }
 
-    private static DurabilityCommand ReadDurability(ref MessagePackReader reader, bool mayBeNone)
+    private static DurabilityCommand ReadDurability(ref WireReader reader, bool mayBeNone)
     {
         var durability = new DurabilityCommand(new LogIndex(reader.ReadUInt64()), (Durability)reader.ReadInt32());
         var isNone = mayBeNone && durability == default;
@@ -170,7 +170,7 @@ internal static partial class PartitionStateCodec
         return durability;
     }
 
-    private static long ReadDeliveriesFrom(ref MessagePackReader reader, long highWatermark)
+    private static long ReadDeliveriesFrom(ref WireReader reader, long highWatermark)
     {
         var offset = reader.ReadInt64();
         if (reader.Ok && (offset < 0 || (offset >= highWatermark && offset != long.MaxValue)))
@@ -181,7 +181,7 @@ internal static partial class PartitionStateCodec
         return offset;
     }
 
-    private static TombstoneHorizon ReadHorizon(ref MessagePackReader reader, long highWatermark)
+    private static TombstoneHorizon ReadHorizon(ref WireReader reader, long highWatermark)
     {
         var horizon = new TombstoneHorizon(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
         if (reader.Ok
@@ -197,7 +197,7 @@ internal static partial class PartitionStateCodec
         return horizon;
     }
 
-    private static void ReadProducers(ref MessagePackReader reader, in PartitionState state)
+    private static void ReadProducers(ref WireReader reader, in PartitionState state)
     {
         var producers = reader.ReadArrayHeader();
         if (producers > ProducerTable.ProducersMax)
@@ -220,7 +220,7 @@ internal static partial class PartitionStateCodec
         }
     }
 
-    private static void ReadBatches(ref MessagePackReader reader, in PartitionState state, long id, int epoch)
+    private static void ReadBatches(ref WireReader reader, in PartitionState state, long id, int epoch)
     {
         var batches = reader.ReadArrayHeader();
         if (reader.Ok && batches is < 1 or > ProducerState.BatchesRemembered)

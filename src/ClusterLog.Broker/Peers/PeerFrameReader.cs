@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Peers;
@@ -27,7 +27,7 @@ internal static class PeerFrameReader
         SpareMessages? spares = null)
     {
         group = default;
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         var count = reader.ReadArrayHeader();
         var type = (PeerFrameType)reader.ReadByte();
         var hasType = reader.Ok;
@@ -79,7 +79,7 @@ internal static class PeerFrameReader
     };
 
     /// <summary>Fields that were appended later, as far as there are any.</summary>
-    private static object? ReadAppended(ref MessagePackReader reader, object? content, int count, ref int known)
+    private static object? ReadAppended(ref WireReader reader, object? content, int count, ref int known)
     {
         switch (content)
         {
@@ -98,7 +98,7 @@ internal static class PeerFrameReader
         }
     }
 
-    private static PeerHello ReadLevels(ref MessagePackReader reader, PeerHello hello, int count, ref int known)
+    private static PeerHello ReadLevels(ref WireReader reader, PeerHello hello, int count, ref int known)
     {
         if (count < known + 4)
         {
@@ -128,7 +128,7 @@ internal static class PeerFrameReader
         return hello with { Proof = reader.ReadBinary().ToArray() };
     }
 
-    private static PeerJoin ReadJoin(ref MessagePackReader reader)
+    private static PeerJoin ReadJoin(ref WireReader reader)
     {
         var (version, cluster) = (reader.ReadInt32(), reader.ReadString());
 
@@ -148,7 +148,7 @@ internal static class PeerFrameReader
         return new PeerJoin(version, cluster, proof, broker);
     }
 
-    private static object ReadBody(ref MessagePackReader reader, PeerFrameType type) => type switch
+    private static object ReadBody(ref WireReader reader, PeerFrameType type) => type switch
     {
         PeerFrameType.Hello => new PeerHello(
             reader.ReadInt32(), reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadUInt64()),
@@ -164,7 +164,7 @@ internal static class PeerFrameReader
         _ => PeerPing.Instance,
     };
 
-    private static List<LeaderAnnouncement> ReadLeaders(ref MessagePackReader reader)
+    private static List<LeaderAnnouncement> ReadLeaders(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         var leaders = new List<LeaderAnnouncement>(Math.Min(count, 4096));

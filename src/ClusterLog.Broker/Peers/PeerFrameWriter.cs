@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Features;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 
@@ -42,7 +42,7 @@ internal sealed class PeerFrameWriter : IDisposable
     public long Write(IBufferWriter<byte> output, GroupId group, object content)
     {
         _frame.Reset();
-        var writer = new MessagePackWriter(_frame);
+        var writer = new WireWriter(_frame);
         switch (content)
         {
             case AppendRequest append:
@@ -89,7 +89,7 @@ internal sealed class PeerFrameWriter : IDisposable
         FixedBytesMax + (long)snapshot.State.Length
         + (snapshot.Configuration is { } logged ? ConfigurationCodec.Write(logged.Value).Length : 0);
 
-    private void WriteAppend(ref MessagePackWriter writer, GroupId group, AppendRequest append)
+    private void WriteAppend(ref WireWriter writer, GroupId group, AppendRequest append)
     {
         RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.AppendRequest, group, append);
         writer.Write(append.PreviousIndex.Value);
@@ -104,7 +104,7 @@ internal sealed class PeerFrameWriter : IDisposable
         }
     }
 
-    private void WriteInstallSnapshot(ref MessagePackWriter writer, GroupId group, InstallSnapshotRequest install)
+    private void WriteInstallSnapshot(ref WireWriter writer, GroupId group, InstallSnapshotRequest install)
     {
         var snapshot = install.Snapshot;
         RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.InstallSnapshot, group, install);
@@ -125,7 +125,7 @@ internal sealed class PeerFrameWriter : IDisposable
         WriteBody(ref writer, snapshot.State);
     }
 
-    private void WriteControl(ref MessagePackWriter writer, object content)
+    private void WriteControl(ref WireWriter writer, object content)
     {
         switch (content)
         {
@@ -173,7 +173,7 @@ internal sealed class PeerFrameWriter : IDisposable
         }
     }
 
-    private static void WriteLeaders(ref MessagePackWriter writer, IReadOnlyList<LeaderAnnouncement> leaders)
+    private static void WriteLeaders(ref WireWriter writer, IReadOnlyList<LeaderAnnouncement> leaders)
     {
         WriteHeader(ref writer, 2, PeerFrameType.Leaders);
         writer.WriteArrayHeader(leaders.Count);
@@ -186,7 +186,7 @@ internal sealed class PeerFrameWriter : IDisposable
         }
     }
 
-    private static void WriteHello(ref MessagePackWriter writer, PeerHello hello)
+    private static void WriteHello(ref WireWriter writer, PeerHello hello)
     {
         var hasProof = !hello.Proof.IsEmpty;
         var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums || hasProof;
@@ -222,7 +222,7 @@ internal sealed class PeerFrameWriter : IDisposable
         }
     }
 
-    private static void WriteJoin(ref MessagePackWriter writer, PeerJoin join)
+    private static void WriteJoin(ref WireWriter writer, PeerJoin join)
     {
         WriteHeader(ref writer, 12, PeerFrameType.Join);
         writer.Write(join.ProtocolVersion);
@@ -238,13 +238,13 @@ internal sealed class PeerFrameWriter : IDisposable
         writer.Write(join.Broker.Rack);
     }
 
-    private static void WriteHeader(ref MessagePackWriter writer, int count, PeerFrameType type)
+    private static void WriteHeader(ref WireWriter writer, int count, PeerFrameType type)
     {
         writer.WriteArrayHeader(count);
         writer.Write((byte)type);
     }
 
-    private void WriteBody(ref MessagePackWriter writer, ReadOnlyMemory<byte> body)
+    private void WriteBody(ref WireWriter writer, ReadOnlyMemory<byte> body)
     {
         if (body.Length <= InlinePayloadBytesMax)
         {

@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 
@@ -46,7 +46,7 @@ internal static class RaftMessageReader
     /// <param name="receiver">This broker; the message says which of its replicas it is for.</param>
     /// <param name="spares">What appends and their responses are made of; null for new ones.</param>
     public static RaftMessage Read(
-        ref MessagePackReader reader,
+        ref WireReader reader,
         PeerFrameType type,
         ReplicaId sender,
         ReplicaId receiver,
@@ -75,7 +75,7 @@ internal static class RaftMessageReader
     }
 
     private static RaftMessage ReadElection(
-        ref MessagePackReader reader, PeerFrameType type, ReplicaId from, ReplicaId to, Term term) => type switch
+        ref WireReader reader, PeerFrameType type, ReplicaId from, ReplicaId to, Term term) => type switch
         {
             PeerFrameType.PreVoteRequest => new PreVoteRequest(
                 from, to, term, ReadIndex(ref reader), ReadTerm(ref reader)),
@@ -87,7 +87,7 @@ internal static class RaftMessageReader
         };
 
     private static AppendRequest ReadAppend(
-        ref MessagePackReader reader, SpareMessages? spares, ReplicaId from, ReplicaId to, Term term)
+        ref WireReader reader, SpareMessages? spares, ReplicaId from, ReplicaId to, Term term)
     {
         var previous = ReadIndex(ref reader);
         var previousTerm = ReadTerm(ref reader);
@@ -120,7 +120,7 @@ internal static class RaftMessageReader
     }
 
     private static InstallSnapshotRequest ReadInstallSnapshot(
-        ref MessagePackReader reader, ReplicaId from, ReplicaId to, Term term)
+        ref WireReader reader, ReplicaId from, ReplicaId to, Term term)
     {
         var (index, snapshotTerm, nextOffset) = (ReadIndex(ref reader), ReadTerm(ref reader), reader.ReadInt64());
         var configuration = reader.TryReadNil() ? null : ReadConfiguration(ref reader);
@@ -140,7 +140,7 @@ internal static class RaftMessageReader
             from, to, term, new RaftSnapshot(index, snapshotTerm, nextOffset, configuration, state));
     }
 
-    private static LoggedConfiguration? ReadConfiguration(ref MessagePackReader reader)
+    private static LoggedConfiguration? ReadConfiguration(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count < ConfigurationFieldCount)
@@ -168,7 +168,7 @@ internal static class RaftMessageReader
         return new LoggedConfiguration(index, configuration);
     }
 
-    private static LogEntry ReadEntry(ref MessagePackReader reader)
+    private static LogEntry ReadEntry(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         if (count < EntryFieldCount)
@@ -202,7 +202,7 @@ internal static class RaftMessageReader
         return new LogEntry(index, term, kind, baseOffset, offsetCount, maxTimestamp, bytes);
     }
 
-    private static LogIndex ReadIndex(ref MessagePackReader reader) => new(reader.ReadUInt64());
+    private static LogIndex ReadIndex(ref WireReader reader) => new(reader.ReadUInt64());
 
-    private static Term ReadTerm(ref MessagePackReader reader) => new(reader.ReadUInt64());
+    private static Term ReadTerm(ref WireReader reader) => new(reader.ReadUInt64());
 }

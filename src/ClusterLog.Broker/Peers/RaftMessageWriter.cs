@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Peers;
@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Peers;
 internal static class RaftMessageWriter
 {
     /// <summary>Writes a message that carries no payloads.</summary>
-    public static void Write(ref MessagePackWriter writer, GroupId group, RaftMessage message)
+    public static void Write(ref WireWriter writer, GroupId group, RaftMessage message)
     {
         switch (message)
         {
@@ -49,7 +49,7 @@ internal static class RaftMessageWriter
     }
 
     /// <summary>Writes the fields with which every Raft message begins.</summary>
-    public static void WriteHeader(ref MessagePackWriter writer, PeerFrameType type, GroupId group, RaftMessage message)
+    public static void WriteHeader(ref WireWriter writer, PeerFrameType type, GroupId group, RaftMessage message)
     {
         writer.WriteArrayHeader(RaftMessageReader.FieldCount(type));
         writer.Write((byte)type);
@@ -60,7 +60,7 @@ internal static class RaftMessageWriter
     }
 
     /// <summary>Writes an entry up to its payload, which the caller writes.</summary>
-    public static void WriteEntryHeader(ref MessagePackWriter writer, LogEntry entry)
+    public static void WriteEntryHeader(ref WireWriter writer, LogEntry entry)
     {
         writer.WriteArrayHeader(7);
         writer.Write(entry.Index.Value);
@@ -71,7 +71,7 @@ internal static class RaftMessageWriter
         writer.Write(entry.MaxTimestamp);
     }
 
-    private static void WriteElection(ref MessagePackWriter writer, GroupId group, RaftMessage message)
+    private static void WriteElection(ref WireWriter writer, GroupId group, RaftMessage message)
     {
         switch (message)
         {

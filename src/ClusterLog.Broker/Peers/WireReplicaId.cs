@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Peers;
@@ -9,10 +9,10 @@ namespace ClusterLog.Broker.Peers;
 /// </summary>
 internal static class WireReplicaId
 {
-    public static void Write(ref MessagePackWriter writer, ReplicaId replica) => writer.Write(ToNumber(replica));
+    public static void Write(ref WireWriter writer, ReplicaId replica) => writer.Write(ToNumber(replica));
 
     /// <summary>Reads an identity; a broker's id above int.MaxValue fails the reader.</summary>
-    public static ReplicaId Read(ref MessagePackReader reader)
+    public static ReplicaId Read(ref WireReader reader)
     {
         var number = reader.ReadUInt64();
         if (reader.Ok && (uint)number > int.MaxValue)

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -18,7 +18,7 @@ internal static class LeaseNoteCodec
 
     /// <summary>Writes notes as one array.</summary>
     /// <param name="now">The command's time.</param>
-    public static void Write(ref MessagePackWriter writer, IReadOnlyList<LeaseNote> notes, long now)
+    public static void Write(ref WireWriter writer, IReadOnlyList<LeaseNote> notes, long now)
     {
         writer.WriteArrayHeader(notes.Count);
         foreach (var note in notes)
@@ -43,7 +43,7 @@ internal static class LeaseNoteCodec
     }
 
     /// <summary>Reads them. The reader fails, with the reason, where they are none.</summary>
-    public static IReadOnlyList<LeaseNote> Read(ref MessagePackReader reader, long now)
+    public static IReadOnlyList<LeaseNote> Read(ref WireReader reader, long now)
     {
         var notes = new List<LeaseNote>(capacity: 1);
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -59,7 +59,7 @@ internal static class LeaseNoteCodec
         return notes;
     }
 
-    private static List<QueueLease> ReadLeases(ref MessagePackReader reader, ulong token)
+    private static List<QueueLease> ReadLeases(ref WireReader reader, ulong token)
     {
         var leases = new List<QueueLease>(capacity: 1);
         var end = 0L;

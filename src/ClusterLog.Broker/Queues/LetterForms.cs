@@ -1,6 +1,6 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Queues;
 
@@ -26,7 +26,7 @@ internal static class LetterForms
         {
             if (record.Offset == offset)
             {
-                return record.Headers.Length + AddedHeadersMax > MessagePackLimits.Default.CollectionCountMax
+                return record.Headers.Length + AddedHeadersMax > WireLimits.Default.CollectionCountMax
                     ? [whole, reference]
                     : [(record, CompressionType.None), (record, CompressionType.Gzip), whole, reference];
             }

@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -24,7 +24,7 @@ internal static class LetterQuestion
     public static ReadOnlyMemory<byte> EncodeRequest(GroupId group, ReadOnlyMemory<byte> batch)
     {
         var output = new ArrayBufferWriter<byte>(batch.Length + 32);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(RequestFieldCount);
         writer.Write(Kind);
         writer.Write(group.Value);
@@ -36,7 +36,7 @@ internal static class LetterQuestion
     /// <summary>The partition's group and the letter, in memory of its own; null where they cannot be read.</summary>
     public static (GroupId Group, Memory<byte> Batch)? DecodeRequest(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         var group = new GroupId(reader.ReadUInt64());
@@ -47,7 +47,7 @@ internal static class LetterQuestion
     public static ReadOnlyMemory<byte> EncodeResponse(ErrorCode error, string message)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(ResponseFieldCount);
         writer.Write((short)error);
         writer.Write(message);
@@ -58,7 +58,7 @@ internal static class LetterQuestion
     /// <summary>What became of the letter; Internal where that cannot be read.</summary>
     public static (ErrorCode Error, string Message) DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var (error, message) = ((ErrorCode)reader.ReadInt16(), reader.ReadString());
         return reader.Ok && count >= ResponseFieldCount

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Queues;
 
@@ -19,7 +19,7 @@ internal static class OffsetSetCodec
     private const int ChunkBytes = OffsetChunk.Words * sizeof(ulong);
 
     /// <summary>Writes a set as one MessagePack value.</summary>
-    public static void Write(ref MessagePackWriter writer, OffsetSet set)
+    public static void Write(ref WireWriter writer, OffsetSet set)
     {
         var bytes = new byte[ChunkBytes];
         writer.WriteArrayHeader(set.Chunks.Count);
@@ -42,7 +42,7 @@ internal static class OffsetSetCodec
     /// <param name="set">Gets the offsets; empty before.</param>
     /// <param name="first">The lowest offset that may be in it.</param>
     /// <param name="end">One past the highest.</param>
-    public static void Read(ref MessagePackReader reader, OffsetSet set, long first, long end)
+    public static void Read(ref WireReader reader, OffsetSet set, long first, long end)
     {
         var least = first / OffsetChunk.Size;
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -9,7 +9,7 @@ internal static partial class QueueCommandCodec
 {
     private const int SettleFieldCountMin = 6;
 
-    private static void WriteSettle(ref MessagePackWriter writer, SettleChange settle)
+    private static void WriteSettle(ref WireWriter writer, SettleChange settle)
     {
         var optional = settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
         WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
@@ -38,7 +38,7 @@ internal static partial class QueueCommandCodec
         }
     }
 
-    private static SettleChange ReadSettle(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
+    private static SettleChange ReadSettle(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
         known = Math.Min(count, SettleFieldCountMin + 4);
         var change = new SettleChange(

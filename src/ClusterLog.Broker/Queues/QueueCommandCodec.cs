@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -53,7 +53,7 @@ internal static partial class QueueCommandCodec
     public static ReadOnlyMemory<byte> Encode(QueueCommand command)
     {
         var output = new ArrayBufferWriter<byte>(UsualBytes);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(command.Notes.Count > 0 ? FieldCount + 1 : FieldCount);
         writer.Write(Kind);
         writer.Write(command.Now);
@@ -76,7 +76,7 @@ internal static partial class QueueCommandCodec
     /// <param name="reader">Fails, with the reason, where that is no such command.</param>
     /// <param name="count">How many fields the command has, its kind included.</param>
     /// <returns>Null where the reader has failed.</returns>
-    public static QueueCommand? Read(ref MessagePackReader reader, int count)
+    public static QueueCommand? Read(ref WireReader reader, int count)
     {
         StateFields.Require(ref reader, count, FieldCount, "a command about queues");
         var now = ReadNumber(ref reader);
@@ -95,7 +95,7 @@ internal static partial class QueueCommandCodec
         return reader.Ok ? new QueueCommand(now, changes) { Notes = notes } : null;
     }
 
-    private static void Write(ref MessagePackWriter writer, QueueChange change)
+    private static void Write(ref WireWriter writer, QueueChange change)
     {
         switch (change)
         {
@@ -133,14 +133,14 @@ internal static partial class QueueCommandCodec
         }
     }
 
-    private static void WriteHeader(ref MessagePackWriter writer, int kind, QueueChange change, int fieldCount)
+    private static void WriteHeader(ref WireWriter writer, int kind, QueueChange change, int fieldCount)
     {
         writer.WriteArrayHeader(fieldCount);
         writer.Write(kind);
         writer.Write(change.Subscription.Value);
     }
 
-    private static void WriteLease(ref MessagePackWriter writer, LeaseChange lease)
+    private static void WriteLease(ref WireWriter writer, LeaseChange lease)
     {
         var optional = lease.Limits.Isolation != IsolationMode.Off ? 5
             : lease.Limits.LeasedMax < int.MaxValue ? 4
@@ -173,7 +173,7 @@ internal static partial class QueueCommandCodec
         }
     }
 
-    private static void WriteCopied(ref MessagePackWriter writer, CopiedChange copied)
+    private static void WriteCopied(ref WireWriter writer, CopiedChange copied)
     {
         var optional = copied.Offset >= 0 ? 2 : copied.IsParked ? 1 : 0;
         WriteHeader(ref writer, Copied, copied, CopiedFieldCountMin + optional);
@@ -189,7 +189,7 @@ internal static partial class QueueCommandCodec
         }
     }
 
-    private static void WriteSort(ref MessagePackWriter writer, SortChange sort)
+    private static void WriteSort(ref WireWriter writer, SortChange sort)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(sort.Kept.Count, SortChange.RangesMax);
         WriteHeader(ref writer, Sort, sort, SortFieldCount);
@@ -198,7 +198,7 @@ internal static partial class QueueCommandCodec
         QueueRangesCodec.Write(ref writer, sort.Kept, sort.First);
     }
 
-    private static QueueChange? ReadChange(ref MessagePackReader reader)
+    private static QueueChange? ReadChange(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
@@ -236,7 +236,7 @@ internal static partial class QueueCommandCodec
         return reader.Ok ? change : null;
     }
 
-    private static LeaseChange ReadLease(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
+    private static LeaseChange ReadLease(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
         known = Math.Min(count, LeaseFieldCountMin + 5);
         var lease = new LeaseChange(subscription, ReadInt(ref reader, 1), ReadNumber(ref reader), ReadInt(ref reader), new(ReadInt(ref reader)));
@@ -257,7 +257,7 @@ internal static partial class QueueCommandCodec
         return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax, Isolation = isolation } };
     }
 
-    private static CopiedChange ReadCopied(ref MessagePackReader reader, LogIndex subscription, int count, out int known)
+    private static CopiedChange ReadCopied(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
         known = Math.Min(count, CopiedFieldCountMin + 2);
         return new CopiedChange(
@@ -267,13 +267,13 @@ internal static partial class QueueCommandCodec
             known > CopiedFieldCountMin + 1 ? ReadNumber(ref reader) : -1);
     }
 
-    private static SortChange ReadSort(ref MessagePackReader reader, LogIndex subscription)
+    private static SortChange ReadSort(ref WireReader reader, LogIndex subscription)
     {
         var (first, end) = (ReadNumber(ref reader), ReadNumber(ref reader));
         return new SortChange(subscription, first, end, QueueRangesCodec.ReadKept(ref reader, first, end));
     }
 
-    private static int ReadInt(ref MessagePackReader reader, int least = 0)
+    private static int ReadInt(ref WireReader reader, int least = 0)
     {
         var number = reader.ReadInt32();
         if (reader.Ok && number < least)
@@ -284,7 +284,7 @@ internal static partial class QueueCommandCodec
         return number;
     }
 
-    private static long ReadNumber(ref MessagePackReader reader)
+    private static long ReadNumber(ref WireReader reader)
     {
         var number = reader.ReadInt64();
         if (reader.Ok && number < 0)

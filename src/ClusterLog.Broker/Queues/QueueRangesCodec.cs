@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Queues;
 
@@ -15,7 +15,7 @@ internal static class QueueRangesCodec
 {
     /// <summary>Writes ranges.</summary>
     /// <param name="start">What the first gap is counted from.</param>
-    public static void Write(ref MessagePackWriter writer, IReadOnlyList<(long First, long End)> kept, long start)
+    public static void Write(ref WireWriter writer, IReadOnlyList<(long First, long End)> kept, long start)
     {
         writer.WriteArrayHeader(2 * kept.Count);
         foreach (var (first, end) in kept)
@@ -27,7 +27,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Reads ranges within another one. The reader fails, with the reason, where they are none.</summary>
-    public static IReadOnlyList<(long First, long End)> ReadKept(ref MessagePackReader reader, long start, long end)
+    public static IReadOnlyList<(long First, long End)> ReadKept(ref WireReader reader, long start, long end)
     {
         var kept = new List<(long First, long End)>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 2)
@@ -46,7 +46,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Writes picks; nil for a lease that takes new records.</summary>
-    public static void Write(ref MessagePackWriter writer, IReadOnlyList<QueuePick>? picks)
+    public static void Write(ref WireWriter writer, IReadOnlyList<QueuePick>? picks)
     {
         if (picks is null)
         {
@@ -66,7 +66,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Reads picks. The reader fails, with the reason, where they are none.</summary>
-    public static List<QueuePick> ReadPicks(ref MessagePackReader reader)
+    public static List<QueuePick> ReadPicks(ref WireReader reader)
     {
         var picks = new List<QueuePick>();
         var start = 0L;
@@ -86,7 +86,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Writes the priorities of picks.</summary>
-    public static void WritePriorities(ref MessagePackWriter writer, IReadOnlyList<QueuePick> picks)
+    public static void WritePriorities(ref WireWriter writer, IReadOnlyList<QueuePick> picks)
     {
         writer.WriteArrayHeader(picks.Count);
         foreach (var pick in picks)
@@ -96,7 +96,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Gives picks their priorities. The reader fails, with the reason, where there is not one for each.</summary>
-    public static void ReadPriorities(ref MessagePackReader reader, List<QueuePick> picks)
+    public static void ReadPriorities(ref WireReader reader, List<QueuePick> picks)
     {
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count != picks.Count)
@@ -111,7 +111,7 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Reads one priority. The reader fails, with the reason, where it is none.</summary>
-    public static byte ReadPriority(ref MessagePackReader reader)
+    public static byte ReadPriority(ref WireReader reader)
     {
         var priority = reader.ReadByte();
         if (reader.Ok && priority > DeliveryAttributes.PriorityMax)

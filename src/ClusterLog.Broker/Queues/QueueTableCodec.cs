@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Queues;
@@ -21,7 +21,7 @@ internal static class QueueTableCodec
     private const int RunFieldCount = 8;
 
     /// <summary>Writes a table as one MessagePack value.</summary>
-    public static void Write(ref MessagePackWriter writer, QueueTable table)
+    public static void Write(ref WireWriter writer, QueueTable table)
     {
         writer.WriteArrayHeader(table.Count);
         foreach (var queue in table.Queues)
@@ -48,7 +48,7 @@ internal static class QueueTableCodec
     /// <summary>Reads a table. The reader fails, with the reason, where that breaks a rule of queues.</summary>
     /// <param name="reader">Stands before the table.</param>
     /// <param name="startOffset">The partition's: nothing is outstanding below it.</param>
-    public static QueueTable Read(ref MessagePackReader reader, long startOffset)
+    public static QueueTable Read(ref WireReader reader, long startOffset)
     {
         var table = new QueueTable();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -83,7 +83,7 @@ internal static class QueueTableCodec
         return table;
     }
 
-    private static void Write(ref MessagePackWriter writer, QueueRun run, long before)
+    private static void Write(ref WireWriter writer, QueueRun run, long before)
     {
         var optional = run.IsIsolated ? 6 : run.Expiries > 0 ? 5
             : run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
@@ -127,7 +127,7 @@ internal static class QueueTableCodec
         }
     }
 
-    private static void ReadRuns(ref MessagePackReader reader, PartitionQueue queue, long startOffset)
+    private static void ReadRuns(ref WireReader reader, PartitionQueue queue, long startOffset)
     {
         var end = 0L;
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -157,7 +157,7 @@ internal static class QueueTableCodec
         }
     }
 
-    private static void ReadAside(ref MessagePackReader reader, PartitionQueue queue, long startOffset)
+    private static void ReadAside(ref WireReader reader, PartitionQueue queue, long startOffset)
     {
         OffsetSetCodec.Read(ref reader, queue.Aside, startOffset, queue.Next);
         if (reader.Ok && queue.Runs.InOrder.FirstOrDefault(run => queue.Aside.CountIn(run.First, run.End) > 0) is { } run)
@@ -166,7 +166,7 @@ internal static class QueueTableCodec
         }
     }
 
-    private static QueueRun ReadRest(ref MessagePackReader reader, int fields, QueueRun run)
+    private static QueueRun ReadRest(ref WireReader reader, int fields, QueueRun run)
     {
         run = run with
         {

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Repair;
 
@@ -36,7 +36,7 @@ internal static class FoundingQuestion
     private static ReadOnlyMemory<byte> Encode(int first, long directoryId)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(first);
         writer.Write(directoryId);
@@ -46,7 +46,7 @@ internal static class FoundingQuestion
 
     private static (int First, long DirectoryId)? Decode(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var (first, directoryId) = (reader.ReadInt32(), reader.ReadInt64());
         return reader.Ok && count >= FieldCount ? (first, directoryId) : null;

@@ -6,7 +6,7 @@ using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
 using ClusterLog.Broker.Telemetry.GroupLags;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Repair;
@@ -32,7 +32,7 @@ internal sealed class PeerQuestions(
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
-        var reader = new MessagePackReader(request);
+        var reader = new WireReader(request);
         reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         return kind switch

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Retention;
@@ -20,7 +20,7 @@ internal sealed class DelayedRanges
             return false;
         }
 
-        var reader = new MessagePackReader(batch[(header.DeliveriesAt + DeliveryBlock.LengthBytes)..]);
+        var reader = new WireReader(batch[(header.DeliveriesAt + DeliveryBlock.LengthBytes)..]);
         reader.ReadArrayHeader();
         reader.Skip();
         return !reader.TryReadNil();

@@ -2,7 +2,7 @@ using System.Buffers;
 using ClusterLog.Broker.Partitions;
 using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Shards;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Retention;
@@ -30,7 +30,7 @@ internal static class RetentionCodec
     public static ReadOnlyMemory<byte> Encode(ExpireCommand command)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(ExpireFieldCount);
         writer.Write(ExpireKind);
         writer.Write(command.Subscription.Value);
@@ -41,7 +41,7 @@ internal static class RetentionCodec
     }
 
     /// <summary>Reads the fields after the kind.</summary>
-    public static IPartitionCommand ReadCommand(ref MessagePackReader reader, int kind, int count)
+    public static IPartitionCommand ReadCommand(ref WireReader reader, int kind, int count)
     {
         var known = kind == AppendTimeKind ? AppendTimeFieldCount : ExpireFieldCount;
         StateFields.Require(ref reader, count, known, "a retention command");
@@ -53,7 +53,7 @@ internal static class RetentionCodec
         return command;
     }
 
-    public static void WriteState(ref MessagePackWriter writer, in PartitionState state)
+    public static void WriteState(ref WireWriter writer, in PartitionState state)
     {
         writer.WriteArrayHeader(StateFieldCount);
         writer.Write(state.ExpiredTo);
@@ -75,7 +75,7 @@ internal static class RetentionCodec
         }
     }
 
-    public static PartitionState ReadState(ref MessagePackReader reader, in PartitionState state)
+    public static PartitionState ReadState(ref WireReader reader, in PartitionState state)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, StateFieldCount, "the retention state");
@@ -98,7 +98,7 @@ internal static class RetentionCodec
         return state with { ExpiredTo = expiredTo, AppendTimes = times };
     }
 
-    private static long ReadNumber(ref MessagePackReader reader, long min = 0, long max = long.MaxValue)
+    private static long ReadNumber(ref WireReader reader, long min = 0, long max = long.MaxValue)
     {
         var number = reader.ReadInt64();
         if (reader.Ok && (number < min || number > max))

@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Shards;
 
@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.Shards;
 internal static class StateFields
 {
     /// <summary>Fails the reader when an array has fewer fields than this version knows.</summary>
-    public static void Require(ref MessagePackReader reader, int count, int known, string what)
+    public static void Require(ref WireReader reader, int count, int known, string what)
     {
         if (reader.Ok && count < known)
         {
@@ -15,7 +15,7 @@ internal static class StateFields
     }
 
     /// <summary>Passes over the fields beyond those that this version knows.</summary>
-    public static void SkipRest(ref MessagePackReader reader, int count, int known)
+    public static void SkipRest(ref WireReader reader, int count, int known)
     {
         for (var field = known; field < count && reader.Ok; field++)
         {

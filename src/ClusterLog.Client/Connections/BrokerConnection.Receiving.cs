@@ -1,7 +1,7 @@
 using ClusterLog.Client.Telemetry;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Connections;
 
@@ -33,7 +33,7 @@ internal sealed partial class BrokerConnection
 
     private void Dispatch(ReadOnlyMemory<byte> frame, bool isLent, Handoff handoff)
     {
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         if (!ResponseFrame.TryReadHeader(ref reader, out var header))
         {
             throw new ClusterLogException(
@@ -64,7 +64,7 @@ internal sealed partial class BrokerConnection
 
         if (isLent && request.KeepsFrame)
         {
-            reader = new MessagePackReader(frame.ToArray());
+            reader = new WireReader(frame.ToArray());
             _ = ResponseFrame.TryReadHeader(ref reader, out _);
         }
 

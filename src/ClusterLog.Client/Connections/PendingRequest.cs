@@ -1,8 +1,8 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Connections;
 
@@ -37,14 +37,14 @@ internal abstract class PendingRequest
     /// Takes the answer, whose body follows in the reader. False if the body is malformed: the request has failed
     /// then, and the connection is of no more use. A loop that waits for it may be woken by the <paramref name="handoff"/>.
     /// </summary>
-    public abstract bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff);
+    public abstract bool Complete(ref WireReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff);
 
     /// <summary>There will be no answer.</summary>
     public abstract void Fail(ClusterLogException error);
 
     /// <summary>Reads an answer, or the error that it is. False where it is malformed, as <see cref="Complete"/> has it.</summary>
     protected bool Read<TResponse>(
-        ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, out TResponse response, out ClusterLogException? error)
+        ref WireReader reader, in ResponseHeader header, BrokerAddress broker, out TResponse response, out ClusterLogException? error)
         where TResponse : IWireFields<TResponse>
     {
         if (header.Error != ErrorCode.None)
@@ -59,7 +59,7 @@ internal abstract class PendingRequest
 
     /// <summary>Puts a broker's error answer in words.</summary>
     private static ClusterLogException ToException(
-        ApiKey api, ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker)
+        ApiKey api, ref WireReader reader, in ResponseHeader header, BrokerAddress broker)
     {
         // The broker's own words name what it is about; those of the code only stand in for them.
         var detail = ResponseFrame.TryReadBody<ErrorBody>(ref reader, header, out var body) && body.Message.Length > 0
@@ -104,7 +104,7 @@ internal sealed class PendingRequest<TRequest, TResponse> : PendingRequest
     public override void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId) =>
         RequestFrame.Write(output, scratch, correlationId, _request, Trace);
 
-    public override bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
+    public override bool Complete(ref WireReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
     {
         var isReadable = Read<TResponse>(ref reader, header, broker, out var response, out var error);
         _ = error is null ? _completion.TrySetResult(response) : _completion.TrySetException(error);

@@ -1,9 +1,9 @@
 using System.Buffers;
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Consuming;
 
@@ -52,7 +52,7 @@ internal sealed class Question<TRequest, TResponse>(TRequest request) : Question
     public override void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId) =>
         RequestFrame.Write(output, scratch, correlationId, request, Trace);
 
-    public override bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
+    public override bool Complete(ref WireReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
     {
         var isReadable = Read<TResponse>(ref reader, header, broker, out var response, out var error);
         (Response, Error) = (response, error);

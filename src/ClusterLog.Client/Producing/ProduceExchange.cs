@@ -1,8 +1,8 @@
 using System.Buffers;
 using ClusterLog.Client.Connections;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Producing;
 
@@ -30,7 +30,7 @@ internal sealed class ProduceExchange(PartitionSender sender, ProducerBatch batc
     public override void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId) =>
         RequestFrame.Write(output, scratch, correlationId, Request, Trace);
 
-    public override bool Complete(ref MessagePackReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
+    public override bool Complete(ref WireReader reader, in ResponseHeader header, BrokerAddress broker, Handoff handoff)
     {
         Request = default;
         var isReadable = Read<ProduceResponse>(ref reader, header, broker, out var response, out var error);

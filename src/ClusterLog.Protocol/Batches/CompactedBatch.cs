@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -193,7 +193,7 @@ internal static class CompactedBatch
         target[0] = FiveFields;
         fields.CopyTo(target[1..]);
         output.Advance(1 + fields.Length);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.Write(delta);
         writer.Flush();
     }

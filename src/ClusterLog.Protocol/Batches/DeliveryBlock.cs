@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
+using MessagePack;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -50,7 +51,7 @@ internal sealed class DeliveryBlock
         (_priorities, _notBefore, _routingKeys) = (priorities, notBefore, routingKeys);
     }
 
-    private delegate T ValueReader<T>(ref MessagePackReader reader);
+    private delegate T ValueReader<T>(ref WireReader reader);
 
     /// <summary>Whether the batch has no block, so that no record says anything.</summary>
     public bool IsEmpty => this == Empty;
@@ -116,7 +117,7 @@ internal sealed class DeliveryBlock
         using var memory = new RecordMemory();
         var bytes = memory.Take((int)blockBytes);
         rest.Slice(LengthBytes, bytes.Length).CopyTo(bytes.Span);
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var read = Read(ref reader, header.RecordCount);
         if (reader.Ok && !reader.End)
         {
@@ -143,7 +144,7 @@ internal sealed class DeliveryBlock
             ? (int)Math.Min(LengthBytes + (long)blockBytes, rest.Length)
             : rest.Length;
 
-    private static DeliveryBlock Read(ref MessagePackReader reader, int recordCount)
+    private static DeliveryBlock Read(ref WireReader reader, int recordCount)
     {
         var appended = WireArray.ReadHeader(ref reader, ColumnCount);
         var block = new DeliveryBlock(
@@ -160,7 +161,7 @@ internal sealed class DeliveryBlock
         return block;
     }
 
-    private static T[] ReadColumn<T>(ref MessagePackReader reader, int recordCount, ValueReader<T> readValue)
+    private static T[] ReadColumn<T>(ref WireReader reader, int recordCount, ValueReader<T> readValue)
     {
         if (reader.TryReadNil())
         {
@@ -189,7 +190,7 @@ internal sealed class DeliveryBlock
         return values;
     }
 
-    private static byte ReadPriority(ref MessagePackReader reader)
+    private static byte ReadPriority(ref WireReader reader)
     {
         var priority = reader.ReadByte();
         if (priority > DeliveryAttributes.PriorityMax)
@@ -200,7 +201,7 @@ internal sealed class DeliveryBlock
         return priority;
     }
 
-    private static long ReadNotBefore(ref MessagePackReader reader)
+    private static long ReadNotBefore(ref WireReader reader)
     {
         var notBefore = reader.ReadInt64();
         if (notBefore is < 0 or > DeliveryAttributes.NotBeforeMax)
@@ -211,13 +212,13 @@ internal sealed class DeliveryBlock
         return notBefore;
     }
 
-    private static string ReadRoutingKey(ref MessagePackReader reader) =>
+    private static string ReadRoutingKey(ref WireReader reader) =>
         ReadText(ref reader, "a routing key", DeliveryAttributes.RoutingKeyBytesMax);
 
-    private static string ReadMessageId(ref MessagePackReader reader) =>
+    private static string ReadMessageId(ref WireReader reader) =>
         ReadText(ref reader, "a message id", DeliveryAttributes.MessageIdBytesMax);
 
-    private static string ReadText(ref MessagePackReader reader, string what, int bytesMax)
+    private static string ReadText(ref WireReader reader, string what, int bytesMax)
     {
         var text = reader.ReadString();
         if (Encoding.UTF8.GetByteCount(text) is var bytes && bytes > bytesMax)
@@ -228,7 +229,7 @@ internal sealed class DeliveryBlock
         return text;
     }
 
-    private static int ReadProducedCount(ref MessagePackReader reader, int recordCount)
+    private static int ReadProducedCount(ref WireReader reader, int recordCount)
     {
         var produced = reader.ReadInt32();
         if (reader.Ok && produced != 0 && produced <= recordCount)
@@ -240,10 +241,10 @@ internal sealed class DeliveryBlock
     }
 
     /// <summary>Earlier versions store whatever stands here: what is no such column counts as none, and not as damage.</summary>
-    private static ulong[] ReadKeyHashes(ref MessagePackReader reader, int recordCount)
+    private static ulong[] ReadKeyHashes(ref WireReader reader, int recordCount)
     {
         var attempt = reader;
-        var hashes = ReadColumn(ref attempt, recordCount, static (ref MessagePackReader column) => column.ReadUInt64());
+        var hashes = ReadColumn(ref attempt, recordCount, static (ref WireReader column) => column.ReadUInt64());
         reader.Skip();
         return attempt.Ok ? hashes : [];
     }

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -16,7 +16,7 @@ internal sealed class DeliveryBlockBuilder
 
     private readonly List<DeliveryAttributes> _records = [];
 
-    private delegate void ValueWriter<T>(ref MessagePackWriter writer, T value);
+    private delegate void ValueWriter<T>(ref WireWriter writer, T value);
 
     /// <summary>Whether no record says anything: then there is no block.</summary>
     public bool IsEmpty => _records.Count == 0;
@@ -67,7 +67,7 @@ internal sealed class DeliveryBlockBuilder
     {
         Fill(recordCount);
         var output = new ArrayBufferWriter<byte>(BytesMaxOf(recordCount) + AttributeBytesMax);
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         var hasKeyHashes = _records.Exists(static record => record.KeyHash != 0);
         writer.WriteArrayHeader(
             hasKeyHashes ? DeliveryBlock.FieldCountWithKeyHashes
@@ -117,7 +117,7 @@ internal sealed class DeliveryBlockBuilder
     }
 
     private void WriteColumn<T>(
-        ref MessagePackWriter writer, Func<DeliveryAttributes, T> valueOf, T none, ValueWriter<T> writeValue)
+        ref WireWriter writer, Func<DeliveryAttributes, T> valueOf, T none, ValueWriter<T> writeValue)
         where T : IEquatable<T>
     {
         var first = _records.Count > 0 ? valueOf(_records[0]) : none;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using ClusterLog.MessagePack;
+using MessagePack;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -12,7 +12,7 @@ namespace ClusterLog.Protocol.Batches;
 /// <param name="Value">Where its value is.</param>
 internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Field Key, PlainRecord.Field Value)
 {
-    private const byte FourFields = MessagePackCode.FixArray | 4;
+    private const byte FourFields = MessagePackCode.MinFixArray | 4;
 
     /// <summary>Its bytes, of which the last says that there are no headers.</summary>
     public int Size => Value.End + 1;
@@ -22,7 +22,7 @@ internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Fiel
     {
         var (timestampDelta, keyAt) = records switch
         {
-            [FourFields, <= MessagePackCode.PositiveFixIntMax and var delta, ..] => (delta, 2),
+            [FourFields, <= MessagePackCode.MaxFixInt and var delta, ..] => (delta, 2),
             [FourFields, MessagePackCode.UInt8, var delta, ..] => (delta, 3),
             [FourFields, MessagePackCode.UInt16, _, _, ..] => (BinaryPrimitives.ReadUInt16BigEndian(records[2..]), 4),
             _ => (0, records.Length),
@@ -36,8 +36,8 @@ internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Fiel
     private static Field FieldAt(ReadOnlySpan<byte> records, int at) => records[Math.Min(at, records.Length)..] switch
     {
         [MessagePackCode.Nil, ..] => new(Start: -1, at + 1),
-        [MessagePackCode.Binary8, var length, ..] => new(at + 2, at + 2 + length),
-        [MessagePackCode.Binary16, _, _, ..] => new(at + 3, at + 3 + BinaryPrimitives.ReadUInt16BigEndian(records[(at + 1)..])),
+        [MessagePackCode.Bin8, var length, ..] => new(at + 2, at + 2 + length),
+        [MessagePackCode.Bin16, _, _, ..] => new(at + 3, at + 3 + BinaryPrimitives.ReadUInt16BigEndian(records[(at + 1)..])),
         _ => new(Start: -1, records.Length),
     };
 

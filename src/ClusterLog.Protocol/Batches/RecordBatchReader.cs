@@ -1,6 +1,6 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Compression;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -24,14 +24,17 @@ internal ref struct RecordBatchReader
     private const int FieldCount = 4;
 
     private readonly DeliveryBlock _deliveries;
-    private MessagePackReader _reader;
+    private WireReader _reader;
+
+    // Offset of the next record. Plain records advance only this; _reader catches up when it is needed.
+    private int _position;
     private int _read;
     private int _lastDelta = -1;
 
     private RecordBatchReader(ReadOnlyMemory<byte> records, DeliveryBlock deliveries, scoped in RecordBatchHeader header)
     {
         (Records, _deliveries) = (records, deliveries);
-        _reader = new MessagePackReader(records);
+        _reader = new WireReader(records);
         Header = header;
     }
 
@@ -104,9 +107,9 @@ internal ref struct RecordBatchReader
 
         if (_read == Header.RecordCount)
         {
-            if (!_reader.End)
+            if (_position < Records.Length)
             {
-                Error = $"Batch at offset {Header.BaseOffset}: {_reader.Remaining} bytes after its {_read} records.";
+                Error = $"Batch at offset {Header.BaseOffset}: {Records.Length - _position} bytes after its {_read} records.";
             }
 
             return false;
@@ -157,18 +160,18 @@ internal ref struct RecordBatchReader
 
     private bool TryPassPlain(out PlainRecord plain)
     {
-        if (!PlainRecord.TryRead(Records.Span[(int)_reader.Consumed..], out plain) || Header.Attributes.IsCompacted)
+        if (!PlainRecord.TryRead(Records.Span[_position..], out plain) || Header.Attributes.IsCompacted)
         {
             return false;
         }
 
-        _reader.Advance(plain.Size);
+        _position += plain.Size;
         return true;
     }
 
     private BatchRecord ToRecord(in PlainRecord plain)
     {
-        (Encoded, UnknownFields) = (Records.Slice((int)_reader.Consumed - plain.Size, plain.Size), 0);
+        (Encoded, UnknownFields) = (Records.Slice(_position - plain.Size, plain.Size), 0);
         var timestamp = unchecked(Header.BaseTimestamp + plain.TimestampDelta);
         return new BatchRecord(Header.BaseOffset + _read, timestamp, plain.Key.Of(Encoded), plain.Value.Of(Encoded), []);
     }
@@ -176,7 +179,12 @@ internal ref struct RecordBatchReader
     private BatchRecord ReadRecord()
     {
         var isCompacted = Header.Attributes.IsCompacted;
-        var start = (int)_reader.Consumed;
+        var start = _position;
+        if (_reader.Consumed < start)
+        {
+            _reader.Advance(start - _reader.Consumed);
+        }
+
         UnknownFields = WireArray.ReadHeader(ref _reader, isCompacted ? FieldCount + 1 : FieldCount);
         var timestamp = unchecked(Header.BaseTimestamp + _reader.ReadInt64());
         var key = ReadBytesOrNil();
@@ -184,7 +192,8 @@ internal ref struct RecordBatchReader
         var headers = ReadHeaders();
         var delta = isCompacted ? ReadOffsetDelta() : _read;
         WireArray.SkipFields(ref _reader, UnknownFields);
-        Encoded = _reader.Ok ? Records[start..(int)_reader.Consumed] : default;
+        _position = (int)_reader.Consumed;
+        Encoded = _reader.Ok ? Records[start.._position] : default;
         _lastDelta = delta;
         return new BatchRecord(Header.BaseOffset + delta, timestamp, key, value, headers);
     }
@@ -207,7 +216,7 @@ internal ref struct RecordBatchReader
             return null;
         }
 
-        var length = _reader.SkipBinary();
+        var length = (int)_reader.ReadBinary().Length;
         return Records.Slice((int)_reader.Consumed - length, length);
     }
 

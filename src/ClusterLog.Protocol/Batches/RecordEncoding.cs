@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Batches;
 
@@ -36,7 +36,7 @@ internal static class RecordEncoding
         ReadOnlyMemory<byte>? value,
         ReadOnlySpan<RecordHeader> headers)
     {
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(4);
         writer.Write(timestampDelta);
         WriteBytesOrNil(ref writer, key);
@@ -45,7 +45,7 @@ internal static class RecordEncoding
         writer.Flush();
     }
 
-    private static void WriteBytesOrNil(ref MessagePackWriter writer, ReadOnlyMemory<byte>? bytes)
+    private static void WriteBytesOrNil(ref WireWriter writer, ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is { } value)
         {
@@ -57,7 +57,7 @@ internal static class RecordEncoding
         }
     }
 
-    private static void WriteHeaders(ref MessagePackWriter writer, ReadOnlySpan<RecordHeader> headers)
+    private static void WriteHeaders(ref WireWriter writer, ReadOnlySpan<RecordHeader> headers)
     {
         if (headers.IsEmpty)
         {

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;
 
@@ -23,10 +23,10 @@ internal sealed record ErrorBody(string Message, int RetryAfterMs) : IWireFields
     public int AppendedFieldCount => Leader is null ? 0 : 1;
 
     /// <inheritdoc/>
-    public static ErrorBody Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32());
+    public static ErrorBody Read(ref WireReader reader) => new(reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static ErrorBody ReadAppended(ErrorBody fields, ref MessagePackReader reader, ref int left)
+    public static ErrorBody ReadAppended(ErrorBody fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -38,7 +38,7 @@ internal sealed record ErrorBody(string Message, int RetryAfterMs) : IWireFields
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Message);
         writer.Write(RetryAfterMs);

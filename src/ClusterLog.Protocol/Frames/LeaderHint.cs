@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;
 
@@ -18,11 +18,11 @@ internal sealed record LeaderHint(int BrokerId, ulong Term, string Host, int Por
     public static int FieldCount => 4;
 
     /// <inheritdoc/>
-    public static LeaderHint Read(ref MessagePackReader reader) =>
+    public static LeaderHint Read(ref WireReader reader) =>
         new(reader.ReadInt32(), reader.ReadUInt64(), reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(Term);

@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;
 
@@ -25,7 +25,7 @@ internal static class RequestFrame
         where TRequest : IRequest<TRequest>
     {
         scratch.Reset();
-        var writer = new MessagePackWriter(scratch);
+        var writer = new WireWriter(scratch);
         var fields = RequestHeader.FieldCount + TRequest.FieldCount + request.AppendedFieldCount;
         if (trace is null)
         {
@@ -56,7 +56,7 @@ internal static class RequestFrame
     /// Reads the header off a frame, of a traced request the inner one's; the body follows in the reader. False if the frame is no
     /// array of three fields of the header's kinds: then not even the correlation id is known.
     /// </summary>
-    public static bool TryReadHeader(ref MessagePackReader reader, out RequestHeader header)
+    public static bool TryReadHeader(ref WireReader reader, out RequestHeader header)
     {
         var bodyFields = WireArray.ReadHeader(ref reader, RequestHeader.FieldCount);
         header = new((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadUInt32()) { BodyFields = bodyFields };
@@ -77,6 +77,6 @@ internal static class RequestFrame
     /// Reads the body that follows a header. False if it is malformed; the reader's Error then says where and why.
     /// Byte fields are slices of the frame and live as long as it does.
     /// </summary>
-    public static bool TryReadBody<TRequest>(ref MessagePackReader reader, in RequestHeader header, out TRequest body)
+    public static bool TryReadBody<TRequest>(ref WireReader reader, in RequestHeader header, out TRequest body)
         where TRequest : IRequest<TRequest> => WireArray.TryReadBody(ref reader, header.BodyFields, out body);
 }

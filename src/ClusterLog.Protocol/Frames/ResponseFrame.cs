@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;
 
@@ -34,7 +34,7 @@ internal static class ResponseFrame
     /// Reads the header off a frame; a body of the API follows in the reader, or an <see cref="ErrorBody"/> if the
     /// header has an error. False if the frame is no array of two fields of the header's kinds.
     /// </summary>
-    public static bool TryReadHeader(ref MessagePackReader reader, out ResponseHeader header)
+    public static bool TryReadHeader(ref WireReader reader, out ResponseHeader header)
     {
         var bodyFields = WireArray.ReadHeader(ref reader, ResponseHeader.FieldCount);
         header = new(reader.ReadUInt32(), (ErrorCode)reader.ReadInt16()) { BodyFields = bodyFields };
@@ -46,7 +46,7 @@ internal static class ResponseFrame
     /// Byte fields are slices of the frame and live as long as it does.
     /// </summary>
     public static bool TryReadBody<TResponse>(
-        ref MessagePackReader reader, in ResponseHeader header, out TResponse body)
+        ref WireReader reader, in ResponseHeader header, out TResponse body)
         where TResponse : IWireFields<TResponse> => WireArray.TryReadBody(ref reader, header.BodyFields, out body);
 
     private static void Write<TBody>(
@@ -54,7 +54,7 @@ internal static class ResponseFrame
         where TBody : IWireFields<TBody>
     {
         scratch.Reset();
-        var writer = new MessagePackWriter(scratch);
+        var writer = new WireWriter(scratch);
         writer.WriteArrayHeader(ResponseHeader.FieldCount + TBody.FieldCount + body.AppendedFieldCount);
         writer.Write(correlationId);
         writer.Write((short)error);

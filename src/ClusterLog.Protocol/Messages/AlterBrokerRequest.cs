@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -27,11 +27,11 @@ internal sealed record AlterBrokerRequest(int BrokerId, int State, int TimeoutMs
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static AlterBrokerRequest Read(ref MessagePackReader reader) =>
+    public static AlterBrokerRequest Read(ref WireReader reader) =>
         new(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(State);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -25,11 +25,11 @@ internal sealed record AlterSubscriptionRequest(
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static AlterSubscriptionRequest Read(ref MessagePackReader reader) =>
+    public static AlterSubscriptionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), WireMap.Read(ref reader), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         WireMap.Write(ref writer, Settings);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,10 +17,10 @@ internal sealed record AlterSubscriptionResponse(
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static AlterSubscriptionResponse Read(ref MessagePackReader reader) => new(WireMap.Read(ref reader));
+    public static AlterSubscriptionResponse Read(ref WireReader reader) => new(WireMap.Read(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireMap.Write(ref writer, Settings);
     }

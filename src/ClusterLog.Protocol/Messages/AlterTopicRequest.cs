@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -32,15 +32,15 @@ internal sealed record AlterTopicRequest(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static AlterTopicRequest Read(ref MessagePackReader reader) =>
+    public static AlterTopicRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireMap.Read(ref reader));
 
     /// <inheritdoc/>
-    public static AlterTopicRequest ReadAppended(AlterTopicRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static AlterTopicRequest ReadAppended(AlterTopicRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(TimeoutMs);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -16,8 +16,8 @@ internal sealed record AlterTopicResponse(
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static AlterTopicResponse Read(ref MessagePackReader reader) => new(WireMap.Read(ref reader));
+    public static AlterTopicResponse Read(ref WireReader reader) => new(WireMap.Read(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame) => WireMap.Write(ref writer, Config);
+    public void Write(ref WireWriter writer, FrameBuffer frame) => WireMap.Write(ref writer, Config);
 }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record ApiVersionRange(ApiKey Api, short VersionMin, short Versi
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static ApiVersionRange Read(ref MessagePackReader reader) =>
+    public static ApiVersionRange Read(ref WireReader reader) =>
         new((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadInt16());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write((short)Api);
         writer.Write(VersionMin);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,10 +23,10 @@ internal sealed record ClusterStatusRequest() : IRequest<ClusterStatusRequest, C
     public static int FieldCount => 0;
 
     /// <inheritdoc/>
-    public static ClusterStatusRequest Read(ref MessagePackReader reader) => new();
+    public static ClusterStatusRequest Read(ref WireReader reader) => new();
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
     }
 }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -40,7 +40,7 @@ internal sealed record ClusterStatusResponse(
     public int AppendedFieldCount => Health is null ? 0 : TopicsLackingReplicas.Count == 0 ? 1 : 2;
 
     /// <inheritdoc/>
-    public static ClusterStatusResponse Read(ref MessagePackReader reader) => new(
+    public static ClusterStatusResponse Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         reader.ReadString(),
@@ -51,7 +51,7 @@ internal sealed record ClusterStatusResponse(
 
     /// <inheritdoc/>
     public static ClusterStatusResponse ReadAppended(
-        ClusterStatusResponse fields, ref MessagePackReader reader, ref int left)
+        ClusterStatusResponse fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -70,7 +70,7 @@ internal sealed record ClusterStatusResponse(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ClusterId);
         writer.Write(BrokerId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -26,11 +26,11 @@ internal sealed record CommitOffsetsRequest(
     public static int FieldCount => 4;
 
     /// <inheritdoc/>
-    public static CommitOffsetsRequest Read(ref MessagePackReader reader) =>
+    public static CommitOffsetsRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), WireList.Read<OffsetToCommit>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Group);
         writer.Write(MemberId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -16,11 +16,11 @@ internal sealed record CommitOffsetsResponse(IReadOnlyList<OffsetOutcome> Partit
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static CommitOffsetsResponse Read(ref MessagePackReader reader) =>
+    public static CommitOffsetsResponse Read(ref WireReader reader) =>
         new(WireList.Read<OffsetOutcome>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Partitions);
     }

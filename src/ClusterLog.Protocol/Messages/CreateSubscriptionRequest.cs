@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -38,7 +38,7 @@ internal sealed record CreateSubscriptionRequest(
     public int AppendedFieldCount => TopicStarts.Count == 0 ? 0 : 1;
 
     /// <inheritdoc/>
-    public static CreateSubscriptionRequest Read(ref MessagePackReader reader) => new(
+    public static CreateSubscriptionRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         WireList.ReadLongs(ref reader),
@@ -46,7 +46,7 @@ internal sealed record CreateSubscriptionRequest(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static CreateSubscriptionRequest ReadAppended(CreateSubscriptionRequest fields, ref MessagePackReader reader, ref int left)
+    public static CreateSubscriptionRequest ReadAppended(CreateSubscriptionRequest fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -58,7 +58,7 @@ internal sealed record CreateSubscriptionRequest(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(Topic);

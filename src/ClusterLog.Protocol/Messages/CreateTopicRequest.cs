@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -36,12 +36,12 @@ internal sealed record CreateTopicRequest(
     public int AppendedFieldCount => Config.Count > 0 ? 1 : 0;
 
     /// <inheritdoc/>
-    public static CreateTopicRequest Read(ref MessagePackReader reader) =>
+    public static CreateTopicRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
     public static CreateTopicRequest ReadAppended(
-        CreateTopicRequest fields, ref MessagePackReader reader, ref int left)
+        CreateTopicRequest fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -53,7 +53,7 @@ internal sealed record CreateTopicRequest(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(Partitions);

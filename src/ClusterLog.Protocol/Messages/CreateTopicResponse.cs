@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -16,10 +16,10 @@ internal sealed record CreateTopicResponse(int Partitions, int Replicas) : IWire
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static CreateTopicResponse Read(ref MessagePackReader reader) => new(reader.ReadInt32(), reader.ReadInt32());
+    public static CreateTopicResponse Read(ref WireReader reader) => new(reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Partitions);
         writer.Write(Replicas);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -31,14 +31,14 @@ internal sealed record DeleteTopicRequest(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static DeleteTopicRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32());
+    public static DeleteTopicRequest Read(ref WireReader reader) => new(reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static DeleteTopicRequest ReadAppended(DeleteTopicRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static DeleteTopicRequest ReadAppended(DeleteTopicRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(TimeoutMs);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,13 +20,13 @@ internal sealed record DescribeGroupResponse(
     public static int FieldCount => 4;
 
     /// <inheritdoc/>
-    public static DescribeGroupResponse Read(ref MessagePackReader reader) =>
+    public static DescribeGroupResponse Read(ref WireReader reader) =>
         new(
             (GroupState)reader.ReadByte(), reader.ReadInt64(), WireList.Read<GroupMember>(ref reader),
             WireList.Read<GroupOffset>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write((byte)State);
         writer.Write(Epoch);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record DescribeSubscriptionsResponse(
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static DescribeSubscriptionsResponse Read(ref MessagePackReader reader) =>
+    public static DescribeSubscriptionsResponse Read(ref WireReader reader) =>
         new(WireList.Read<ListedSubscription>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Subscriptions);
     }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -30,12 +30,12 @@ internal sealed record DescribeTopicResponse(
     public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : Config.Count > 0 ? 1 : 0;
 
     /// <inheritdoc/>
-    public static DescribeTopicResponse Read(ref MessagePackReader reader) =>
+    public static DescribeTopicResponse Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireList.Read<DescribedPartition>(ref reader));
 
     /// <inheritdoc/>
     public static DescribeTopicResponse ReadAppended(
-        DescribeTopicResponse fields, ref MessagePackReader reader, ref int left)
+        DescribeTopicResponse fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -47,7 +47,7 @@ internal sealed record DescribeTopicResponse(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(ReplicaCount);

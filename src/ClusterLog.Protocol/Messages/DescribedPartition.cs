@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -30,7 +30,7 @@ internal sealed record DescribedPartition(
     public static int FieldCount => 6;
 
     /// <inheritdoc/>
-    public static DescribedPartition Read(ref MessagePackReader reader) => new(
+    public static DescribedPartition Read(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadInt32(),
         reader.ReadUInt64(),
@@ -39,7 +39,7 @@ internal sealed record DescribedPartition(
         reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Partition);
         writer.Write(LeaderId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -27,15 +27,15 @@ internal readonly record struct FetchPartition(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static FetchPartition Read(ref MessagePackReader reader) =>
+    public static FetchPartition Read(ref WireReader reader) =>
         new(reader.ReadName(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static FetchPartition ReadAppended(FetchPartition fields, ref MessagePackReader reader, ref int left) =>
+    public static FetchPartition ReadAppended(FetchPartition fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -32,18 +32,18 @@ internal readonly record struct FetchRequest(
     public int AppendedFieldCount => 0;
 
     /// <inheritdoc/>
-    public static FetchRequest Read(ref MessagePackReader reader) => Read(ref reader, []);
+    public static FetchRequest Read(ref WireReader reader) => Read(ref reader, []);
 
     /// <summary>As <see cref="RequestFrame.TryReadBody"/>, with an empty list of the caller's for the partitions.</summary>
     public static bool TryReadBody(
-        ref MessagePackReader reader, in RequestHeader header, List<FetchPartition> partitions, out FetchRequest body)
+        ref WireReader reader, in RequestHeader header, List<FetchPartition> partitions, out FetchRequest body)
     {
         body = WireArray.HasBody(ref reader, header.BodyFields, FieldCount) ? Read(ref reader, partitions) : default;
         return WireArray.TryEndBody(ref reader, header.BodyFields - FieldCount);
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(MaxWaitMs);
         writer.Write(MinBytes);
@@ -51,6 +51,6 @@ internal readonly record struct FetchRequest(
         WireList.Write(ref writer, frame, Partitions);
     }
 
-    private static FetchRequest Read(ref MessagePackReader reader, List<FetchPartition> partitions) =>
+    private static FetchRequest Read(ref WireReader reader, List<FetchPartition> partitions) =>
         new(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), WireList.ReadInto(ref reader, partitions));
 }

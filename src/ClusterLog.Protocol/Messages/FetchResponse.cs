@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -15,10 +15,10 @@ internal sealed record FetchResponse(IReadOnlyList<FetchedPartition> Partitions)
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static FetchResponse Read(ref MessagePackReader reader) => new(WireList.Read<FetchedPartition>(ref reader));
+    public static FetchResponse Read(ref WireReader reader) => new(WireList.Read<FetchedPartition>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Partitions);
     }

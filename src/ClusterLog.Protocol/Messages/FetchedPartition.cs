@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -34,7 +34,7 @@ internal readonly record struct FetchedPartition(
     public int AppendedFieldCount => 0;
 
     /// <inheritdoc/>
-    public static FetchedPartition Read(ref MessagePackReader reader) => new(
+    public static FetchedPartition Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         (ErrorCode)reader.ReadInt16(),
@@ -43,7 +43,7 @@ internal readonly record struct FetchedPartition(
         WireList.ReadBinaries(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,11 +23,11 @@ internal sealed record FindCoordinatorRequest(string Group, int TimeoutMs)
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static FindCoordinatorRequest Read(ref MessagePackReader reader) =>
+    public static FindCoordinatorRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Group);
         writer.Write(TimeoutMs);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -22,13 +22,13 @@ internal sealed record FindCoordinatorResponse(
     public static int FieldCount => 6;
 
     /// <inheritdoc/>
-    public static FindCoordinatorResponse Read(ref MessagePackReader reader) =>
+    public static FindCoordinatorResponse Read(ref WireReader reader) =>
         new(
             reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadUInt64(), reader.ReadString(),
             reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Coordinator);
         writer.Write(Coordinators);

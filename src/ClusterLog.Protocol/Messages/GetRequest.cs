@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -36,15 +36,15 @@ internal sealed record GetRequest(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static GetRequest Read(ref MessagePackReader reader) =>
+    public static GetRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadBinary(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static GetRequest ReadAppended(GetRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static GetRequest ReadAppended(GetRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,10 +20,10 @@ internal sealed record GetResponse(long Offset, ReadOnlySequence<byte> Batch) : 
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static GetResponse Read(ref MessagePackReader reader) => new(reader.ReadInt64(), reader.ReadBinary());
+    public static GetResponse Read(ref WireReader reader) => new(reader.ReadInt64(), reader.ReadBinary());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Offset);
         WireList.WriteBulk(ref writer, frame, Batch);

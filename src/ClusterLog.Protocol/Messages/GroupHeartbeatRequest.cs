@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -33,14 +33,14 @@ internal sealed record GroupHeartbeatRequest(
     public static int FieldCount => 10;
 
     /// <inheritdoc/>
-    public static GroupHeartbeatRequest Read(ref MessagePackReader reader) =>
+    public static GroupHeartbeatRequest Read(ref WireReader reader) =>
         new(
             reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32(),
             reader.ReadString(), reader.ReadString(), WireList.ReadStrings(ref reader), reader.ReadString(),
             WireList.Read<TopicPartitions>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Group);
         writer.Write(MemberId);

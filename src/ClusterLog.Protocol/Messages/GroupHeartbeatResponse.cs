@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record GroupHeartbeatResponse(long MemberEpoch, IReadOnlyList<As
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static GroupHeartbeatResponse Read(ref MessagePackReader reader) =>
+    public static GroupHeartbeatResponse Read(ref WireReader reader) =>
         new(reader.ReadInt64(), WireList.Read<AssignedPartition>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(MemberEpoch);
         WireList.Write(ref writer, frame, Assignment);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -29,7 +29,7 @@ internal sealed record GroupMember(
     public static int FieldCount => 11;
 
     /// <inheritdoc/>
-    public static GroupMember Read(ref MessagePackReader reader) =>
+    public static GroupMember Read(ref WireReader reader) =>
         new(
             reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadString(),
             reader.ReadString(), reader.ReadInt64(), reader.ReadInt32(), WireList.ReadStrings(ref reader),
@@ -37,7 +37,7 @@ internal sealed record GroupMember(
             WireList.Read<TopicPartitions>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(MemberId);
         writer.Write(InstanceId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -27,15 +27,15 @@ internal sealed record GroupOffset(string Topic, int Partition, long Offset, str
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static GroupOffset Read(ref MessagePackReader reader) =>
+    public static GroupOffset Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadString(), reader.ReadInt64());
 
     /// <inheritdoc/>
-    public static GroupOffset ReadAppended(GroupOffset fields, ref MessagePackReader reader, ref int left) =>
+    public static GroupOffset ReadAppended(GroupOffset fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

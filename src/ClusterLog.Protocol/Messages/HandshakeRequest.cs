@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -34,10 +34,10 @@ internal sealed record HandshakeRequest(
     public int AppendedFieldCount => WantsIds ? 1 : 0;
 
     /// <inheritdoc/>
-    public static HandshakeRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadString());
+    public static HandshakeRequest Read(ref WireReader reader) => new(reader.ReadString(), reader.ReadString());
 
     /// <inheritdoc/>
-    public static HandshakeRequest ReadAppended(HandshakeRequest fields, ref MessagePackReader reader, ref int left)
+    public static HandshakeRequest ReadAppended(HandshakeRequest fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -49,7 +49,7 @@ internal sealed record HandshakeRequest(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ClientName);
         writer.Write(ClientVersion);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -34,7 +34,7 @@ internal sealed record HandshakeResponse(
     public int AppendedFieldCount => TimeMs != 0 ? 1 : 0;
 
     /// <inheritdoc/>
-    public static HandshakeResponse Read(ref MessagePackReader reader) => new(
+    public static HandshakeResponse Read(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadString(),
         reader.ReadString(),
@@ -43,7 +43,7 @@ internal sealed record HandshakeResponse(
         WireList.Read<ApiVersionRange>(ref reader));
 
     /// <inheritdoc/>
-    public static HandshakeResponse ReadAppended(HandshakeResponse fields, ref MessagePackReader reader, ref int left)
+    public static HandshakeResponse ReadAppended(HandshakeResponse fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -55,7 +55,7 @@ internal sealed record HandshakeResponse(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(ClusterId);

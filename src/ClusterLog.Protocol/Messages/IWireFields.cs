@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,14 +23,14 @@ internal interface IWireFields<TSelf>
     int AppendedFieldCount => 0;
 
     /// <summary>Reads the fields. Does not throw for any input: the reader keeps the first failure.</summary>
-    static abstract TSelf Read(ref MessagePackReader reader);
+    static abstract TSelf Read(ref WireReader reader);
 
     /// <summary>Reads fields that were appended later, as far as there are any.</summary>
     /// <param name="fields">What <see cref="Read"/> gave.</param>
     /// <param name="reader">Stands behind that.</param>
     /// <param name="left">How many values the array still has; taken down by those that are read.</param>
-    static virtual TSelf ReadAppended(TSelf fields, ref MessagePackReader reader, ref int left) => fields;
+    static virtual TSelf ReadAppended(TSelf fields, ref WireReader reader, ref int left) => fields;
 
     /// <summary>Writes the fields. The writer writes to the frame, which also takes the batches uncopied.</summary>
-    void Write(ref MessagePackWriter writer, FrameBuffer frame);
+    void Write(ref WireWriter writer, FrameBuffer frame);
 }

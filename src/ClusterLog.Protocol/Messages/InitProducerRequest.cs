@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -21,10 +21,10 @@ internal sealed record InitProducerRequest(string ProducerName) : IRequest<InitP
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static InitProducerRequest Read(ref MessagePackReader reader) => new(reader.ReadString());
+    public static InitProducerRequest Read(ref WireReader reader) => new(reader.ReadString());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ProducerName);
     }

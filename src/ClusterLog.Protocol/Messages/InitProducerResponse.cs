@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -16,11 +16,11 @@ internal sealed record InitProducerResponse(long ProducerId, int ProducerEpoch) 
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static InitProducerResponse Read(ref MessagePackReader reader) =>
+    public static InitProducerResponse Read(ref WireReader reader) =>
         new(reader.ReadInt64(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ProducerId);
         writer.Write(ProducerEpoch);

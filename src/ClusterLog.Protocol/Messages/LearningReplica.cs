@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -18,10 +18,10 @@ internal sealed record LearningReplica(int BrokerId, long EntriesBehind, long By
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static LearningReplica Read(ref MessagePackReader reader) => new(reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
+    public static LearningReplica Read(ref WireReader reader) => new(reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(EntriesBehind);

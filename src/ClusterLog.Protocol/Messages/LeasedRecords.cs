@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -28,11 +28,11 @@ internal sealed record LeasedRecords(
     public int AppendedFieldCount => IsSuspect ? 1 : 0;
 
     /// <inheritdoc/>
-    public static LeasedRecords Read(ref MessagePackReader reader) =>
+    public static LeasedRecords Read(ref WireReader reader) =>
         new(reader.ReadInt64(), reader.ReadInt32(), reader.ReadUInt64(), reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static LeasedRecords ReadAppended(LeasedRecords fields, ref MessagePackReader reader, ref int left)
+    public static LeasedRecords ReadAppended(LeasedRecords fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -44,7 +44,7 @@ internal sealed record LeasedRecords(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Offset);
         writer.Write(Count);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -24,11 +24,11 @@ internal sealed record LeaveGroupRequest(string Group, string MemberId, int Time
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static LeaveGroupRequest Read(ref MessagePackReader reader) =>
+    public static LeaveGroupRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Group);
         writer.Write(MemberId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -15,10 +15,10 @@ internal sealed record LeaveGroupResponse() : IWireFields<LeaveGroupResponse>
     public static int FieldCount => 0;
 
     /// <inheritdoc/>
-    public static LeaveGroupResponse Read(ref MessagePackReader reader) => new();
+    public static LeaveGroupResponse Read(ref WireReader reader) => new();
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
     }
 }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -21,7 +21,7 @@ internal sealed record ListBrokersResponse(
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static ListBrokersResponse Read(ref MessagePackReader reader) => new(
+    public static ListBrokersResponse Read(ref WireReader reader) => new(
         reader.ReadInt64(),
         reader.ReadInt32(),
         reader.ReadInt64(),
@@ -29,7 +29,7 @@ internal sealed record ListBrokersResponse(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ClusterId);
         writer.Write(ControllerId);

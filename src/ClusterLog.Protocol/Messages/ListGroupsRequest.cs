@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -21,10 +21,10 @@ internal sealed record ListGroupsRequest() : IRequest<ListGroupsRequest, ListGro
     public static int FieldCount => 0;
 
     /// <inheritdoc/>
-    public static ListGroupsRequest Read(ref MessagePackReader reader) => new();
+    public static ListGroupsRequest Read(ref WireReader reader) => new();
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
     }
 }

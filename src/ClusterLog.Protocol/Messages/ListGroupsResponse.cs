@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -18,11 +18,11 @@ internal sealed record ListGroupsResponse(int Coordinators, IReadOnlyList<int> L
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static ListGroupsResponse Read(ref MessagePackReader reader) =>
+    public static ListGroupsResponse Read(ref WireReader reader) =>
         new(reader.ReadInt32(), WireList.ReadInts(ref reader), WireList.Read<ListedGroup>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Coordinators);
         WireList.WriteInts(ref writer, Led);

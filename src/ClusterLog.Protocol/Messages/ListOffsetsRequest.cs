@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,11 +23,11 @@ internal sealed record ListOffsetsRequest(
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static ListOffsetsRequest Read(ref MessagePackReader reader) =>
+    public static ListOffsetsRequest Read(ref WireReader reader) =>
         new(WireList.Read<ListOffsetsPartition>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Partitions);
     }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -15,11 +15,11 @@ internal sealed record ListOffsetsResponse(IReadOnlyList<ListedOffset> Partition
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static ListOffsetsResponse Read(ref MessagePackReader reader) =>
+    public static ListOffsetsResponse Read(ref WireReader reader) =>
         new(WireList.Read<ListedOffset>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Partitions);
     }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -41,7 +41,7 @@ internal sealed record ListedBroker(
     public static int FieldCount => 13;
 
     /// <inheritdoc/>
-    public static ListedBroker Read(ref MessagePackReader reader) => new(
+    public static ListedBroker Read(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -57,7 +57,7 @@ internal sealed record ListedBroker(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Id);
         writer.Write(Host);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,13 +20,13 @@ internal sealed record ListedGroup(string Group, GroupState State, int Members, 
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static ListedGroup Read(ref MessagePackReader reader) =>
+    public static ListedGroup Read(ref WireReader reader) =>
         new(
             reader.ReadString(), (GroupState)reader.ReadByte(), reader.ReadInt32(), reader.ReadInt64(),
             reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Group);
         writer.Write((byte)State);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -21,7 +21,7 @@ internal sealed record ListedOffset(
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static ListedOffset Read(ref MessagePackReader reader) => new(
+    public static ListedOffset Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         (ErrorCode)reader.ReadInt16(),
@@ -29,7 +29,7 @@ internal sealed record ListedOffset(
         reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -30,14 +30,14 @@ internal sealed record ListedSubscription(
     public int AppendedFieldCount => Topics.Count == 0 ? 0 : 1;
 
     /// <inheritdoc/>
-    public static ListedSubscription Read(ref MessagePackReader reader) => new(
+    public static ListedSubscription Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         WireMap.Read(ref reader),
         WireList.Read<SubscriptionPartition>(ref reader));
 
     /// <inheritdoc/>
-    public static ListedSubscription ReadAppended(ListedSubscription fields, ref MessagePackReader reader, ref int left)
+    public static ListedSubscription ReadAppended(ListedSubscription fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -49,7 +49,7 @@ internal sealed record ListedSubscription(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(Topic);

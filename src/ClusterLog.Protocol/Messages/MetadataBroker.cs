@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record MetadataBroker(int Id, string Host, int Port) : IWireFiel
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static MetadataBroker Read(ref MessagePackReader reader) =>
+    public static MetadataBroker Read(ref WireReader reader) =>
         new(reader.ReadInt32(), reader.ReadString(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Id);
         writer.Write(Host);

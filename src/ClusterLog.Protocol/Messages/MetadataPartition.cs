@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,11 +20,11 @@ internal sealed record MetadataPartition(
     public static int FieldCount => 4;
 
     /// <inheritdoc/>
-    public static MetadataPartition Read(ref MessagePackReader reader) =>
+    public static MetadataPartition Read(ref WireReader reader) =>
         new(reader.ReadInt32(), reader.ReadInt32(), reader.ReadUInt64(), WireList.ReadInts(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Partition);
         writer.Write(LeaderId);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -31,11 +31,11 @@ internal sealed record MetadataRequest(IReadOnlyList<string>? Topics) : IRequest
     public int AppendedFieldCount => Subscription.Length == 0 ? 0 : 1;
 
     /// <inheritdoc/>
-    public static MetadataRequest Read(ref MessagePackReader reader) =>
+    public static MetadataRequest Read(ref WireReader reader) =>
         new(reader.TryReadNil() ? null : WireList.ReadStrings(ref reader));
 
     /// <inheritdoc/>
-    public static MetadataRequest ReadAppended(MetadataRequest fields, ref MessagePackReader reader, ref int left)
+    public static MetadataRequest ReadAppended(MetadataRequest fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -47,7 +47,7 @@ internal sealed record MetadataRequest(IReadOnlyList<string>? Topics) : IRequest
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         if (Topics is null)
         {

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -25,7 +25,7 @@ internal sealed record MetadataResponse(
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static MetadataResponse Read(ref MessagePackReader reader) => new(
+    public static MetadataResponse Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         reader.ReadInt64(),
@@ -33,7 +33,7 @@ internal sealed record MetadataResponse(
         WireList.Read<MetadataTopic>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(ClusterId);
         writer.Write(ControllerId);

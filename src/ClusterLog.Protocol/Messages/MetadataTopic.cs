@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -31,14 +31,14 @@ internal sealed record MetadataTopic(
     public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : CreatedAt == 0 ? 0 : 1;
 
     /// <inheritdoc/>
-    public static MetadataTopic Read(ref MessagePackReader reader) => new(
+    public static MetadataTopic Read(ref WireReader reader) => new(
         reader.ReadString(),
         (ErrorCode)reader.ReadInt16(),
         reader.ReadInt32(),
         WireList.Read<MetadataPartition>(ref reader));
 
     /// <inheritdoc/>
-    public static MetadataTopic ReadAppended(MetadataTopic fields, ref MessagePackReader reader, ref int left)
+    public static MetadataTopic ReadAppended(MetadataTopic fields, ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -50,7 +50,7 @@ internal sealed record MetadataTopic(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write((short)Error);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -26,10 +26,10 @@ internal sealed record MovePartitionRequest(string Topic, int Partition, IReadOn
     public static int FieldCount => 4;
 
     /// <inheritdoc/>
-    public static MovePartitionRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32(), WireList.ReadInts(ref reader), reader.ReadInt32());
+    public static MovePartitionRequest Read(ref WireReader reader) => new(reader.ReadString(), reader.ReadInt32(), WireList.ReadInts(ref reader), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,10 +17,10 @@ internal sealed record MovePartitionResponse(IReadOnlyList<int> Brokers, bool Is
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static MovePartitionResponse Read(ref MessagePackReader reader) => new(WireList.ReadInts(ref reader), reader.ReadBoolean());
+    public static MovePartitionResponse Read(ref WireReader reader) => new(WireList.ReadInts(ref reader), reader.ReadBoolean());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.WriteInts(ref writer, Brokers);
         writer.Write(IsMoving);

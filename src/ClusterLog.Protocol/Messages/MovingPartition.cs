@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -29,7 +29,7 @@ internal sealed record MovingPartition(
     public static int FieldCount => 7;
 
     /// <inheritdoc/>
-    public static MovingPartition Read(ref MessagePackReader reader) => new(
+    public static MovingPartition Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         WireList.ReadInts(ref reader),
@@ -39,7 +39,7 @@ internal sealed record MovingPartition(
         WireList.Read<LearningReplica>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

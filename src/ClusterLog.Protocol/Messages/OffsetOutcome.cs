@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -18,11 +18,11 @@ internal sealed record OffsetOutcome(string Topic, int Partition, ErrorCode Erro
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static OffsetOutcome Read(ref MessagePackReader reader) =>
+    public static OffsetOutcome Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), (ErrorCode)reader.ReadInt16());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

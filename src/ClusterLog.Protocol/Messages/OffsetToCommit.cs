@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -27,15 +27,15 @@ internal sealed record OffsetToCommit(string Topic, int Partition, long Epoch, l
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static OffsetToCommit Read(ref MessagePackReader reader) =>
+    public static OffsetToCommit Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString());
 
     /// <inheritdoc/>
-    public static OffsetToCommit ReadAppended(OffsetToCommit fields, ref MessagePackReader reader, ref int left) =>
+    public static OffsetToCommit ReadAppended(OffsetToCommit fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -28,7 +28,7 @@ internal sealed record PeekRequest(
     public static int FieldCount => 6;
 
     /// <inheritdoc/>
-    public static PeekRequest Read(ref MessagePackReader reader) => new(
+    public static PeekRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -37,7 +37,7 @@ internal sealed record PeekRequest(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         writer.Write(Topic);

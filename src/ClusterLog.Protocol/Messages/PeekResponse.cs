@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -19,12 +19,12 @@ internal sealed record PeekResponse(
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static PeekResponse Read(ref MessagePackReader reader) => new(
+    public static PeekResponse Read(ref WireReader reader) => new(
         WireList.ReadBinaries(ref reader),
         WireList.Read<PeekedRecords>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.WriteBulks(ref writer, frame, Batches);
         WireList.Write(ref writer, frame, Records);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -22,7 +22,7 @@ internal sealed record PeekedRecords(
     public static int FieldCount => 6;
 
     /// <inheritdoc/>
-    public static PeekedRecords Read(ref MessagePackReader reader) => new(
+    public static PeekedRecords Read(ref WireReader reader) => new(
         reader.ReadInt64(),
         reader.ReadInt32(),
         reader.ReadInt32(),
@@ -31,7 +31,7 @@ internal sealed record PeekedRecords(
         reader.ReadString());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Offset);
         writer.Write(Count);

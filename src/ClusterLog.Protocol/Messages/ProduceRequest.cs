@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -41,7 +41,7 @@ internal readonly record struct ProduceRequest(
     public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : Backlog ? 1 : 0;
 
     /// <inheritdoc/>
-    public static ProduceRequest Read(ref MessagePackReader reader) => new(
+    public static ProduceRequest Read(ref WireReader reader) => new(
         reader.ReadName(),
         reader.ReadInt32(),
         WireEnum.ReadAcks(ref reader),
@@ -49,7 +49,7 @@ internal readonly record struct ProduceRequest(
         reader.ReadBinary());
 
     /// <inheritdoc/>
-    public static ProduceRequest ReadAppended(ProduceRequest fields, ref MessagePackReader reader, ref int left)
+    public static ProduceRequest ReadAppended(ProduceRequest fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -61,7 +61,7 @@ internal readonly record struct ProduceRequest(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -31,10 +31,10 @@ internal readonly record struct ProduceResponse(long BaseOffset, bool Duplicate)
     public int AppendedFieldCount => Offsets.Count > 0 ? 2 : Backlog is not null ? 1 : 0;
 
     /// <inheritdoc/>
-    public static ProduceResponse Read(ref MessagePackReader reader) => new(reader.ReadInt64(), reader.ReadBoolean());
+    public static ProduceResponse Read(ref WireReader reader) => new(reader.ReadInt64(), reader.ReadBoolean());
 
     /// <inheritdoc/>
-    public static ProduceResponse ReadAppended(ProduceResponse fields, ref MessagePackReader reader, ref int left)
+    public static ProduceResponse ReadAppended(ProduceResponse fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -53,7 +53,7 @@ internal readonly record struct ProduceResponse(long BaseOffset, bool Duplicate)
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BaseOffset);
         writer.Write(Duplicate);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,10 +23,10 @@ internal sealed record RebalanceRequest(bool Execute, int TimeoutMs)
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static RebalanceRequest Read(ref MessagePackReader reader) => new(reader.ReadBoolean(), reader.ReadInt32());
+    public static RebalanceRequest Read(ref WireReader reader) => new(reader.ReadBoolean(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Execute);
         writer.Write(TimeoutMs);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -16,10 +16,10 @@ internal sealed record RebalanceResponse(IReadOnlyList<MovingPartition> Moves)
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static RebalanceResponse Read(ref MessagePackReader reader) => new(WireList.Read<MovingPartition>(ref reader));
+    public static RebalanceResponse Read(ref WireReader reader) => new(WireList.Read<MovingPartition>(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Moves);
     }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -43,7 +43,7 @@ internal sealed record ReceiveRequest(
     public int AppendedFieldCount => Isolates ? 1 : 0;
 
     /// <inheritdoc/>
-    public static ReceiveRequest Read(ref MessagePackReader reader) => new(
+    public static ReceiveRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         WireList.Read<TopicPartitions>(ref reader),
         reader.ReadInt32(),
@@ -52,7 +52,7 @@ internal sealed record ReceiveRequest(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static ReceiveRequest ReadAppended(ReceiveRequest fields, ref MessagePackReader reader, ref int left)
+    public static ReceiveRequest ReadAppended(ReceiveRequest fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {
@@ -64,7 +64,7 @@ internal sealed record ReceiveRequest(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         WireList.Write(ref writer, frame, Partitions);

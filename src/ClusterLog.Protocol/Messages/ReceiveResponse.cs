@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -35,7 +35,7 @@ internal sealed record ReceiveResponse(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static ReceiveResponse Read(ref MessagePackReader reader) => new(
+    public static ReceiveResponse Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadInt32(),
         reader.ReadInt32(),
@@ -43,11 +43,11 @@ internal sealed record ReceiveResponse(
         WireList.Read<LeasedRecords>(ref reader));
 
     /// <inheritdoc/>
-    public static ReceiveResponse ReadAppended(ReceiveResponse fields, ref MessagePackReader reader, ref int left) =>
+    public static ReceiveResponse ReadAppended(ReceiveResponse fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -26,10 +26,10 @@ internal sealed record RemoveBrokerRequest(int BrokerId, int TimeoutMs)
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static RemoveBrokerRequest Read(ref MessagePackReader reader) => new(reader.ReadInt32(), reader.ReadInt32());
+    public static RemoveBrokerRequest Read(ref WireReader reader) => new(reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(TimeoutMs);

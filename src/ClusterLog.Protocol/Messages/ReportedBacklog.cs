@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,11 +20,11 @@ internal sealed record ReportedBacklog(string Subscription, long Records, long O
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static ReportedBacklog Read(ref MessagePackReader reader) => new(
+    public static ReportedBacklog Read(ref WireReader reader) => new(
         reader.ReadString(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadDouble(), reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         writer.Write(Records);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -37,10 +37,10 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
     public int AppendedFieldCount => Force ? 2 : TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static ResizeTopicRequest Read(ref MessagePackReader reader) => new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
+    public static ResizeTopicRequest Read(ref WireReader reader) => new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public static ResizeTopicRequest ReadAppended(ResizeTopicRequest fields, ref MessagePackReader reader, ref int left)
+    public static ResizeTopicRequest ReadAppended(ResizeTopicRequest fields, ref WireReader reader, ref int left)
     {
         fields = fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
         if (left == 0)
@@ -53,7 +53,7 @@ internal sealed record ResizeTopicRequest(string Name, int Partitions, int Repli
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(Partitions);

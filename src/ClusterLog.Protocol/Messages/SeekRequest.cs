@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -37,7 +37,7 @@ internal sealed record SeekRequest(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static SeekRequest Read(ref MessagePackReader reader) => new(
+    public static SeekRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -46,11 +46,11 @@ internal sealed record SeekRequest(
         reader.ReadBoolean());
 
     /// <inheritdoc/>
-    public static SeekRequest ReadAppended(SeekRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static SeekRequest ReadAppended(SeekRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         writer.Write(Topic);

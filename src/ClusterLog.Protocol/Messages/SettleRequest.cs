@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -34,7 +34,7 @@ internal sealed record SettleRequest(
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static SettleRequest Read(ref MessagePackReader reader) => new(
+    public static SettleRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -42,11 +42,11 @@ internal sealed record SettleRequest(
         WireList.Read<SettledItem>(ref reader));
 
     /// <inheritdoc/>
-    public static SettleRequest ReadAppended(SettleRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static SettleRequest ReadAppended(SettleRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         writer.Write(Topic);

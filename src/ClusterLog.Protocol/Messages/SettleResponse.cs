@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -15,10 +15,10 @@ internal sealed record SettleResponse(IReadOnlyList<ErrorCode> Errors) : IWireFi
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static SettleResponse Read(ref MessagePackReader reader) => new(WireList.ReadErrors(ref reader));
+    public static SettleResponse Read(ref WireReader reader) => new(WireList.ReadErrors(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.WriteErrors(ref writer, Errors);
     }

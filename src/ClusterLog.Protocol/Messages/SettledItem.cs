@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,7 +23,7 @@ internal sealed record SettledItem(
     public static int FieldCount => 6;
 
     /// <inheritdoc/>
-    public static SettledItem Read(ref MessagePackReader reader) => new(
+    public static SettledItem Read(ref WireReader reader) => new(
         reader.ReadInt64(),
         reader.ReadInt32(),
         reader.ReadUInt64(),
@@ -32,7 +32,7 @@ internal sealed record SettledItem(
         reader.ReadString());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Offset);
         writer.Write(Count);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -33,7 +33,7 @@ internal sealed record StatusBroker(
     public int AppendedFieldCount => Rack.Length > 0 || IsDraining ? 2 : 0;
 
     /// <inheritdoc/>
-    public static StatusBroker Read(ref MessagePackReader reader) => new(
+    public static StatusBroker Read(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -42,7 +42,7 @@ internal sealed record StatusBroker(
         reader.ReadBoolean());
 
     /// <inheritdoc/>
-    public static StatusBroker ReadAppended(StatusBroker fields, ref MessagePackReader reader, ref int left)
+    public static StatusBroker ReadAppended(StatusBroker fields, ref WireReader reader, ref int left)
     {
         if (left < 2)
         {
@@ -54,7 +54,7 @@ internal sealed record StatusBroker(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Id);
         writer.Write(Host);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -20,11 +20,11 @@ internal sealed record StatusFollower(int BrokerId, bool IsVoter, bool IsFed, lo
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static StatusFollower Read(ref MessagePackReader reader) => new(
+    public static StatusFollower Read(ref WireReader reader) => new(
         reader.ReadInt32(), reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadInt64(), reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(BrokerId);
         writer.Write(IsVoter);

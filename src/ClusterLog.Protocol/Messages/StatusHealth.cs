@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record StatusHealth(bool IsReady, IReadOnlyList<string> Reasons,
     public static int FieldCount => 3;
 
     /// <inheritdoc/>
-    public static StatusHealth Read(ref MessagePackReader reader) =>
+    public static StatusHealth Read(ref WireReader reader) =>
         new(reader.ReadBoolean(), WireList.ReadStrings(ref reader), reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(IsReady);
         WireList.WriteStrings(ref writer, Reasons);

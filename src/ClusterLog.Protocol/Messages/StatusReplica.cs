@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -52,7 +52,7 @@ internal sealed record StatusReplica(
     public int AppendedFieldCount => LeaderMs >= 0 ? 2 : 0;
 
     /// <inheritdoc/>
-    public static StatusReplica Read(ref MessagePackReader reader) => new(
+    public static StatusReplica Read(ref WireReader reader) => new(
         reader.ReadUInt64(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -68,7 +68,7 @@ internal sealed record StatusReplica(
         reader.ReadInt64());
 
     /// <inheritdoc/>
-    public static StatusReplica ReadAppended(StatusReplica fields, ref MessagePackReader reader, ref int left)
+    public static StatusReplica ReadAppended(StatusReplica fields, ref WireReader reader, ref int left)
     {
         if (left < 2)
         {
@@ -80,7 +80,7 @@ internal sealed record StatusReplica(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(GroupId);
         writer.Write(Topic);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -67,7 +67,7 @@ internal sealed record SubscriptionPartition(
         Delivered + Acked + Failed > 0 ? 8 : Aside == 0 && Delayed == 0 && Parked == 0 ? 0 : 3;
 
     /// <inheritdoc/>
-    public static SubscriptionPartition Read(ref MessagePackReader reader) => new(
+    public static SubscriptionPartition Read(ref WireReader reader) => new(
         reader.ReadInt32(),
         reader.ReadInt64(),
         reader.ReadInt64(),
@@ -78,7 +78,7 @@ internal sealed record SubscriptionPartition(
         reader.ReadInt64());
 
     /// <inheritdoc/>
-    public static SubscriptionPartition ReadAppended(SubscriptionPartition fields, ref MessagePackReader reader, ref int left)
+    public static SubscriptionPartition ReadAppended(SubscriptionPartition fields, ref WireReader reader, ref int left)
     {
         if (left < 3)
         {
@@ -104,7 +104,7 @@ internal sealed record SubscriptionPartition(
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Partition);
         writer.Write(LowWatermark);

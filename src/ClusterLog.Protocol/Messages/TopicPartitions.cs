@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record TopicPartitions(string Topic, IReadOnlyList<int> Partitio
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static TopicPartitions Read(ref MessagePackReader reader) =>
+    public static TopicPartitions Read(ref WireReader reader) =>
         new(reader.ReadString(), WireList.ReadInts(ref reader));
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         WireList.WriteInts(ref writer, Partitions);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,14 +23,14 @@ internal sealed record TopicStart(string Topic, IReadOnlyList<long> Starts) : IW
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static TopicStart Read(ref MessagePackReader reader) => new(reader.ReadString(), WireList.ReadLongs(ref reader));
+    public static TopicStart Read(ref WireReader reader) => new(reader.ReadString(), WireList.ReadLongs(ref reader));
 
     /// <inheritdoc/>
-    public static TopicStart ReadAppended(TopicStart fields, ref MessagePackReader reader, ref int left) =>
+    public static TopicStart ReadAppended(TopicStart fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         WireList.WriteLongs(ref writer, Starts);

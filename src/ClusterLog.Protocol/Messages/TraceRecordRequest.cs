@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -27,7 +27,7 @@ internal sealed record TraceRecordRequest(
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static TraceRecordRequest Read(ref MessagePackReader reader) => new(
+    public static TraceRecordRequest Read(ref WireReader reader) => new(
         reader.ReadString(),
         reader.ReadString(),
         reader.ReadInt32(),
@@ -35,7 +35,7 @@ internal sealed record TraceRecordRequest(
         reader.ReadUInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Subscription);
         writer.Write(Topic);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -18,12 +18,12 @@ internal sealed record TraceRecordResponse(
     public static int FieldCount => 2;
 
     /// <inheritdoc/>
-    public static TraceRecordResponse Read(ref MessagePackReader reader) => new(
+    public static TraceRecordResponse Read(ref WireReader reader) => new(
         WireList.Read<TracedEvent>(ref reader),
         reader.ReadUInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         WireList.Write(ref writer, frame, Events);
         writer.Write(Next);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -23,7 +23,7 @@ internal sealed record TracedEvent(
     public static int FieldCount => 7;
 
     /// <inheritdoc/>
-    public static TracedEvent Read(ref MessagePackReader reader) => new(
+    public static TracedEvent Read(ref WireReader reader) => new(
         reader.ReadUInt64(),
         (WorkEventKind)reader.ReadByte(),
         reader.ReadInt64(),
@@ -33,7 +33,7 @@ internal sealed record TracedEvent(
         reader.ReadString());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Entry);
         writer.Write((byte)Kind);

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -32,15 +32,15 @@ internal sealed record TrimPartitionRequest(string Topic, int Partition, int Tim
     public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
-    public static TrimPartitionRequest Read(ref MessagePackReader reader) =>
+    public static TrimPartitionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64());
 
     /// <inheritdoc/>
-    public static TrimPartitionRequest ReadAppended(TrimPartitionRequest fields, ref MessagePackReader reader, ref int left) =>
+    public static TrimPartitionRequest ReadAppended(TrimPartitionRequest fields, ref WireReader reader, ref int left) =>
         fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
         writer.Write(Partition);

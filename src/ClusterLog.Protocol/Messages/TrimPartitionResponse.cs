@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -17,11 +17,11 @@ internal sealed record TrimPartitionResponse(
     public static int FieldCount => 1;
 
     /// <inheritdoc/>
-    public static TrimPartitionResponse Read(ref MessagePackReader reader) => new(
+    public static TrimPartitionResponse Read(ref WireReader reader) => new(
         reader.ReadInt64());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(LogStart);
     }

@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -30,7 +30,7 @@ internal sealed record WatchMetadataRequest(
     public static int FieldCount => 5;
 
     /// <inheritdoc/>
-    public static WatchMetadataRequest Read(ref MessagePackReader reader) => new(
+    public static WatchMetadataRequest Read(ref WireReader reader) => new(
         reader.ReadInt64(),
         reader.ReadInt64(),
         reader.TryReadNil() ? null : WireList.ReadStrings(ref reader),
@@ -38,7 +38,7 @@ internal sealed record WatchMetadataRequest(
         reader.ReadInt32());
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Source);
         writer.Write(Since);

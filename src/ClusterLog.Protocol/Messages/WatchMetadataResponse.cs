@@ -1,5 +1,5 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -31,14 +31,14 @@ internal sealed record WatchMetadataResponse(long Source, long Version, bool IsW
     public int AppendedFieldCount => UptimeMs > 0 ? 2 : 0;
 
     /// <inheritdoc/>
-    public static WatchMetadataResponse Read(ref MessagePackReader reader) => new(
+    public static WatchMetadataResponse Read(ref WireReader reader) => new(
         reader.ReadInt64(),
         reader.ReadInt64(),
         reader.ReadBoolean(),
         WireArray.Read<MetadataResponse>(ref reader));
 
     /// <inheritdoc/>
-    public static WatchMetadataResponse ReadAppended(WatchMetadataResponse fields, ref MessagePackReader reader, ref int left)
+    public static WatchMetadataResponse ReadAppended(WatchMetadataResponse fields, ref WireReader reader, ref int left)
     {
         if (left < 2)
         {
@@ -50,7 +50,7 @@ internal sealed record WatchMetadataResponse(long Source, long Version, bool IsW
     }
 
     /// <inheritdoc/>
-    public void Write(ref MessagePackWriter writer, FrameBuffer frame)
+    public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Source);
         writer.Write(Version);

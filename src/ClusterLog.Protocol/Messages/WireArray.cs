@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -9,7 +9,7 @@ internal static class WireArray
     /// Reads the header of an array that has at least so many fields; fewer are malformed. Returns how many it has
     /// beyond them.
     /// </summary>
-    public static int ReadHeader(ref MessagePackReader reader, int fieldCount)
+    public static int ReadHeader(ref WireReader reader, int fieldCount)
     {
         var count = reader.ReadArrayHeader();
         if (reader.Ok && count < fieldCount)
@@ -21,7 +21,7 @@ internal static class WireArray
     }
 
     /// <summary>Passes over fields that a later version appended.</summary>
-    public static void SkipFields(ref MessagePackReader reader, int count)
+    public static void SkipFields(ref WireReader reader, int count)
     {
         for (var i = 0; i < count && reader.Ok; i++)
         {
@@ -30,7 +30,7 @@ internal static class WireArray
     }
 
     /// <summary>Reads an array of these fields.</summary>
-    public static T Read<T>(ref MessagePackReader reader)
+    public static T Read<T>(ref WireReader reader)
         where T : IWireFields<T>
     {
         var extra = ReadHeader(ref reader, T.FieldCount);
@@ -40,7 +40,7 @@ internal static class WireArray
     }
 
     /// <summary>Reads the fields of a body to the end of its frame, which must end with them.</summary>
-    public static bool TryReadBody<T>(ref MessagePackReader reader, int bodyFields, out T body)
+    public static bool TryReadBody<T>(ref WireReader reader, int bodyFields, out T body)
         where T : IWireFields<T>
     {
         body = default!;
@@ -55,7 +55,7 @@ internal static class WireArray
     }
 
     /// <summary>Whether a body has at least so many fields; one with fewer is malformed.</summary>
-    public static bool HasBody(ref MessagePackReader reader, int bodyFields, int fieldCount)
+    public static bool HasBody(ref WireReader reader, int bodyFields, int fieldCount)
     {
         if (bodyFields < fieldCount)
         {
@@ -66,7 +66,7 @@ internal static class WireArray
     }
 
     /// <summary>Passes over the last fields of a body, with which its frame must end. False if anything was malformed.</summary>
-    public static bool TryEndBody(ref MessagePackReader reader, int extra)
+    public static bool TryEndBody(ref WireReader reader, int extra)
     {
         SkipFields(ref reader, extra);
         if (reader.Ok && !reader.End)

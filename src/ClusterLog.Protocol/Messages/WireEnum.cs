@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Messages;
 internal static class WireEnum
 {
     /// <summary>Reads what a producer waits for: to guess at an unknown one could promise too much.</summary>
-    public static Acks ReadAcks(ref MessagePackReader reader)
+    public static Acks ReadAcks(ref WireReader reader)
     {
         var value = reader.ReadByte();
         if (value > (byte)Acks.All)
@@ -18,5 +18,5 @@ internal static class WireEnum
     }
 
     /// <summary>Reads a role, which is only shown: one that this build does not know is kept as its number.</summary>
-    public static ReplicaRole ReadReplicaRole(ref MessagePackReader reader) => (ReplicaRole)reader.ReadByte();
+    public static ReplicaRole ReadReplicaRole(ref WireReader reader) => (ReplicaRole)reader.ReadByte();
 }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -8,7 +8,7 @@ internal static class WireId
 {
     private const int SizeBytes = 16;
 
-    public static Guid Read(ref MessagePackReader reader)
+    public static Guid Read(ref WireReader reader)
     {
         var value = reader.ReadBinary();
         if (value.Length != SizeBytes)
@@ -23,7 +23,7 @@ internal static class WireId
     }
 
     /// <summary>Reads an appended id, if the array has a field left.</summary>
-    public static Guid ReadAppended(ref MessagePackReader reader, ref int left)
+    public static Guid ReadAppended(ref WireReader reader, ref int left)
     {
         if (left == 0)
         {
@@ -35,7 +35,7 @@ internal static class WireId
     }
 
     /// <summary>Writes the id unless it is empty.</summary>
-    public static void WriteAppended(ref MessagePackWriter writer, Guid id)
+    public static void WriteAppended(ref WireWriter writer, Guid id)
     {
         if (id != Guid.Empty)
         {
@@ -43,7 +43,7 @@ internal static class WireId
         }
     }
 
-    public static void Write(ref MessagePackWriter writer, Guid id)
+    public static void Write(ref WireWriter writer, Guid id)
     {
         Span<byte> bytes = stackalloc byte[SizeBytes];
         id.TryWriteBytes(bytes, bigEndian: true, out _);

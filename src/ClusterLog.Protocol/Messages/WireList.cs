@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -11,14 +11,14 @@ internal static class WireList
     private const int InitialCapacityMax = 16;
 
     /// <summary>Reads one entry.</summary>
-    public delegate T ReadEntry<out T>(ref MessagePackReader reader);
+    public delegate T ReadEntry<out T>(ref WireReader reader);
 
     /// <summary>Reads a list whose entries are arrays of fields.</summary>
-    public static IReadOnlyList<T> Read<T>(ref MessagePackReader reader)
+    public static IReadOnlyList<T> Read<T>(ref WireReader reader)
         where T : IWireFields<T> => Read(ref reader, WireArray.Read<T>);
 
     /// <summary>The same into a list of the caller's, which it returns.</summary>
-    public static List<T> ReadInto<T>(ref MessagePackReader reader, List<T> entries)
+    public static List<T> ReadInto<T>(ref WireReader reader, List<T> entries)
         where T : IWireFields<T>
     {
         var count = reader.ReadArrayHeader();
@@ -31,7 +31,7 @@ internal static class WireList
     }
 
     /// <summary>Reads a list; it ends at the first entry that fails.</summary>
-    public static IReadOnlyList<T> Read<T>(ref MessagePackReader reader, ReadEntry<T> read)
+    public static IReadOnlyList<T> Read<T>(ref WireReader reader, ReadEntry<T> read)
     {
         var count = reader.ReadArrayHeader();
         if (count == 0)
@@ -49,27 +49,27 @@ internal static class WireList
     }
 
     /// <summary>Reads a list of integers of 32 bits.</summary>
-    public static IReadOnlyList<int> ReadInts(ref MessagePackReader reader) =>
-        Read(ref reader, static (ref MessagePackReader entry) => entry.ReadInt32());
+    public static IReadOnlyList<int> ReadInts(ref WireReader reader) =>
+        Read(ref reader, static (ref WireReader entry) => entry.ReadInt32());
 
     /// <summary>Reads a list of integers of 64 bits.</summary>
-    public static IReadOnlyList<long> ReadLongs(ref MessagePackReader reader) =>
-        Read(ref reader, static (ref MessagePackReader entry) => entry.ReadInt64());
+    public static IReadOnlyList<long> ReadLongs(ref WireReader reader) =>
+        Read(ref reader, static (ref WireReader entry) => entry.ReadInt64());
 
     /// <summary>Reads a list of error codes.</summary>
-    public static IReadOnlyList<ErrorCode> ReadErrors(ref MessagePackReader reader) =>
-        Read(ref reader, static (ref MessagePackReader entry) => (ErrorCode)entry.ReadInt16());
+    public static IReadOnlyList<ErrorCode> ReadErrors(ref WireReader reader) =>
+        Read(ref reader, static (ref WireReader entry) => (ErrorCode)entry.ReadInt16());
 
     /// <summary>Reads a list of texts.</summary>
-    public static IReadOnlyList<string> ReadStrings(ref MessagePackReader reader) =>
-        Read(ref reader, static (ref MessagePackReader entry) => entry.ReadString());
+    public static IReadOnlyList<string> ReadStrings(ref WireReader reader) =>
+        Read(ref reader, static (ref WireReader entry) => entry.ReadString());
 
     /// <summary>Reads a list of binaries, each a slice of the frame.</summary>
-    public static IReadOnlyList<ReadOnlySequence<byte>> ReadBinaries(ref MessagePackReader reader) =>
-        Read(ref reader, static (ref MessagePackReader entry) => entry.ReadBinary());
+    public static IReadOnlyList<ReadOnlySequence<byte>> ReadBinaries(ref WireReader reader) =>
+        Read(ref reader, static (ref WireReader entry) => entry.ReadBinary());
 
     /// <summary>Writes a list whose entries are arrays of fields.</summary>
-    public static void Write<T>(ref MessagePackWriter writer, FrameBuffer frame, IReadOnlyList<T> entries)
+    public static void Write<T>(ref WireWriter writer, FrameBuffer frame, IReadOnlyList<T> entries)
         where T : IWireFields<T>
     {
         writer.WriteArrayHeader(entries.Count);
@@ -81,7 +81,7 @@ internal static class WireList
     }
 
     /// <summary>Writes a list of integers.</summary>
-    public static void WriteInts(ref MessagePackWriter writer, IReadOnlyList<int> values)
+    public static void WriteInts(ref WireWriter writer, IReadOnlyList<int> values)
     {
         writer.WriteArrayHeader(values.Count);
         for (var i = 0; i < values.Count; i++)
@@ -91,7 +91,7 @@ internal static class WireList
     }
 
     /// <summary>Writes a list of integers of 64 bits.</summary>
-    public static void WriteLongs(ref MessagePackWriter writer, IReadOnlyList<long> values)
+    public static void WriteLongs(ref WireWriter writer, IReadOnlyList<long> values)
     {
         writer.WriteArrayHeader(values.Count);
         for (var i = 0; i < values.Count; i++)
@@ -101,7 +101,7 @@ internal static class WireList
     }
 
     /// <summary>Writes a list of error codes.</summary>
-    public static void WriteErrors(ref MessagePackWriter writer, IReadOnlyList<ErrorCode> values)
+    public static void WriteErrors(ref WireWriter writer, IReadOnlyList<ErrorCode> values)
     {
         writer.WriteArrayHeader(values.Count);
         for (var i = 0; i < values.Count; i++)
@@ -111,7 +111,7 @@ internal static class WireList
     }
 
     /// <summary>Writes a list of texts.</summary>
-    public static void WriteStrings(ref MessagePackWriter writer, IReadOnlyList<string> values)
+    public static void WriteStrings(ref WireWriter writer, IReadOnlyList<string> values)
     {
         writer.WriteArrayHeader(values.Count);
         for (var i = 0; i < values.Count; i++)
@@ -122,7 +122,7 @@ internal static class WireList
 
     /// <summary>Writes a list of binaries whose bytes go to the output uncopied.</summary>
     public static void WriteBulks(
-        ref MessagePackWriter writer, FrameBuffer frame, IReadOnlyList<ReadOnlySequence<byte>> values)
+        ref WireWriter writer, FrameBuffer frame, IReadOnlyList<ReadOnlySequence<byte>> values)
     {
         writer.WriteArrayHeader(values.Count);
         for (var i = 0; i < values.Count; i++)
@@ -132,7 +132,7 @@ internal static class WireList
     }
 
     /// <summary>Writes one binary whose bytes go to the output uncopied.</summary>
-    public static void WriteBulk(ref MessagePackWriter writer, FrameBuffer frame, in ReadOnlySequence<byte> value)
+    public static void WriteBulk(ref WireWriter writer, FrameBuffer frame, in ReadOnlySequence<byte> value)
     {
         writer.WriteBinaryHeader(checked((int)value.Length));
         writer.Flush();

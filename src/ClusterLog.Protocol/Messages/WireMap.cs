@@ -1,4 +1,4 @@
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
@@ -9,7 +9,7 @@ internal static class WireMap
     private const int InitialCapacityMax = 16;
 
     /// <summary>Reads a map; it ends at the first entry that fails.</summary>
-    public static IReadOnlyList<KeyValuePair<string, string>> Read(ref MessagePackReader reader)
+    public static IReadOnlyList<KeyValuePair<string, string>> Read(ref WireReader reader)
     {
         var count = reader.ReadMapHeader();
         if (count == 0)
@@ -28,7 +28,7 @@ internal static class WireMap
     }
 
     /// <summary>Writes a map.</summary>
-    public static void Write(ref MessagePackWriter writer, IReadOnlyList<KeyValuePair<string, string>> entries)
+    public static void Write(ref WireWriter writer, IReadOnlyList<KeyValuePair<string, string>> entries)
     {
         writer.WriteMapHeader(entries.Count);
         for (var i = 0; i < entries.Count; i++)

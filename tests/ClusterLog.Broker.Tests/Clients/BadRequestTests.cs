@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
@@ -176,7 +176,7 @@ public sealed class BadRequestTests(DefaultBroker broker) : IClassFixture<Defaul
     private static byte[] Header(short api, short version, uint id)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(3);
         writer.Write(api);
         writer.Write(version);

@@ -1,9 +1,9 @@
 using System.Buffers;
 using ClusterLog.Broker.Clients;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
@@ -123,7 +123,7 @@ internal sealed class FrameFuzzer(ClientConnectionHandler broker, FrameMutator m
                 return expected;
             }
 
-            var reader = new MessagePackReader(frame, Limits);
+            var reader = new WireReader(frame, Limits);
             if (status != FrameStatus.Complete || !RequestFrame.TryReadHeader(ref reader, out var header))
             {
                 expected.Answered.Add(0);
@@ -136,7 +136,7 @@ internal sealed class FrameFuzzer(ClientConnectionHandler broker, FrameMutator m
         }
     }
 
-    private static readonly MessagePackLimits Limits = new()
+    private static readonly WireLimits Limits = new()
     {
         StringBytesMax = 4096,
         BinaryBytesMax = 8 << 20,

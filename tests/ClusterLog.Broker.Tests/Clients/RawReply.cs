@@ -1,8 +1,8 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Tests.Clients;
 
@@ -14,7 +14,7 @@ internal sealed record RawReply(uint Id, ErrorCode Error, byte[] Payload)
 
     public static RawReply Parse(byte[] payload)
     {
-        var reader = new MessagePackReader(new ReadOnlySequence<byte>(payload));
+        var reader = new WireReader(new ReadOnlySequence<byte>(payload));
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header), "A response's header cannot be read.");
         return new RawReply(header.CorrelationId, header.Error, payload);
     }
@@ -30,7 +30,7 @@ internal sealed record RawReply(uint Id, ErrorCode Error, byte[] Payload)
     private T Read<T>()
         where T : IWireFields<T>
     {
-        var reader = new MessagePackReader(new ReadOnlySequence<byte>(Payload));
+        var reader = new WireReader(new ReadOnlySequence<byte>(Payload));
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header));
         Assert.True(ResponseFrame.TryReadBody<T>(ref reader, header, out var body), reader.Error);
         return body;

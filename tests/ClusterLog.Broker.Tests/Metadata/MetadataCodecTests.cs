@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Metadata;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.Metadata;
@@ -139,7 +139,7 @@ public sealed class MetadataCodecTests
     public void Decode_FieldsAppendedLater_AreSkipped()
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(4);
         writer.Write(3);
         writer.Write("ab");

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Metadata;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -181,7 +181,7 @@ public sealed class TopicConfigTests
     [Fact]
     public void Read_OfSettingsAppendedLater_PassesOverThem()
     {
-        var reader = new MessagePackReader(
+        var reader = new WireReader(
             Convert.FromHexString("9a" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05" + "9507000000c0" + "03" + "c2" + "c3"));
         Assert.Equal(
             TopicConfig.Default with { MaxRecordBytes = 5, Depth = new DepthLimits { Records = 7 }, DeduplicationMs = 3 },
@@ -193,12 +193,12 @@ public sealed class TopicConfigTests
     public void Read_OfSettingsBeforeMaxRecordBytes_GivesItsDefault_AndNothingIsWrittenForThat()
     {
         var output = new System.Buffers.ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         TopicConfigCodec.Write(ref writer, TopicConfig.Default);
         TopicConfigCodec.Write(ref writer, new TopicConfigChange { RetentionBytes = 5 });
         writer.Flush();
         Assert.Equal("9501ffff00ce05265c00" + "95c005c0c0c0", Convert.ToHexStringLower(output.WrittenSpan));
-        var reader = new MessagePackReader(output.WrittenMemory);
+        var reader = new WireReader(output.WrittenMemory);
         Assert.Equal(TopicConfig.Default, TopicConfigCodec.Read(ref reader));
         Assert.Equal(new TopicConfigChange { RetentionBytes = 5 }, TopicConfigCodec.ReadChange(ref reader));
         Assert.True(reader.Ok && reader.End);

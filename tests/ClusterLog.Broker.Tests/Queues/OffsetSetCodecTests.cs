@@ -1,6 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Queues;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Tests.Queues;
 
@@ -19,7 +19,7 @@ public sealed class OffsetSetCodecTests
         set.Add(12_289, 12_290);
         set.Add(16_383, 16_384);
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         OffsetSetCodec.Write(ref writer, set);
         writer.Flush();
         Assert.Equal("92" + "9201" + Full + "9203" + Sparse, Convert.ToHexStringLower(output.WrittenSpan));
@@ -50,7 +50,7 @@ public sealed class OffsetSetCodecTests
 
     private static OffsetSet Read(string hex, long first, long end, out string? error)
     {
-        var reader = new MessagePackReader(Convert.FromHexString(hex));
+        var reader = new WireReader(Convert.FromHexString(hex));
         var set = new OffsetSet();
         OffsetSetCodec.Read(ref reader, set, first, end);
         error = reader.Error;

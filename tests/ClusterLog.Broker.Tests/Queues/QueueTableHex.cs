@@ -1,6 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Queues;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Tests.Queues;
 
@@ -10,7 +10,7 @@ internal static class QueueTableHex
     public static string Of(QueueTable table)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         QueueTableCodec.Write(ref writer, table);
         writer.Flush();
         return Convert.ToHexStringLower(output.WrittenSpan);
@@ -18,7 +18,7 @@ internal static class QueueTableHex
 
     public static QueueTable Read(string hex, long startOffset, out string? error)
     {
-        var reader = new MessagePackReader(Convert.FromHexString(hex));
+        var reader = new WireReader(Convert.FromHexString(hex));
         var table = QueueTableCodec.Read(ref reader, startOffset);
         error = reader.Error;
         return table;

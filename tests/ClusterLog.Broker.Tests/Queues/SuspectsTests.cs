@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Queues;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.Queues;
@@ -123,10 +123,10 @@ public sealed class SuspectsTests
         Assert.Equal(ErrorCode.None, outcomes[0].Error);
 
         var state = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(state);
+        var writer = new WireWriter(state);
         QueueTableCodec.Write(ref writer, _table);
         writer.Flush();
-        var reader = new MessagePackReader(state.WrittenMemory);
+        var reader = new WireReader(state.WrittenMemory);
         _table = QueueTableCodec.Read(ref reader, startOffset: 0);
         return outcomes[0].Leases;
     }

@@ -1,14 +1,14 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Tests.Support;
 
 internal sealed partial class FakeConnection
 {
-    private Task DispatchAdminAsync(ref MessagePackReader reader, in RequestHeader header)
+    private Task DispatchAdminAsync(ref WireReader reader, in RequestHeader header)
     {
         var id = header.CorrelationId;
         switch (header.Api)

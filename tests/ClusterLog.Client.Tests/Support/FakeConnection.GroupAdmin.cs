@@ -1,14 +1,14 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Tests.Support;
 
 /// <content>Requests about consumer groups by those who are no members.</content>
 internal sealed partial class FakeConnection
 {
-    private Task DispatchGroupAdminAsync(ref MessagePackReader reader, in RequestHeader header)
+    private Task DispatchGroupAdminAsync(ref WireReader reader, in RequestHeader header)
     {
         var id = header.CorrelationId;
         switch (header.Api)

@@ -1,16 +1,16 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Tests.Support;
 
 /// <content>The work that subscriptions hand out.</content>
 internal sealed partial class FakeConnection
 {
-    private Task? DispatchQueue(ref MessagePackReader reader, in RequestHeader header)
+    private Task? DispatchQueue(ref WireReader reader, in RequestHeader header)
     {
         var id = header.CorrelationId;
         switch (header.Api)

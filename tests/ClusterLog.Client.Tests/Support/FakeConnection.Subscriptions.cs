@@ -1,14 +1,14 @@
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Tests.Support;
 
 /// <content>Subscriptions, as those see them who manage them.</content>
 internal sealed partial class FakeConnection
 {
-    private Task DispatchSubscriptionAsync(ref MessagePackReader reader, in RequestHeader header)
+    private Task DispatchSubscriptionAsync(ref WireReader reader, in RequestHeader header)
     {
         var id = header.CorrelationId;
         switch (header.Api)

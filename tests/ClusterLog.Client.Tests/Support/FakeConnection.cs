@@ -2,10 +2,10 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Threading.Channels;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Client.Tests.Support;
 
@@ -80,7 +80,7 @@ internal sealed partial class FakeConnection : IAsyncDisposable
 
     private Task DispatchAsync(byte[] frame)
     {
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         switch (header.Api)
         {
@@ -116,7 +116,7 @@ internal sealed partial class FakeConnection : IAsyncDisposable
         }
     }
 
-    private static T Body<T>(ref MessagePackReader reader, in RequestHeader header)
+    private static T Body<T>(ref WireReader reader, in RequestHeader header)
         where T : IRequest<T>
     {
         Assert.True(RequestFrame.TryReadBody<T>(ref reader, header, out var body), reader.Error);

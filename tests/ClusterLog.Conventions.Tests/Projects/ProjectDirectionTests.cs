@@ -8,8 +8,7 @@ public class ProjectDirectionTests
     /// <summary>The whole picture of docs/architecture.md: who may see whom, and nobody else.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["ClusterLog.MessagePack"] = [],
-        ["ClusterLog.Protocol"] = ["ClusterLog.MessagePack"],
+        ["ClusterLog.Protocol"] = [],
         ["ClusterLog.Client"] = ["ClusterLog.Protocol"],
         ["ClusterLog.Client.Hosting"] = ["ClusterLog.Client"],
         ["ClusterLog.Client.Testing"] = ["ClusterLog.Broker", "ClusterLog.Client"],

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Tests.Frames;
 using ClusterLog.Protocol.Tests.Golden;
 using FsCheck;
@@ -15,7 +15,7 @@ public class DeliveryBlockTests
 
     private static readonly DeliveryAttributes[] Golden = [new(0, Due, "orders.eu"), new(31, Due, string.Empty), new(5, Due, "orders.eu")];
 
-    private delegate void Columns(ref MessagePackWriter writer);
+    private delegate void Columns(ref WireWriter writer);
 
     [Fact]
     public void Build_OfTheGoldenRecords_GivesTheGoldenBytes_AndSoDoesCompacting()
@@ -217,7 +217,7 @@ public class DeliveryBlockTests
     {
         var golden = GoldenBytes.Of("Batch.Deliveries");
         var block = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(block);
+        var writer = new WireWriter(block);
         columns(ref writer);
         writer.Flush();
         byte[] batch =

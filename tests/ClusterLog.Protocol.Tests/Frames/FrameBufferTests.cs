@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Tests.Frames;
 
@@ -24,7 +24,7 @@ public class FrameBufferTests
         var buffer = new ReadOnlySequence<byte>(output.WrittenMemory);
         Assert.Equal(FrameStatus.Complete, FrameReader.TryReadFrame(ref buffer, int.MaxValue, out var frame));
         Assert.True(buffer.IsEmpty);
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header));
         Assert.True(ResponseFrame.TryReadBody<FetchResponse>(ref reader, header, out var read));
         Assert.Equal(batches, read.Partitions[0].Batches.Select(batch => batch.ToArray()));

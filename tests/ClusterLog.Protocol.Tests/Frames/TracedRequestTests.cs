@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Tests.Frames;
 
@@ -13,7 +13,7 @@ public class TracedRequestTests
     [Fact]
     public void Read_OfATracedRequest_GivesTheOneWithinAndItsTrace()
     {
-        var reader = new MessagePackReader(Write(Trace));
+        var reader = new WireReader(Write(Trace));
 
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         Assert.Equal(new RequestHeader(ApiKey.DeleteTopic, 1, 7) { BodyFields = 2, Trace = Trace }, header);
@@ -24,7 +24,7 @@ public class TracedRequestTests
     [Fact]
     public void Write_WithoutATrace_IsAsEver()
     {
-        var reader = new MessagePackReader(Write(null));
+        var reader = new WireReader(Write(null));
 
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         Assert.Equal(new RequestHeader(ApiKey.DeleteTopic, 1, 7) { BodyFields = 2 }, header);
@@ -36,7 +36,7 @@ public class TracedRequestTests
         var whole = Write(Trace);
         for (var length = 0; length < whole.Length; length++)
         {
-            var reader = new MessagePackReader(whole[..length]);
+            var reader = new WireReader(whole[..length]);
             Assert.False(
                 RequestFrame.TryReadHeader(ref reader, out var header)
                 && RequestFrame.TryReadBody<DeleteTopicRequest>(ref reader, header, out _));
@@ -49,7 +49,7 @@ public class TracedRequestTests
     {
         var frame = Write(Trace);
         frame.Span[4] = 2;
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
 
         Assert.True(RequestFrame.TryReadHeader(ref reader, out var header));
         Assert.Equal(new RequestHeader(ApiKey.Traced, 2, 7) { BodyFields = 6 }, header);

@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Tests.Golden;
 
@@ -25,7 +25,7 @@ internal abstract class GoldenMessage(string name)
 
     /// <summary>Reads a frame without prefix as a receiver that expects this message would.</summary>
     /// <returns>The message as JSON, or null if the frame is malformed.</returns>
-    public abstract string? Decode(ReadOnlySequence<byte> payload, out MessagePackStatus status);
+    public abstract string? Decode(ReadOnlySequence<byte> payload, out WireStatus status);
 
     /// <summary>Reads a frame as <see cref="Decode"/> does, and no more: what a fuzz test measures.</summary>
     public abstract bool TryDecode(ReadOnlySequence<byte> payload);
@@ -41,9 +41,9 @@ internal abstract class GoldenBody<T>(string name, T body) : GoldenMessage(name)
 {
     protected T Body { get; } = body;
 
-    public override string? Decode(ReadOnlySequence<byte> payload, out MessagePackStatus status)
+    public override string? Decode(ReadOnlySequence<byte> payload, out WireStatus status)
     {
-        var reader = new MessagePackReader(payload);
+        var reader = new WireReader(payload);
         var isRead = TryRead(ref reader, out var body);
         status = reader.Status;
         return isRead ? MessageJson.Of(body) : null;
@@ -51,14 +51,14 @@ internal abstract class GoldenBody<T>(string name, T body) : GoldenMessage(name)
 
     public override bool TryDecode(ReadOnlySequence<byte> payload)
     {
-        var reader = new MessagePackReader(payload);
+        var reader = new WireReader(payload);
         return TryRead(ref reader, out _);
     }
 
     public override string ToJson() => MessageJson.Of(Body);
 
     /// <summary>Reads header and body as a receiver that expects this message would.</summary>
-    protected abstract bool TryRead(ref MessagePackReader reader, out T body);
+    protected abstract bool TryRead(ref WireReader reader, out T body);
 }
 
 internal sealed class GoldenRequest<T> : GoldenBody<T>
@@ -82,7 +82,7 @@ internal sealed class GoldenRequest<T> : GoldenBody<T>
         return output.WrittenSpan.ToArray();
     }
 
-    protected override bool TryRead(ref MessagePackReader reader, out T body)
+    protected override bool TryRead(ref WireReader reader, out T body)
     {
         body = default!;
         return RequestFrame.TryReadHeader(ref reader, out var header)
@@ -122,7 +122,7 @@ internal sealed class GoldenResponse<T> : GoldenBody<T>
         return output.WrittenSpan.ToArray();
     }
 
-    protected override bool TryRead(ref MessagePackReader reader, out T body)
+    protected override bool TryRead(ref WireReader reader, out T body)
     {
         body = default!;
         return ResponseFrame.TryReadHeader(ref reader, out var header)

@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Tests.Golden;
 
@@ -21,7 +21,7 @@ public class GoldenTests
     {
         var message = GoldenMessages.Find(name);
         Assert.Equal(message.ToJson(), message.Decode(new(message.Payload), out var status));
-        Assert.Equal(MessagePackStatus.Ok, status);
+        Assert.Equal(WireStatus.Ok, status);
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public class GoldenTests
         for (var length = 0; length < message.Payload.Length; length++)
         {
             Assert.Null(message.Decode(new(message.Payload.AsMemory(0, length)), out var status));
-            Assert.NotEqual(MessagePackStatus.Ok, status);
+            Assert.NotEqual(WireStatus.Ok, status);
         }
     }
 
@@ -82,7 +82,7 @@ public class GoldenTests
         var payload = message.Payload;
         payload[0]--;
         Assert.Null(message.Decode(new(payload), out var status));
-        Assert.Equal(MessagePackStatus.Malformed, status);
+        Assert.Equal(WireStatus.Malformed, status);
     }
 
     [Theory]
@@ -91,7 +91,7 @@ public class GoldenTests
     {
         var message = GoldenMessages.Find(name);
         Assert.Null(message.Decode(new([.. message.Payload, 0xC0]), out var status));
-        Assert.Equal(MessagePackStatus.Malformed, status);
+        Assert.Equal(WireStatus.Malformed, status);
     }
 
     [Fact]

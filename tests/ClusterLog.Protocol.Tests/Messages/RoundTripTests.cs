@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Tests.Golden;
 using FsCheck;
 using FsCheck.Fluent;
@@ -252,7 +252,7 @@ public partial class RoundTripTests
         ResponseFrame.Write(output, scratch, 7, message);
         var buffer = Sequences.Split(output.WrittenMemory, 50);
         Assert.Equal(FrameStatus.Complete, FrameReader.TryReadFrame(ref buffer, int.MaxValue, out var frame));
-        var reader = new MessagePackReader(frame);
+        var reader = new WireReader(frame);
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header));
         Assert.Equal(new ResponseHeader(7, ErrorCode.None) { BodyFields = T.FieldCount + message.AppendedFieldCount }, header);
         Assert.True(ResponseFrame.TryReadBody<T>(ref reader, header, out var read), reader.Error);

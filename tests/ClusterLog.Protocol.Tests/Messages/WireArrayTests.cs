@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Tests.Golden;
 
 namespace ClusterLog.Protocol.Tests.Messages;
@@ -50,7 +50,7 @@ public class WireArrayTests
 
     private static bool Read(byte[] bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         WireList.Read<MetadataPartition>(ref reader);
         return reader.Ok;
     }
@@ -81,7 +81,7 @@ public class WireArrayTests
         where T : IWireFields<T>
     {
         using var frame = new FrameBuffer();
-        var writer = new MessagePackWriter(frame);
+        var writer = new WireWriter(frame);
         writer.WriteArrayHeader(T.FieldCount + entry.AppendedFieldCount + more);
         entry.Write(ref writer, frame);
         for (var i = 0; i < more; i++)
@@ -100,7 +100,7 @@ public class WireArrayTests
     private static string? Decode<T>(byte[] bytes)
         where T : IWireFields<T>
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var entry = WireArray.Read<T>(ref reader);
         Assert.True(!reader.Ok || reader.End);
         return reader.Ok ? MessageJson.Of(entry) : null;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Compaction.Horizons;
@@ -26,7 +26,7 @@ internal static class CleanQuestion
     public static ReadOnlyMemory<byte> EncodeRequest(IReadOnlyCollection<GroupId> groups)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(Kind);
         writer.WriteArrayHeader(groups.Count);
@@ -42,7 +42,7 @@ internal static class CleanQuestion
     /// <summary>The groups that are asked about; null where that cannot be read.</summary>
     public static IReadOnlyList<GroupId>? DecodeRequest(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
         var groups = reader.ReadArrayHeader();
@@ -63,7 +63,7 @@ internal static class CleanQuestion
     public static ReadOnlyMemory<byte> EncodeResponse(IReadOnlyCollection<CleanAnswer> answers)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(1);
         writer.WriteArrayHeader(answers.Count);
         foreach (var answer in answers)
@@ -82,7 +82,7 @@ internal static class CleanQuestion
     /// <summary>The answers; none where they cannot be read, as those of an older version, which knows no such question.</summary>
     public static IReadOnlyList<CleanAnswer> DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var answers = reader.ReadArrayHeader();
         if (!reader.Ok || count < 1 || answers > GroupsMax)

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.MessagePack;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Telemetry.GroupLags;
@@ -25,7 +25,7 @@ internal static class LagQuestion
     public static ReadOnlyMemory<byte> EncodeRequest(IReadOnlyCollection<AskedOffset> asked)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(Kind);
         writer.WriteArrayHeader(asked.Count);
@@ -43,7 +43,7 @@ internal static class LagQuestion
     /// <summary>What is asked; null where that cannot be read.</summary>
     public static IReadOnlyList<AskedOffset>? DecodeRequest(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         return reader.ReadArrayHeader() >= FieldCount && reader.ReadInt32() == Kind
             ? ReadPairs(ref reader, static (ref reader) => new AskedOffset(new GroupId(reader.ReadUInt64()), reader.ReadInt64()))
             : null;
@@ -52,7 +52,7 @@ internal static class LagQuestion
     public static ReadOnlyMemory<byte> EncodeResponse(IReadOnlyCollection<OffsetLag> lags)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new WireWriter(output);
         writer.WriteArrayHeader(1);
         writer.WriteArrayHeader(lags.Count);
         foreach (var (records, oldestAt) in lags)
@@ -69,13 +69,13 @@ internal static class LagQuestion
     /// <summary>The answers; null where they cannot be read, as those of an older version, which knows no such question.</summary>
     public static IReadOnlyList<OffsetLag>? DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new WireReader(bytes);
         return reader.ReadArrayHeader() >= 1
             ? ReadPairs(ref reader, static (ref reader) => new OffsetLag(reader.ReadInt64(), reader.ReadInt64()))
             : null;
     }
 
-    private static List<T>? ReadPairs<T>(ref MessagePackReader reader, ReadPair<T> read)
+    private static List<T>? ReadPairs<T>(ref WireReader reader, ReadPair<T> read)
     {
         var count = reader.ReadArrayHeader();
         if (!reader.Ok || count > CountMax)
@@ -102,7 +102,7 @@ internal static class LagQuestion
         return reader.Ok ? pairs : null;
     }
 
-    private delegate T ReadPair<T>(ref MessagePackReader reader);
+    private delegate T ReadPair<T>(ref WireReader reader);
 }
 
 /// <summary>An offset of a partition, by its Raft group.</summary>

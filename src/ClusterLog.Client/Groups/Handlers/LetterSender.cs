@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Queues;
-using ClusterLog.MessagePack;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using RecordBatchBuilder = ClusterLog.Protocol.Batches.RecordBatchBuilder;
 
 namespace ClusterLog.Client.Groups.Handlers;
@@ -23,7 +23,7 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
     public async Task SendAsync(CancellationToken cancellationToken)
     {
         var record = failed.Record;
-        var canCopy = record.Headers.Count + AddedHeadersMax <= MessagePackLimits.Default.CollectionCountMax;
+        var canCopy = record.Headers.Count + AddedHeadersMax <= WireLimits.Default.CollectionCountMax;
 
         // A compacted topic would accept a tombstone, and then delete it along with the earlier letter of its key.
         var isTombstone = record is { Key: not null, Value: null };
