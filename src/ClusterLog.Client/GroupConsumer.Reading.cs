@@ -110,7 +110,7 @@ public sealed partial class GroupConsumer
         finally
         {
             Rewind();
-            _reader = new GroupReader(_fetching, _assignment, _commitAhead);
+            _reader = new GroupReader(_fetching, _assignment, _commitAhead, Options.Group);
             if (Options.CommitMode != CommitMode.Manual && !_access.Stopping.IsCancellationRequested)
             {
                 try

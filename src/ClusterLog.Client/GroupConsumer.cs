@@ -40,7 +40,7 @@ public sealed partial class GroupConsumer : IGroupConsumer
         var coordinator = new CoordinatorLookup(access, options.Group);
         _committer = new OffsetCommitter(access, options, coordinator, _assignment);
         _commitAhead = new CommitAhead(access, options, _assignment, _committer);
-        _reader = new GroupReader(_fetching, _assignment, _commitAhead);
+        _reader = new GroupReader(_fetching, _assignment, _commitAhead, Options.Group);
         _rebalancer = new Rebalancer(access, options, _assignment, _committer, _calls, Fail);
         _member = new GroupMember(access, options, coordinator, _assignment, Fail);
         _fetching.Start();

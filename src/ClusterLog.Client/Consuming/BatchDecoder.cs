@@ -5,7 +5,9 @@ using ClusterLog.Protocol.Batches;
 namespace ClusterLog.Client.Consuming;
 
 /// <summary>Takes batches apart, one after the other, into an array that is used again. One thread at a time.</summary>
-internal sealed class BatchDecoder
+/// <param name="group">The consumer group that metrics name, if any.</param>
+/// <param name="countsRecords">False if the caller delivers only some of the records and counts those itself.</param>
+internal sealed class BatchDecoder(string? group = null, bool countsRecords = true)
 {
     // The wire format allows timestamps that DateTimeOffset cannot hold, such as nanoseconds sent by mistake.
     private static readonly long TimestampMin = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
@@ -68,7 +70,11 @@ internal sealed class BatchDecoder
         }
 
         batch.Frame?.Release(batch.Bytes);
-        ClientMeter.CountConsumed(batch.Cursor.Id.Topic, count);
+        if (countsRecords)
+        {
+            ClientMeter.CountConsumed(batch.Cursor.Id.Topic, count, group);
+        }
+
         if (span is not null)
         {
             ClientTracing.Link(span, _records.AsSpan(0, count));

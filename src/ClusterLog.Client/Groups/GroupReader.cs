@@ -6,9 +6,9 @@ namespace ClusterLog.Client.Groups;
 /// Reads what is fetched for a group's consumer record by record. Keeps its place from one enumeration to the next, also where a wait
 /// is cancelled. One caller at a time.
 /// </summary>
-internal sealed class GroupReader(FetchLoop fetching, GroupAssignment assignment, CommitAhead commitAhead)
+internal sealed class GroupReader(FetchLoop fetching, GroupAssignment assignment, CommitAhead commitAhead, string group)
 {
-    private readonly BatchDecoder _decoder = new();
+    private readonly BatchDecoder _decoder = new(group);
     private FetchedSet? _next;
     private FetchedSet? _set;
 

@@ -8,7 +8,7 @@ namespace ClusterLog.Client.Queues;
 /// <summary>Finds the records that leases name in the batches that came with them. One thread at a time.</summary>
 internal sealed class LeaseDecoder
 {
-    private readonly BatchDecoder _decoder = new();
+    private readonly BatchDecoder _decoder = new(countsRecords: false);
 
     /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Omits what cannot be decoded.</summary>
     public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer, out ClusterLogException? error)

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -58,6 +59,7 @@ internal sealed partial class LeasePoller
         }
 
         var records = _decoder.Decode(given, out var error);
+        ClientMeter.CountConsumed(given.Topic, records.Count, subscription: _subscription);
         if (_leases.Add(records, TimeSpan.FromMilliseconds(given.LeaseMs)))
         {
             _onSooner();

@@ -142,7 +142,8 @@ internal sealed class WorkRun : IDisposable
             : null;
         try
         {
-            await _handler(record, ending.Token).ConfigureAwait(false);
+            await ClientMeter.ProcessAsync(
+                _handler, record, record.Record.Topic, group: null, _worker.Subscription, _access.Time, ending.Token).ConfigureAwait(false);
             return (SettleVerb.Ack, string.Empty);
         }
         catch (Exception) when (ending.IsCancellationRequested)

@@ -7,7 +7,7 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Telemetry;
 
-/// <summary>The instruments of all clients of this process. Thread safe; written once a batch or request, never once a record.</summary>
+/// <summary>The instruments of all clients of this process. Thread safe; written once per batch, request or handler call.</summary>
 internal static class ClientMeter
 {
     private static readonly ConcurrentDictionary<BufferBudget, byte> Buffers = new();
@@ -17,8 +17,11 @@ internal static class ClientMeter
     private static readonly Counter<long> SentRecords = Meter.CreateCounter<long>(
         "messaging.client.sent.messages", "{message}", "Records that were delivered, or, with error.type, have failed");
 
-    private static readonly Histogram<double> SendDuration = Meter.CreateHistogram<double>(
-        "messaging.client.operation.duration", "s", "From the first time that a batch was sent to its outcome");
+    private static readonly Histogram<double> SendDuration = CreateDuration(
+        "messaging.client.operation.duration", "From the first time that a batch was sent to its outcome");
+
+    private static readonly Histogram<double> ProcessDuration = CreateDuration(
+        "messaging.process.duration", "Duration of one call of a group's or subscription's handler");
 
     private static readonly Counter<long> ConsumedRecords = Meter.CreateCounter<long>(
         "messaging.client.consumed.messages", "{message}", "Records that were given to the application");
@@ -32,8 +35,8 @@ internal static class ClientMeter
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>(
         "clusterlog.client.retries", "{batch}", "How often batches were sent again");
 
-    private static readonly Histogram<double> RequestDuration = Meter.CreateHistogram<double>(
-        "clusterlog.client.request.duration", "s", "From handing a request to a connection to its answer; a fetch may wait for records");
+    private static readonly Histogram<double> RequestDuration = CreateDuration(
+        "clusterlog.client.request.duration", "From handing a request to a connection to its answer; a fetch may wait for records");
 
     private static readonly UpDownCounter<long> Stalled = Meter.CreateUpDownCounter<long>(
         "clusterlog.client.processing.stalled", "{message}", "Records that a group has been processing for longer than StallWarningAfter");
@@ -72,12 +75,7 @@ internal static class ClientMeter
             return;
         }
 
-        var tags = new TagList
-        {
-            { MessagingTags.System, MessagingTags.SystemName },
-            { MessagingTags.Operation, "send" },
-            { MessagingTags.Topic, topic },
-        };
+        var tags = OperationTags("send", topic);
         if (error is { } code)
         {
             tags.Add(MessagingTags.Error, code.ToString());
@@ -90,8 +88,20 @@ internal static class ClientMeter
         }
     }
 
-    public static void CountConsumed(string topic, int records) =>
-        ConsumedRecords.Add(records, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Topic, topic));
+    public static void CountConsumed(string topic, int records, string? group = null, string? subscription = null)
+    {
+        if (ConsumedRecords.Enabled)
+        {
+            ConsumedRecords.Add(records, OperationTags("receive", topic, group, subscription));
+        }
+    }
+
+    /// <summary>Calls a handler, and times it if a listener is attached.</summary>
+    public static Task ProcessAsync<T>(
+        Func<T, CancellationToken, Task> handler, T record, string topic, string? group, string? subscription, TimeProvider time,
+        CancellationToken cancellationToken) => ProcessDuration.Enabled
+            ? TimeAsync(handler, record, OperationTags("process", topic, group, subscription), time, cancellationToken)
+            : handler(record, cancellationToken);
 
     public static void CountStalled(string group, int change) =>
         Stalled.Add(change, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
@@ -115,4 +125,48 @@ internal static class ClientMeter
         var left = TimeSpan.FromSeconds((request.Deadline - time.GetTimestamp()) / (double)time.TimestampFrequency);
         RequestDuration.Record((request.Timeout - left).TotalSeconds, tags);
     }
+
+    private static async Task TimeAsync<T>(
+        Func<T, CancellationToken, Task> handler, T record, TagList tags, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        try
+        {
+            await handler(record, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            tags.Add(MessagingTags.Error, MessagingTags.ErrorType(error));
+            throw;
+        }
+        finally
+        {
+            ProcessDuration.Record(time.GetElapsedTime(start).TotalSeconds, tags);
+        }
+    }
+
+    private static TagList OperationTags(string operation, string topic, string? group = null, string? subscription = null)
+    {
+        var tags = new TagList
+        {
+            { MessagingTags.System, MessagingTags.SystemName },
+            { MessagingTags.Operation, operation },
+            { MessagingTags.OperationType, operation },
+            { MessagingTags.Topic, topic },
+        };
+        if ((group ?? subscription) is { } name)
+        {
+            tags.Add(group is null ? MessagingTags.Subscription : MessagingTags.Group, name);
+        }
+
+        return tags;
+    }
+
+    // The messaging conventions' boundaries (5 ms to 10 s), extended for fast acknowledgements and long polls.
+    private static Histogram<double> CreateDuration(string name, string description) =>
+        Meter.CreateHistogram(name, "s", description, tags: null, new InstrumentAdvice<double>
+        {
+            HistogramBucketBoundaries =
+                [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10, 30, 60],
+        });
 }

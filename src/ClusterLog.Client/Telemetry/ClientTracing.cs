@@ -45,7 +45,7 @@ internal static class ClientTracing
 
     /// <summary>Notes what an operation has failed with, on its span if it has one.</summary>
     public static void Fail(Activity? activity, Exception error) => activity
-        ?.SetTag(MessagingTags.Error, (error as ClusterLogException)?.Code.ToString() ?? error.GetType().FullName)
+        ?.SetTag(MessagingTags.Error, MessagingTags.ErrorType(error))
         .SetStatus(ActivityStatusCode.Error, error.Message);
 
     /// <summary>The span of taking a batch apart for the application.</summary>

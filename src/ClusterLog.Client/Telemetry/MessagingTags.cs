@@ -17,4 +17,6 @@ internal static class MessagingTags
 
     // The conventions have no name for it.
     public const string Offset = "clusterlog.offset";
+
+    public static string? ErrorType(Exception error) => (error as ClusterLogException)?.Code.ToString() ?? error.GetType().FullName;
 }

@@ -48,7 +48,9 @@ internal sealed partial class HandlerRun
             using var span = ClientTracing.IsOn ? ClientTracing.StartHandling(item.Record, MessagingTags.Group, _consumer.Group) : null;
             try
             {
-                await _handler(item.Record, item.CancellationToken).ConfigureAwait(false);
+                await ClientMeter.ProcessAsync(
+                    _handler, item.Record, item.Record.Topic, _consumer.Group, subscription: null, _access.Time, item.CancellationToken)
+                    .ConfigureAwait(false);
                 return true;
             }
             catch (Exception) when (item.CancellationToken.IsCancellationRequested)

@@ -14,7 +14,7 @@ internal sealed class PartitionWorker
     private readonly Channel<FetchedBatch> _batches = Channel.CreateUnbounded<FetchedBatch>(
         new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
 
-    private readonly BatchDecoder _decoder = new();
+    private readonly BatchDecoder _decoder;
     private readonly FetchLoop _fetching;
     private readonly GroupConsumerOptions _options;
     private readonly CommitAhead _commitAhead;
@@ -38,6 +38,7 @@ internal sealed class PartitionWorker
         (Partition, _fetching, _options, _commitAhead, _take, _handlerToken) =
             (partition, fetching, options, commitAhead, take, handlerToken);
         _slot = slot;
+        _decoder = new BatchDecoder(options.Group);
     }
 
     public GroupPartition Partition { get; }
