@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Growth;
 internal static class ResizeRules
 {
     /// <summary>Throws unless the partitions can be added now. Returns the command to propose.</summary>
-    /// <exception cref="BrokerException">InvalidArgument with the reason; LeaderNotAvailable if a partition cannot be checked.</exception>
+    /// <exception cref="BrokerException">InvalidArgument with the reason; LeaderNotAvailable or FeatureLevelTooLow if it cannot check.</exception>
     public static async Task<AddPartitionsCommand> CheckAsync(
         AddPartitionsCommand add, MetadataSnapshot snapshot, PartitionProbe probe, CancellationToken cancellationToken)
     {
@@ -89,10 +89,13 @@ internal static class ResizeRules
     private static void RequireAll(
         IEnumerable<PartitionInfo> partitions, Dictionary<TopicPartition, PartitionFacts> facts, MetadataSnapshot snapshot, string refused)
     {
-        if (snapshot.FeatureLevel >= FeatureLevel.Safeguards
-            && partitions.FirstOrDefault(partition => !facts.ContainsKey(new(partition.Topic, partition.Partition))) is { } missing)
+        if (partitions.FirstOrDefault(partition => !facts.ContainsKey(new(partition.Topic, partition.Partition))) is { } missing)
         {
-            throw new BrokerException(ErrorCode.LeaderNotAvailable, $"{refused}: its keys must be checked, and no leader of {missing} answers.");
+            throw snapshot.FeatureLevel >= FeatureLevel.Safeguards
+                ? new BrokerException(ErrorCode.LeaderNotAvailable, $"{refused}: its keys must be checked, and no leader of {missing} answers.")
+                : new BrokerException(
+                    ErrorCode.FeatureLevelTooLow,
+                    $"{refused}: the keys of {missing} cannot be checked below feature level {FeatureLevel.Safeguards}. Upgrade all brokers first.");
         }
     }
 

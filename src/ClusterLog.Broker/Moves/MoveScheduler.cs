@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 using ClusterLog.Broker.Threads;
 using Microsoft.Extensions.Logging;
@@ -95,12 +94,6 @@ internal sealed class MoveScheduler : IAsyncDisposable
     /// <summary>Returns whether it proposed anything. The next round plans the moves.</summary>
     private async Task<bool> RaiseReplicaCountsAsync(MetadataSnapshot snapshot, CancellationToken cancellationToken)
     {
-        // Below this level the metadata cannot record that an operator wants fewer replicas.
-        if (snapshot.FeatureLevel < FeatureLevel.Safeguards)
-        {
-            return false;
-        }
-
         var lacking = ReplicaGrowth.FindLacking(snapshot, ReplicasDefault).Where(static one => one.Topic.ReplicaCount < one.Replicas).ToArray();
         foreach (var (topic, replicas) in lacking)
         {

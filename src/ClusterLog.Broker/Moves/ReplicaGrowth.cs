@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Metadata;
 
 namespace ClusterLog.Broker.Moves;
@@ -13,6 +14,12 @@ internal static class ReplicaGrowth
     /// <summary>The topics with a partition that has fewer established replicas than it should, by name, each with that number.</summary>
     public static IEnumerable<(TopicInfo Topic, int Replicas)> FindLacking(MetadataSnapshot snapshot, int replicasDefault)
     {
+        // Below this level the metadata cannot record that an operator wants fewer replicas.
+        if (snapshot.FeatureLevel < FeatureLevel.Safeguards)
+        {
+            return [];
+        }
+
         BrokerInfo[] active = [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active)];
         var wanted = Math.Min(active.Length, Math.Min(replicasDefault, InternalTopics.ReplicasMax));
         return snapshot.Subscriptions.Values.Select(static subscription => subscription.Settings.DeadLetterTopic)

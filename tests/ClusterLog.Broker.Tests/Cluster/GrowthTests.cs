@@ -111,12 +111,30 @@ public sealed class GrowthTests
         await UntilAsync(() => Captured(cluster).ByGroup.Values.Count(static one => one is { Replicas.Length: 2, IsMoving: false }) == 2);
 
         Assert.Equal([InternalTopics.Groups, "s.dead"], Lacking(Captured(cluster) with { Topics = before.Topics }));
+        Assert.Empty(Lacking(Captured(cluster) with { Topics = before.Topics, FeatureLevel = FeatureLevel.LeasedLimit }));
         Assert.Equal(1, Captured(cluster).Topics["t"].ReplicaCount);
         await client.Admin.ResizeTopicAsync("s.dead", replicas: 1, cancellationToken: Cancel);
         await UntilAsync(() => Captured(cluster).Topics["s.dead"].Partitions is [{ Replicas.Length: 1, IsMoving: false }]);
         Assert.Empty(Lacking(Captured(cluster)));
 
         static string[] Lacking(MetadataSnapshot snapshot) => [.. ReplicaGrowth.FindLacking(snapshot, 3).Select(static one => one.Topic.Name)];
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task CreateAndResize_UnderARunningProducer_TakeEffectAtOnce()
+    {
+        await using var cluster = await StartAsync(2);
+        await using var client = cluster.CreateClient();
+        await using var producer = client.CreateProducer(new ProducerOptions { Partitioner = static (_, count) => count - 1 });
+        for (var round = 0; round < 3; round++)
+        {
+            await client.Admin.CreateTopicAsync("t", 1, 1, Cancel);
+            var first = await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Cancel);
+            await client.Admin.ResizeTopicAsync("t", 2, cancellationToken: Cancel);
+            var second = await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Cancel);
+            Assert.Equal((0, 0, 1), (first.Partition.Partition, first.Offset.Value, second.Partition.Partition));
+            await client.Admin.DeleteTopicAsync("t", Cancel);
+        }
     }
 
     private static async Task<TestCluster> StartAsync(int brokers)
