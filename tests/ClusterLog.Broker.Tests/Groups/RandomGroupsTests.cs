@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Features;
 using ClusterLog.Broker.Groups;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -26,6 +27,19 @@ public sealed class RandomGroupsTests
         run.Calm();
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Run_WithSafeguards_StartsEveryAddedPartitionAtItsStart(int seed)
+    {
+        var run = new Run(seed) { Level = FeatureLevel.Safeguards };
+        for (var step = 0; step < Steps; step++)
+        {
+            run.Step();
+        }
+
+        run.Calm();
+    }
+
     public static TheoryData<int> Seeds() => [.. Enumerable.Range(1, 40)];
 
     private sealed class Run(int seed)
@@ -39,8 +53,18 @@ public sealed class RandomGroupsTests
         private readonly Dictionary<(string, int), long> _grants = [];
         private readonly Dictionary<(string, long), long> _topics = [];
         private readonly Dictionary<string, long> _seen = [];
+        private readonly Dictionary<GroupTopic, (int Count, int? FirstAdded)> _firstPlans = [];
         private bool _isCalm;
         private int _lives;
+
+        public int Level
+        {
+            get => _script.Topics.Snapshot.FeatureLevel;
+            init => _script.Topics.SetLevel(value);
+        }
+
+        // Marking added partitions relies on the coordinator's rule that a group has one plan in flight.
+        private bool MayPlan => Group is not null && (Level < FeatureLevel.Safeguards || _plans.Count == 0);
 
         private ConsumerGroup? Group => _script.Table.Groups.GetValueOrDefault("g");
 
@@ -62,7 +86,7 @@ public sealed class RandomGroupsTests
                 case 3:
                     ChangeTopics();
                     break;
-                case 4 or 5 when Group is not null && _script.MakePlan() is { } plan:
+                case 4 or 5 when MayPlan && _script.MakePlan() is { } plan:
                     _plans.Add(plan);
                     break;
                 case 6 or 7 when Take(_plans) is { } plan:
@@ -221,8 +245,21 @@ public sealed class RandomGroupsTests
             }
         }
 
+        /// <summary>What a topic gains after its first plan is marked, the mark never moves, and lower feature levels have none.</summary>
+        private void CheckAddedPartitions()
+        {
+            foreach (var topic in Group?.Topics.Values ?? [])
+            {
+                _firstPlans.TryAdd(topic, (topic.Partitions.Count, topic.FirstAdded));
+                var first = _firstPlans[topic];
+                var expected = Level < FeatureLevel.Safeguards ? null : first.FirstAdded ?? (topic.Partitions.Count > first.Count ? first.Count : null);
+                Assert.Equal(expected, topic.FirstAdded);
+            }
+        }
+
         private void Check()
         {
+            CheckAddedPartitions();
             foreach (var partition in Group?.Topics.Values.SelectMany(static topic => topic.Partitions) ?? [])
             {
                 var key = (partition.Topic.Name, partition.Number);

@@ -126,6 +126,61 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
         Assert.Equal(2 << 20, record.Headers[0].Value!.Value.Length);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task DeadLettersTo_RandomOversizedRecord_HasRangesThatCoverItsValueOnce(int seed)
+    {
+        var random = new Random(seed);
+        await CreateAsync("cleanup", seed % 2 == 0 ? "compact" : "delete");
+        var value = new byte[random.Next(1_100_000, 4_000_000)];
+        random.NextBytes(value);
+        RecordHeader[] headers = [new("h", new byte[random.Next(200_000)])];
+        var next = 0;
+        foreach (var letter in await DeadLetterAsync(new(new("t", 0), new(7), default, new byte[random.Next(1, 1000)], value, headers)))
+        {
+            var part = letter.Value!.Value;
+            Assert.Equal($"{next}-{next + part.Length - 1}/{value.Length}", letter.GetHeader(Failed + "range"));
+            Assert.True(part.Span.SequenceEqual(value.AsSpan(next, part.Length)));
+            next += part.Length;
+        }
+
+        Assert.Equal(value.Length, next);
+    }
+
+    [Theory(Timeout = 120_000)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task DeadLetter_WithoutRoomForMoreHeaders_HoldsTheRecordAsABatch(bool isOfQueue)
+    {
+        const int HeadersMax = 1 << 20;
+        await using var raw = await SubscribeAsync();
+        if (isOfQueue)
+        {
+            // The broker's size limit holds for the average record of a batch.
+            using var builder = new RecordBatchBuilder();
+            for (var i = 0; i < 10; i++)
+            {
+                builder.Append(0, null, null, Enumerable.Repeat(new Protocol.Batches.RecordHeader("", null), i == 0 ? HeadersMax : 0).ToArray());
+            }
+
+            builder.Compress(CompressionType.Gzip);
+            await raw.ProduceAsync(_name, 0, builder.Build().ToArray());
+            await using var worker = _client.OpenWorker(_name);
+            await worker.RejectAsync(await worker.ReceiveAsync(1, cancellationToken: Cancelled), "bad", Cancelled);
+        }
+
+        var letters = isOfQueue
+            ? await ReadAsync($"{_name}.dead", 1)
+            : await DeadLetterAsync(new(new("t", 0), new(7), default, null, null, [.. Enumerable.Repeat(new RecordHeader("", null), HeadersMax)]));
+        Assert.All(letters, static letter => Assert.Equal("batch", letter.GetHeader(Failed + "content")));
+        Assert.True(RecordBatchReader.TryOpen(letters.SelectMany(static one => one.Value!.Value.ToArray()).ToArray(), out var reader).IsValid);
+        Assert.True(reader.TryRead(out var record));
+        Assert.Equal(HeadersMax, record.Headers.Length);
+    }
+
     [Fact]
     public async Task DeadLettersTo_TombstoneInACompactedTopic_DeletesNothing()
     {

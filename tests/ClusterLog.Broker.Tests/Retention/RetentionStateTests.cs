@@ -79,4 +79,30 @@ public sealed class RetentionStateTests
                 : error is not null);
         }
     }
+
+    [Theory]
+    [InlineData(1)]
+    public void State_OfRandomMarks_RoundTrips_AndIsRejectedBeyondTheHighWatermark(int seed)
+    {
+        var random = new Random(seed);
+        for (var i = 0; i < 300; i++)
+        {
+            var (end, at) = (random.NextInt64(1L << random.Next(50)), 0L);
+            var times = new AppendTimes(end);
+            for (var marks = random.Next(1, 300); marks > 0; marks--)
+            {
+                times.Add(end += random.Next(1, 1000), at += random.Next());
+            }
+
+            var state = new PartitionState(end, 0, 0, 0, new ProducerTable()) { AppendTimes = times, ExpiredTo = random.NextInt64(end) };
+            var read = PartitionStateCodec.Decode(PartitionStateCodec.Encode(state));
+            Assert.Equal((state.ExpiredTo, times.TrackedFrom), (read.ExpiredTo, read.AppendTimes!.TrackedFrom));
+            Assert.Equal(times.Marks, read.AppendTimes.Marks);
+            Assert.Throws<InvalidDataException>(() => PartitionStateCodec.Decode(PartitionStateCodec.Encode(state with { HighWatermark = end - 1 })));
+
+            var bytes = RetentionCodec.Encode(new AppendTimeCommand(end, at));
+            Assert.Equal(new AppendTimeCommand(end, at), PartitionCommandCodec.Decode(bytes, out _));
+            Assert.Null(PartitionCommandCodec.Decode(bytes[..random.Next(1, bytes.Length)], out _));
+        }
+    }
 }
