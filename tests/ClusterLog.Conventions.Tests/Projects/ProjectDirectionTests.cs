@@ -11,12 +11,13 @@ public class ProjectDirectionTests
         ["ClusterLog.Protocol"] = [],
         ["ClusterLog.Client"] = ["ClusterLog.Protocol"],
         ["ClusterLog.Client.Hosting"] = ["ClusterLog.Client"],
+        ["ClusterLog.Client.Spool"] = ["ClusterLog.Client"],
         ["ClusterLog.Client.Testing"] = ["ClusterLog.Broker", "ClusterLog.Client"],
         ["ClusterLog.Raft"] = [],
         ["ClusterLog.Storage"] = ["ClusterLog.Raft"],
         ["ClusterLog.Broker"] = ["ClusterLog.Protocol", "ClusterLog.Raft", "ClusterLog.Storage"],
         ["ClusterLog.Server"] = ["ClusterLog.Broker"],
-        ["ClusterLog.Cli"] = ["ClusterLog.Client"],
+        ["ClusterLog.Cli"] = ["ClusterLog.Client", "ClusterLog.Client.Spool"],
     };
 
     [Fact]
