@@ -2,14 +2,17 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using ClusterLog.Client.Serializing;
+using MessagePack;
 
 namespace ClusterLog.Client;
 
-/// <summary>Serializers for bytes, text and JSON. Thread safe.</summary>
+/// <summary>Serializers for bytes, text, JSON and MessagePack. Thread safe.</summary>
 public static class Serializers
 {
     internal const string NeedsReflection =
         "JSON of types that are not described at compile time needs reflection: give a JsonTypeInfo of a JsonSerializerContext.";
+
+    private const string MessagePackNeedsReflection = "MessagePack generates formatters at run time by reflection.";
 
     /// <summary>Bytes as they are, copied when they are read.</summary>
     public static ISerializer<byte[]> Bytes { get; } = new BytesSerializer();
@@ -38,6 +41,25 @@ public static class Serializers
         options ??= JsonSerializerOptions.Web;
         options.MakeReadOnly(populateMissingResolver: true);
         return new JsonSerializer<T>((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+    }
+
+    /// <summary>
+    /// MessagePack, safe for untrusted data. A plain class or record is a map by member name; a type with MessagePack attributes follows
+    /// them. Private members are included only for types that are not public. Bad input throws <see cref="MessagePackSerializationException"/>.
+    /// </summary>
+    [RequiresUnreferencedCode(MessagePackNeedsReflection)]
+    [RequiresDynamicCode(MessagePackNeedsReflection)]
+    public static ISerializer<T> MessagePack<T>() => MessagePack<T>(PlainTypeResolver.Options);
+
+    /// <summary>MessagePack with your own resolver, compression or limits.</summary>
+    /// <param name="options">
+    /// Used as given, except that the library's default of <see cref="MessagePackSecurity.TrustedData"/> becomes
+    /// <see cref="MessagePackSecurity.UntrustedData"/>.
+    /// </param>
+    public static ISerializer<T> MessagePack<T>(MessagePackSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new MessagePackSerializer<T>(options);
     }
 
     /// <summary>What is used for a type for which none is given: itself for bytes, UTF-8 for text, JSON for all others.</summary>
