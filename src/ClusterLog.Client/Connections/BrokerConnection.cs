@@ -125,9 +125,16 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private static void NoticeGoneHosts(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+        }
+        catch (SocketException error) when (error.SocketErrorCode is SocketError.ProtocolOption or SocketError.InvalidArgument)
+        {
+            // This system cannot tune keepalive. Its defaults and the request timeouts still apply.
+        }
     }
 
     private static ClusterLogException Unreachable(BrokerAddress address, string why, Exception? inner) =>
