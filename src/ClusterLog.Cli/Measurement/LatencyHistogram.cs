@@ -1,24 +1,24 @@
-using System.Numerics;
+using HdrHistogram;
 
 namespace ClusterLog.Cli.Measurement;
 
 /// <summary>
-/// Counts of latencies in buckets that grow with the value, as Gil Tene's HdrHistogram does it: below 2,048 ticks of
-/// 100 ns every value has its own bucket, above that each power of two is cut into 1,024 equal buckets. A percentile is
-/// therefore never below the true one and at most 1/1,024 (0.1 %) above it, at any magnitude, in 440 KB. Thread-safe; a
-/// read beside writes sees some of them.
+/// A thread-safe HdrHistogram of latencies, with an exact maximum and mean. A percentile is never below the true one and at
+/// most 0.1 % above it.
 /// </summary>
 internal sealed class LatencyHistogram
 {
     /// <summary>The upper bound of (reported - true) / true.</summary>
-    public const double RelativeErrorMax = 1.0 / HalfCount;
+    public const double RelativeErrorMax = 1.0 / 1024;
 
-    private const int PrecisionBits = 11;
-    private const int HalfCount = 1 << (PrecisionBits - 1);
-    private const int ShiftMax = 63 - PrecisionBits;
-    private const int BucketCount = (ShiftMax + 2) * HalfCount;
+    // HdrHistogram 2.5 understates percentiles from 2^41 on (2.5 days of ticks), which the ages of records reach. Larger
+    // values therefore go to a second histogram, in coarser units.
+    private const long ValueMax = 1L << 40;
+    private const long CoarseTicks = 1L << 23;
 
-    private readonly long[] _counts = new long[BucketCount];
+    private readonly Lock _gate = new();
+    private readonly LongHistogram _fine = new(ValueMax, numberOfSignificantValueDigits: 3);
+    private readonly LongHistogram _coarse = new(ValueMax, numberOfSignificantValueDigits: 3);
     private long _count;
     private long _maxTicks;
     private long _sumTicks;
@@ -36,22 +36,14 @@ internal sealed class LatencyHistogram
     public void Record(TimeSpan latency)
     {
         var ticks = Math.Max(0, latency.Ticks);
-        Interlocked.Increment(ref _counts[IndexOf(ticks)]);
-        Interlocked.Add(ref _sumTicks, ticks);
-        var max = Interlocked.Read(ref _maxTicks);
-        while (ticks > max)
+        lock (_gate)
         {
-            var seen = Interlocked.CompareExchange(ref _maxTicks, ticks, max);
-            if (seen == max)
-            {
-                break;
-            }
-
-            max = seen;
+            var (histogram, value) = ticks < ValueMax ? (_fine, ticks) : (_coarse, ticks / CoarseTicks);
+            histogram.RecordValue(value);
+            _sumTicks += ticks;
+            _maxTicks = Math.Max(_maxTicks, ticks);
+            _count++;
         }
-
-        // Last, so that a reader never sees a count without its bucket.
-        Interlocked.Increment(ref _count);
     }
 
     /// <summary>The smallest bound that at least this share of the recorded latencies does not exceed.</summary>
@@ -60,24 +52,20 @@ internal sealed class LatencyHistogram
     {
         ArgumentOutOfRangeException.ThrowIfNegative(quantile);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(quantile, 1);
-        var count = Count;
-        if (count == 0)
+        lock (_gate)
         {
-            return TimeSpan.Zero;
-        }
-
-        var rank = Math.Max(1, (long)Math.Ceiling(quantile * count));
-        long seen = 0;
-        for (var index = 0; index < _counts.Length; index++)
-        {
-            seen += Interlocked.Read(ref _counts[index]);
-            if (seen >= rank)
+            if (_count == 0)
             {
-                return TimeSpan.FromTicks(Math.Min(UpperBound(index), Interlocked.Read(ref _maxTicks)));
+                return TimeSpan.Zero;
             }
-        }
 
-        return Max;
+            // HdrHistogram rounds to the nearest rank, which can understate a tail.
+            var rank = Math.Max(1, Math.Ceiling(quantile * _count));
+            var ticks = rank <= _fine.TotalCount
+                ? ValueAt(_fine, rank)
+                : (ValueAt(_coarse, rank - _fine.TotalCount) * CoarseTicks) + (CoarseTicks - 1);
+            return TimeSpan.FromTicks(Math.Min(ticks, _maxTicks));
+        }
     }
 
     /// <summary>
@@ -93,21 +81,6 @@ internal sealed class LatencyHistogram
         }
     }
 
-    private static int IndexOf(long ticks)
-    {
-        var shift = Math.Max(0, BitOperations.Log2((ulong)ticks) - (PrecisionBits - 1));
-        return (shift * HalfCount) + (int)(ticks >> shift);
-    }
-
-    private static long UpperBound(int index)
-    {
-        if (index < 2 * HalfCount)
-        {
-            return index;
-        }
-
-        var shift = (index / HalfCount) - 1;
-        var mantissa = (long)index - (shift * HalfCount);
-        return ((mantissa + 1) << shift) - 1;
-    }
+    private static long ValueAt(LongHistogram histogram, double rank) =>
+        histogram.GetValueAtPercentile(100 * rank / histogram.TotalCount);
 }
