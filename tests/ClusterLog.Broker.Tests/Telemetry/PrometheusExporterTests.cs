@@ -120,6 +120,21 @@ public sealed class PrometheusExporterTests : IDisposable
     }
 
     [Fact]
+    public void Scrape_ThousandsOfTopicsComeAndGo_ShowsTheCurrentOnes()
+    {
+        var first = 0;
+        _meter.CreateObservableGauge("clusterlog.test.size", () => Enumerable.Range(first, 100).Select(topic =>
+            new Measurement<long>(1, new KeyValuePair<string, object?>("topic", topic))));
+
+        for (; first < 3_000; first += 100)
+        {
+            Assert.Equal(
+                string.Concat(Enumerable.Range(first, 100).Select(topic => $"clusterlog_test_size{{topic=\"{topic}\"}} 1\n")),
+                Only("clusterlog_test_size{"));
+        }
+    }
+
+    [Fact]
     public void Scrape_OneGaugeThrows_OthersAreWrittenAndFailureIsCounted()
     {
         _meter.CreateObservableGauge<long>(
