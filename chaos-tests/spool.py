@@ -53,7 +53,8 @@ def run_kills(cluster, records, kills):
             outage = time.monotonic()
         limit = step * (kill + 2)
         acknowledged, pending = write_and_kill(cluster, limit, acknowledged, limit - step, chance.uniform(0, 0.05))
-        say(f"kill {kill + 1} of {kills}: {acknowledged:,} acknowledged, {pending:,} pending")
+        in_doubt = ", a round in doubt" if b"ProducerId" in (cluster.folder / "spool/spool.state").read_bytes() else ""
+        say(f"kill {kill + 1} of {kills}: {acknowledged:,} acknowledged, {pending:,} pending{in_doubt}")
         if kill == kills * 3 // 5:
             for broker in cluster.ids():
                 cluster.start(broker)

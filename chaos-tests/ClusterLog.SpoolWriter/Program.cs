@@ -50,7 +50,8 @@ async Task BenchAsync()
     }));
     Console.Write($"{callers} callers, {records} records: {records / watch.Elapsed.TotalSeconds:N0}/s durable, ");
     await spool.DrainAsync();
-    Console.WriteLine($"{records / watch.Elapsed.TotalSeconds:N0}/s stored, peak RSS {Process.GetCurrentProcess().PeakWorkingSet64 >> 20} MiB");
+    Console.WriteLine($"{records / watch.Elapsed.TotalSeconds:N0}/s stored, "
+        + $"{Environment.CpuUsage.TotalTime.TotalSeconds:N1} s of CPU, peak RSS {Process.GetCurrentProcess().PeakWorkingSet64 >> 20} MiB");
 }
 
 async Task<int> VerifyAsync()

@@ -62,10 +62,12 @@ internal sealed class Segment : IAsyncDisposable
         catch (Exception error) when (
             error is DotNext.IO.Log.IntegrityException or not (IOException or UnauthorizedAccessException or OutOfMemoryException))
         {
-            await (segment?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await CloseAsync(segment).ConfigureAwait(false);
             throw new SpoolCorruptException(path, error.Message, error);
         }
     }
+
+    public static ValueTask CloseAsync(Segment? segment) => segment is null ? default : segment.DisposeAsync();
 
     /// <summary>Durably creates every file that appends will need, because DotNext syncs no directory.</summary>
     public void PrepareForAppends()

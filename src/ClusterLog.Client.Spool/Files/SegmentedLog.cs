@@ -101,7 +101,7 @@ internal sealed class SegmentedLog(SpoolDirectory directory) : IAsyncDisposable
     {
         while (_sealed.TryPeek(out var segment) && segment.End <= forwarded)
         {
-            await (_head?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await Segment.CloseAsync(_head).ConfigureAwait(false);
             _head = null;
             Directory.Delete(PathOf(segment.First), recursive: true);
             _sealed.TryDequeue(out _);
@@ -110,8 +110,8 @@ internal sealed class SegmentedLog(SpoolDirectory directory) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_head?.DisposeAsync() ?? default).ConfigureAwait(false);
-        await (_tail?.DisposeAsync() ?? default).ConfigureAwait(false);
+        await Segment.CloseAsync(_head).ConfigureAwait(false);
+        await Segment.CloseAsync(_tail).ConfigureAwait(false);
         _tailGate.Dispose();
     }
 

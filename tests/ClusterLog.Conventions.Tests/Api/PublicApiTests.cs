@@ -1,6 +1,7 @@
 using System.Reflection;
 using ClusterLog.Client;
 using ClusterLog.Client.Hosting;
+using ClusterLog.Client.Spool;
 using ClusterLog.Client.Testing;
 using ClusterLog.Conventions.Tests.Sources;
 using ClusterLog.Protocol;
@@ -17,6 +18,9 @@ public class PublicApiTests
 
     [Fact]
     public void Hosting_PublicApi_IsAsAccepted() => Compare(typeof(ClusterLogHosting).Assembly, "PublicApi.Client.Hosting.txt");
+
+    [Fact]
+    public void Spool_PublicApi_IsAsAccepted() => Compare(typeof(ProducerSpool).Assembly, "PublicApi.Client.Spool.txt");
 
     [Fact]
     public void Testing_PublicApi_IsAsAccepted() => Compare(typeof(TestCluster).Assembly, "PublicApi.Client.Testing.txt");
