@@ -8,10 +8,11 @@ internal static class BrokenPipe
     private const int Epipe = 32;
     private const int WindowsBrokenPipe = unchecked((int)0x8007006D);
     private const int WindowsNoData = unchecked((int)0x800700E8);
+    private const int WindowsPipeNotConnected = unchecked((int)0x800700E9);
 
     /// <summary>
     /// Whether the exception says that nobody reads the stream any more. On Unix its HResult is the errno.
     /// </summary>
     public static bool Caused(IOException exception) =>
-        exception.HResult is Epipe or WindowsBrokenPipe or WindowsNoData;
+        exception.HResult is Epipe or WindowsBrokenPipe or WindowsNoData or WindowsPipeNotConnected;
 }
