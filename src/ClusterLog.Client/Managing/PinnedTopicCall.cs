@@ -12,7 +12,7 @@ internal sealed class PinnedTopicCall<TRequest, TResponse>(ClusterAccess access,
     where TResponse : IWireFields<TResponse>
 {
     // No topic has this id. A broker that does not know the topic may lag, so the controller is asked all the same.
-    private readonly Guid _missing = Guid.AllBitsSet;
+    private readonly Guid _missing = new("ffffffff-ffff-ffff-ffff-ffffffffffff");
     private Guid _id;
     private bool _mayBeDone;
 

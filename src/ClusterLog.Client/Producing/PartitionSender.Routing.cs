@@ -28,7 +28,7 @@ internal sealed partial class PartitionSender
     // Written by the loop for GetHealth.
     private long _slowAt = long.MaxValue;
     private volatile bool _isRetrying;
-    private bool _isHealthCheckDue;
+    private int _isHealthCheckDue;
     private ClusterSnapshot? _observed;
     private Guid? _topicId;
 
@@ -73,14 +73,14 @@ internal sealed partial class PartitionSender
     }
 
     /// <summary>True once after each visit of the loop, which may have changed the health. Any thread.</summary>
-    public bool TakeHealthCheck() => Volatile.Read(ref _isHealthCheckDue) && Interlocked.Exchange(ref _isHealthCheckDue, false);
+    public bool TakeHealthCheck() => Volatile.Read(ref _isHealthCheckDue) != 0 && Interlocked.Exchange(ref _isHealthCheckDue, 0) != 0;
 
     private void PublishHealth()
     {
         var oldest = _inFlight.Count > 0 ? _inFlight[0] : null;
         _isRetrying = oldest?.LastError is not null;
         Volatile.Write(ref _slowAt, (oldest?.SentAt + _access.Time.ToTimestamps(SlowAfter)) ?? long.MaxValue);
-        Volatile.Write(ref _isHealthCheckDue, true);
+        Volatile.Write(ref _isHealthCheckDue, 1);
     }
 
     /// <summary>The leader's connection, if it is there and no pause is due. If not, the loop will be woken.</summary>

@@ -169,8 +169,9 @@ internal sealed class ProducerBatch(TimeProvider time)
         var refused = new ProducerBatch(time);
         refused.Open(capacityBytes: 0, OpenedAt);
         _builder.Clear();
-        foreach (var (i, (record, isRefused)) in records.Index())
+        for (var i = 0; i < records.Count; i++)
         {
+            var (record, isRefused) = records[i];
             var copy = new ProducerRecord(string.Empty, record.Value)
             {
                 Key = record.Key,

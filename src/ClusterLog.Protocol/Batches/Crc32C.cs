@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+#if NET10_0_OR_GREATER
 using System.Runtime.Intrinsics.X86;
+#endif
 
 // Storage does not refer to the protocol, and compiles this file as its own.
 #if STORAGE
@@ -33,8 +35,12 @@ internal static partial class Crc32C
     /// </summary>
     public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
     {
+#if NET10_0_OR_GREATER
         var folded = Pclmulqdq.V512.IsSupported && bytes.Length >= 2 * StrideBytes ? bytes.Length & -StrideBytes : 0;
         return AppendWithoutFolding(folded == 0 ? checksum : ~UpdateByFolding(~checksum, bytes[..folded]), bytes[folded..]);
+#else
+        return AppendWithoutFolding(checksum, bytes);
+#endif
     }
 
     /// <summary>The same as <see cref="Append"/>, in the way of processors that cannot fold.</summary>
