@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -11,6 +12,8 @@ internal abstract class HandlerService(IServiceProvider services, Type handlerTy
     public string Name => name;
 
     public Exception? Failure => ExecuteTask?.Exception?.InnerException;
+
+    protected IServiceProvider Services { get; } = services;
 
     protected IClusterLogClient Client { get; } = services.GetRequiredService<IClusterLogClient>();
 
@@ -48,5 +51,5 @@ internal abstract class HandlerService(IServiceProvider services, Type handlerTy
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     protected abstract void Validate();
 
-    protected AsyncServiceScope CreateScope() => services.CreateAsyncScope();
+    protected AsyncServiceScope CreateScope() => Services.CreateAsyncScope();
 }

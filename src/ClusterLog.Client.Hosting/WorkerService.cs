@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -7,7 +9,24 @@ internal sealed class WorkerService<THandler>(IServiceProvider services, string 
     : HandlerService(services, typeof(THandler), $"worker '{subscription}'")
     where THandler : IWorkHandler
 {
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Client.WorkAsync(subscription, HandleAsync, options, stoppingToken).ConfigureAwait(false);
+                return;
+            }
+            catch (ClusterLogException error) when (error.IsTransient)
+            {
+                // A running worker survives outages by itself, but its first lookup of the subscription times out.
+                var client = Services.GetRequiredService<IOptions<ClusterLogClientOptions>>().Value;
+                HostingLog.Retrying(Services.GetRequiredService<ILogger<HandlerService>>(), Name, error.Message);
+                await Task.Delay(client.RetryBackoffMax, client.TimeProvider, stoppingToken).ConfigureAwait(false);
+            }
+        }
+    }
 
     protected override void Validate() => options.Validate();
 

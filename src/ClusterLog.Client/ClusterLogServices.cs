@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Registration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;

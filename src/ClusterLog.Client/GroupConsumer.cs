@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Client.Groups;
 using ClusterLog.Protocol;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Serializing;
 
 namespace ClusterLog.Client;

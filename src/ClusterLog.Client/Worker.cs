@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 

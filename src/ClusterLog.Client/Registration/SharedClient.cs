@@ -1,3 +1,5 @@
+using ClusterLog.Client.Abstractions;
+
 namespace ClusterLog.Client.Registration;
 
 /// <summary>

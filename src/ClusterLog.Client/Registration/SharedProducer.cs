@@ -1,3 +1,5 @@
+using ClusterLog.Client.Abstractions;
+
 namespace ClusterLog.Client.Registration;
 
 /// <summary>The container's producer under its interface. Like <see cref="SharedClient"/>, it leaves disposal to the original registration.</summary>

@@ -1,4 +1,4 @@
-namespace ClusterLog.Client;
+namespace ClusterLog.Client.Abstractions;
 
 /// <summary>Receives and settles queue records. Implemented by <see cref="Worker"/>; replace it with a mock in tests.</summary>
 public interface IWorker : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace ClusterLog.Client;
+namespace ClusterLog.Client.Abstractions;
 
 /// <summary>Sends records. Implemented by <see cref="Producer"/>; replace it with a mock in tests.</summary>
 public interface IProducer : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace ClusterLog.Client;
+namespace ClusterLog.Client.Abstractions;
 
 /// <summary>Produces and consumes records. Implemented by <see cref="ClusterLogClient"/>; replace it with a mock in tests.</summary>
 public interface IClusterLogClient : IAsyncDisposable

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol;
 
-namespace ClusterLog.Client;
+namespace ClusterLog.Client.Abstractions;
 
 /// <summary>A member of a consumer group. Implemented by <see cref="GroupConsumer"/>; replace it with a mock in tests.</summary>
 public interface IGroupConsumer : IAsyncDisposable

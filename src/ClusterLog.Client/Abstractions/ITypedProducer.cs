@@ -1,4 +1,4 @@
-namespace ClusterLog.Client;
+namespace ClusterLog.Client.Abstractions;
 
 /// <summary>Sends typed records. Implemented by <see cref="TypedProducer{TKey, TValue}"/>; replace it with a mock in tests.</summary>
 public interface ITypedProducer<TKey, TValue>
