@@ -1,11 +1,12 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using MessagePack;
 
 namespace ClusterLog.Protocol.Batches;
 
 /// <summary>
-/// The form that most records have: four fields, no headers, key and value below 64 KiB. Such a one is read in a fraction of the time that
-/// a reader of all forms takes.
+/// The form that most records have: four fields, no headers, key and value below 64 KiB. Reading and writing it directly
+/// is faster than going through the general codec.
 /// </summary>
 /// <param name="TimestampDelta">Milliseconds after the base timestamp of its batch.</param>
 /// <param name="Key">Where its key is.</param>
@@ -30,6 +31,54 @@ internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Fiel
         var key = FieldAt(records, keyAt);
         record = new(timestampDelta, key, FieldAt(records, key.End));
         return record.Value.End < records.Length && records[record.Value.End] == MessagePackCode.Nil;
+    }
+
+    /// <summary>Writes a record without headers; false, with nothing written, if a field is too large for this form.</summary>
+    public static bool TryWrite(IBufferWriter<byte> output, long timestampDelta, in ReadOnlyMemory<byte>? key, in ReadOnlyMemory<byte>? value)
+    {
+        const int OverheadBytesMax = 1 + 3 + 3 + 3 + 1;
+        var (keyLength, valueLength) = (key?.Length ?? 0, value?.Length ?? 0);
+        if (timestampDelta is < 0 or > ushort.MaxValue || Math.Max(keyLength, valueLength) > ushort.MaxValue)
+        {
+            return false;
+        }
+
+        var span = output.GetSpan(OverheadBytesMax + keyLength + valueLength);
+        (span[0], span[1]) = (FourFields, (byte)timestampDelta);
+        var at = timestampDelta <= MessagePackCode.MaxFixInt
+            ? 2
+            : 1 + WriteNumber(span[1..], (int)timestampDelta, MessagePackCode.UInt8, MessagePackCode.UInt16);
+        at += WriteField(span[at..], key);
+        at += WriteField(span[at..], value);
+        span[at] = MessagePackCode.Nil;
+        output.Advance(at + 1);
+        return true;
+    }
+
+    private static int WriteField(Span<byte> span, in ReadOnlyMemory<byte>? field)
+    {
+        if (field is not { } bytes)
+        {
+            span[0] = MessagePackCode.Nil;
+            return 1;
+        }
+
+        var header = WriteNumber(span, bytes.Length, MessagePackCode.Bin8, MessagePackCode.Bin16);
+        bytes.Span.CopyTo(span[header..]);
+        return header + bytes.Length;
+    }
+
+    private static int WriteNumber(Span<byte> span, int number, byte code8, byte code16)
+    {
+        if (number <= byte.MaxValue)
+        {
+            (span[0], span[1]) = (code8, (byte)number);
+            return 2;
+        }
+
+        span[0] = code16;
+        BinaryPrimitives.WriteUInt16BigEndian(span[1..], (ushort)number);
+        return 3;
     }
 
     /// <summary>It ends at the end of all, or beyond, where there is none.</summary>

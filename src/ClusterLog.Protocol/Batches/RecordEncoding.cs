@@ -36,6 +36,11 @@ internal static class RecordEncoding
         ReadOnlyMemory<byte>? value,
         ReadOnlySpan<RecordHeader> headers)
     {
+        if (headers.IsEmpty && PlainRecord.TryWrite(output, timestampDelta, key, value))
+        {
+            return;
+        }
+
         var writer = new WireWriter(output);
         writer.WriteArrayHeader(4);
         writer.Write(timestampDelta);
