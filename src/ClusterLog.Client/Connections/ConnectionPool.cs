@@ -77,6 +77,13 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes a frozen broker's produce connection, and its main one, where metadata requests would hang too.</summary>
+    public void Abandon(BrokerConnection connection, ClusterLogException reason)
+    {
+        FindOpen(connection.Address, Lane.Main)?.Close(reason);
+        connection.Close(reason);
+    }
+
     /// <summary>Closes all connections; requests without an answer fail.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -11,6 +11,7 @@ internal sealed partial class MetadataCache
     private readonly Dictionary<BrokerAddress, Told> _told = [];
     private readonly ClusterContinuity _continuity;
     private int _restarts;
+    private (BrokerAddress Broker, long ReportedAt)? _silent;
 
     /// <summary>The cluster's unique id; 0 while it is unknown.</summary>
     public long ClusterUniqueId
@@ -132,14 +133,28 @@ internal sealed partial class MetadataCache
         return await GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Asks another broker in the background if the watch is on one that may be frozen, and so would report nothing.</summary>
+    /// <summary>A broker may be frozen: it is asked last for a while. If the watch is on it, another is asked in the background.</summary>
     public void RefreshWithout(BrokerAddress silent)
     {
+        lock (_gate)
+        {
+            _silent = (silent, _options.TimeProvider.GetTimestamp());
+        }
+
         if ((_watch.Broker ?? silent) == silent && Current.Brokers.Count > 1)
         {
             // The caller asks again while the broker stays silent, so a failure needs no handling.
-            var asking = RefreshAsync(askLast: silent);
+            var asking = RefreshAsync();
             asking.GetAwaiter().OnCompleted(() => _ = asking.Exception);
+        }
+    }
+
+    private bool IsSilent(BrokerAddress address)
+    {
+        lock (_gate)
+        {
+            return _silent is var (broker, reportedAt) && broker == address
+                && _options.TimeProvider.GetElapsedTime(reportedAt) < _options.ConnectTimeout;
         }
     }
 

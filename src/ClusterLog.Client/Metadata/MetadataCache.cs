@@ -63,7 +63,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     /// Asks one broker after another until one answers, or joins those who are asking. Fails with a transient error if
     /// none answers.
     /// </summary>
-    public Task<ClusterSnapshot> RefreshAsync(BrokerAddress? askLast = null)
+    public Task<ClusterSnapshot> RefreshAsync()
     {
         lock (_gate)
         {
@@ -74,7 +74,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
 
             if (_refresh is null or { IsCompleted: true })
             {
-                _refresh = AskInTurnAsync(askLast, _closing.Token);
+                _refresh = AskInTurnAsync(_closing.Token);
             }
 
             return _refresh;
@@ -221,7 +221,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         new(code, $"Topic '{name}' cannot be used: {ErrorCodes.Describe(code)}.");
 
     // Brokers that are connected come first: a host that is down may take the whole connect timeout to show it.
-    private int Rank(BrokerAddress address) => _connections.IsConnected(address) ? 0 : 1;
+    private int Rank(BrokerAddress address) => IsSilent(address) ? 2 : _connections.IsConnected(address) ? 0 : 1;
 
     private void Forget(string name)
     {
@@ -251,14 +251,14 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         }
     }
 
-    private async Task<ClusterSnapshot> AskInTurnAsync(BrokerAddress? askLast, CancellationToken cancellationToken)
+    private async Task<ClusterSnapshot> AskInTurnAsync(CancellationToken cancellationToken)
     {
         // The caller holds the lock.
         await Task.Yield();
         var topics = Topics;
         Interlocked.Exchange(ref _askedAt, _options.TimeProvider.GetTimestamp());
         var errors = new List<string>();
-        foreach (var address in GetCandidates().OrderBy(address => address == askLast))
+        foreach (var address in GetCandidates())
         {
             try
             {

@@ -30,7 +30,7 @@ internal sealed class StallMonitor(ClusterAccess access)
         var silence = access.Time.GetElapsedTime(_progressAt, now);
         if (silence >= SilenceMin && leader is not null && leader.Address != connection.Address)
         {
-            connection.Close(new ClusterLogException(
+            access.Connections.Abandon(connection, new ClusterLogException(
                 ErrorCode.RequestTimedOut,
                 $"Broker {connection.Address} does not answer, and broker {leader.Address} has replaced it as leader.",
                 new TimeoutException()));

@@ -4,7 +4,7 @@ namespace ClusterLog.Client.Tests.Producing;
 
 public sealed class StallMonitorTests
 {
-    [Fact]
+    [Fact(Timeout = 60_000)]
     public async Task Produce_LeaderNeverAnswers_AsksForMetadataAndResendsOnlyOnceItIsReplaced()
     {
         var cancel = TestContext.Current.CancellationToken;
@@ -27,5 +27,6 @@ public sealed class StallMonitorTests
 
         Assert.Equal(1, (await producing).Offset.Value);
         Assert.Equal(1, producer.GetStatistics().Retries);
+        await cluster.WaitUntilAsync(() => cluster.Brokers.Skip(1).Any(broker => broker.Watches > 0));
     }
 }
