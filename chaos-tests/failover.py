@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Writes go on soon after the broker that leads most is killed with -9, and sooner after it was told to stop: records at a
+"""Writes go on soon after the broker that leads most is killed with -9, told to stop, or frozen with SIGSTOP: records at a
 steady pace, and the longest wait for an acknowledgement.
 
-Usage: failover.py [ROUNDS]     (default 3)     each round has one of both
+Usage: failover.py [ROUNDS] [--only killed|stopped|frozen] [--server DLL] [--cli DLL]     (default 3 rounds, each with every fault)
 Exit code 1 if writes stood still for longer than LIMITS say, or a record was refused.
 """
 import json
@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 import cluster as harness
-from cluster import Cluster, arguments, say, wait_for
+from cluster import Cluster, parser, say, wait_for
 
 TOPIC = "failover"
 RATE = 2_000
@@ -20,7 +20,8 @@ LINES = 12_000
 LINES_BEFORE = LINES // 3
 
 # Seconds: the median, and the worst.
-LIMITS = {"killed": (2, 4), "stopped": (0.3, 1)}
+LIMITS = {"killed": (2, 4), "stopped": (0.3, 1), "frozen": (1, 4)}
+SIGNALS = {"killed": signal.SIGKILL, "stopped": signal.SIGTERM, "frozen": signal.SIGSTOP}
 
 
 def longest_wait(cluster, lines, sign):
@@ -31,31 +32,42 @@ def longest_wait(cluster, lines, sign):
         cluster.command("produce", TOPIC, "--file", str(lines), "--rate", str(RATE), "--output", "json"),
         stdout=subprocess.PIPE, text=True)
     wait_for("lines being acknowledged", lambda: cluster.records_acknowledged() >= before + LINES_BEFORE, 60)
-    cluster.kill(victim, sign)
+    if sign == signal.SIGSTOP:
+        cluster.processes[victim].send_signal(sign)
+    else:
+        cluster.kill(victim, sign)
     output, _ = producing.communicate(timeout=120)
     summary = json.loads(output)
     assert producing.returncode == 0 and summary["failed"] == 0, output
-    cluster.start(victim)
+    if sign == signal.SIGSTOP:
+        cluster.processes[victim].send_signal(signal.SIGCONT)
+    else:
+        cluster.start(victim)
     cluster.wait_ready()
     return summary["latencyMs"]["max"] / 1000
 
 
 def main():
-    rounds = arguments(__doc__, ("rounds", 3)).rounds
+    reader = parser(__doc__, ("rounds", 3))
+    reader.add_argument("--only", choices=SIGNALS)
+    reader.add_argument("--server", default=harness.SERVER)
+    reader.add_argument("--cli", default=harness.CLI)
+    options = reader.parse_args()
+    harness.CLI = options.cli
     harness.build()
-    waits = {"killed": [], "stopped": []}
-    with Cluster() as cluster:
+    waits = {how: [] for how in SIGNALS if options.only in (None, how)}
+    with Cluster(server=options.server) as cluster:
         cluster.cli("topic", "create", TOPIC, "--partitions", "6", "--replicas", "3")
         lines = cluster.folder / "lines"
         lines.write_text("".join(f"line {i}\n" for i in range(LINES)))
-        for round_number in range(1, rounds + 1):
-            for how, sign in (("killed", signal.SIGKILL), ("stopped", signal.SIGTERM)):
-                waits[how].append(longest_wait(cluster, lines, sign))
-            say(f"round {round_number}: longest wait {waits['killed'][-1]:.2f} s after kill -9,"
-                f" {waits['stopped'][-1]:.2f} s after a stop in order")
+        for round_number in range(1, options.rounds + 1):
+            for how, seconds in waits.items():
+                seconds.append(longest_wait(cluster, lines, SIGNALS[how]))
+            say(f"round {round_number}: longest wait " + ", ".join(f"{waits[how][-1]:.2f} s {how}" for how in waits))
     is_kept = True
-    for how, (median_max, worst_max) in LIMITS.items():
-        median, worst = statistics.median(waits[how]), max(waits[how])
+    for how, seconds in waits.items():
+        median_max, worst_max = LIMITS[how]
+        median, worst = statistics.median(seconds), max(seconds)
         is_kept &= median <= median_max and worst <= worst_max
         print(f"{how}: median {median:.2f} s of at most {median_max}, worst {worst:.2f} s of at most {worst_max}")
     return 0 if is_kept else 1

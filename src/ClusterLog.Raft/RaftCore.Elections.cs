@@ -8,6 +8,7 @@ internal sealed partial class RaftCore
     private const int PeerDownTicksMax = 3;
 
     private bool _isOwnVoteDurable;
+    private ReplicaId _suspect;
 
     /// <summary>Starts an election now, with a pre-vote where the options ask for it. Ignored by a leader, and by a
     /// replica that is no voter.</summary>
@@ -118,6 +119,7 @@ internal sealed partial class RaftCore
         // A grant speaks of the term that was asked for, a rejection of ours, so that a candidate left behind learns it.
         Output.MessagesAfterDurable.Add(
             new PreVoteResponse(_self, request.From, granted ? request.Term : Term, granted));
+        RepeatPreVote(request);
     }
 
     private void HandlePreVoteResponse(PreVoteResponse response)
@@ -278,6 +280,7 @@ internal sealed partial class RaftCore
         TermStartIndex = LogIndex.Zero;
         _transferee = ReplicaId.None;
         _isResigning = false;
+        _suspect = ReplicaId.None;
         _electionElapsed = 0;
         _heartbeatElapsed = 0;
         _votes.Clear();

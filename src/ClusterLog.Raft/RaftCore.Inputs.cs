@@ -185,6 +185,35 @@ internal sealed partial class RaftCore
         }
     }
 
+    /// <summary>
+    /// The leader may have failed. A follower drops its lease and starts a pre-vote within a few ticks, which succeeds only if
+    /// a majority has lost the leader too. The leader's next message ends the suspicion.
+    /// </summary>
+    public void SuspectLeader()
+    {
+        if (Role != RaftRole.Follower || Leader.IsNone)
+        {
+            return;
+        }
+
+        Wake();
+        AskForSignOfLife();
+        (_suspect, Leader) = (Leader, ReplicaId.None);
+        _electionTimeout = _electionElapsed + _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
+    }
+
+    /// <summary>
+    /// Followers suspect a leader at different times. One that ignored our pre-vote has now dropped its lease; if its log is
+    /// too short to win, ask it again instead of waiting for an election timeout.
+    /// </summary>
+    private void RepeatPreVote(PreVoteRequest rival)
+    {
+        if (Role == RaftRole.PreCandidate && !_suspect.IsNone && !IsUpToDate(rival.LastIndex, rival.LastTerm))
+        {
+            Output.Messages.Add(new PreVoteRequest(_self, rival.From, Term.Next, _log.LastIndex, _log.LastTerm));
+        }
+    }
+
     private bool TryProbeReplicasOf(ReplicaId broker)
     {
         var found = false;

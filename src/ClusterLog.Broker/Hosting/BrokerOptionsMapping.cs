@@ -47,6 +47,7 @@ internal static class BrokerOptionsMapping
         Incarnation = incarnation,
         PeerFrameBytesMax = options.Limits.PeerFrameBytesMax,
         OutboundBytesMax = options.Limits.PeerOutboundBytesMax,
+        SuspectAfterMin = options.Raft.TickInterval * options.Raft.ElectionTicks / 2,
     };
 
     /// <param name="directory">The data directory that it is in.</param>

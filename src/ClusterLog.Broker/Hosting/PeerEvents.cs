@@ -54,6 +54,8 @@ internal sealed class PeerEvents : IPeerEvents
         _shards.PostToAll(new PeerWork(peer, isUp: false));
     }
 
+    public void OnPeerSuspected(ReplicaId peer) => _shards.PostToAll(new PeerSuspectedWork(peer));
+
     public void OnLeaders(ReplicaId peer, IReadOnlyList<LeaderAnnouncement> leaders)
     {
         foreach (var leader in leaders)

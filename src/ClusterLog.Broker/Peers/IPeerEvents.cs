@@ -23,6 +23,9 @@ internal interface IPeerEvents
     /// <summary>The connection is gone; nothing of the peer comes after it until the next <see cref="OnPeerUp"/>.</summary>
     void OnPeerDown(ReplicaId peer);
 
+    /// <summary>The peer is unusually silent but stays connected. A hint from a timer thread, unordered with the other calls.</summary>
+    void OnPeerSuspected(ReplicaId peer);
+
     /// <summary>The peer names leaders of groups.</summary>
     void OnLeaders(ReplicaId peer, IReadOnlyList<LeaderAnnouncement> leaders);
 

@@ -39,6 +39,7 @@ internal sealed partial class PeerConnection
         long unthrottledBytes = 0;
         while (EndReason is null)
         {
+            _detector.OnWaiting();
             _fairness.BeginRead();
             var takenBytes = socket is not null && _assembler.Missing.Length >= DirectBytesMin
                 ? TakeRest(await socket.ReadAsync(_assembler.Missing))
@@ -79,7 +80,7 @@ internal sealed partial class PeerConnection
 
     private void Take(ref ReadOnlySequence<byte> buffer, bool isLast)
     {
-        Volatile.Write(ref _lastReceived, _mesh.Time.GetTimestamp());
+        _detector.OnReceived();
         if ((TakeFrames(ref buffer) ?? (isLast ? "it closed the connection" : null)) is { } reason)
         {
             Abort(reason);

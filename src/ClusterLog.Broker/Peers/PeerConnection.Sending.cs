@@ -40,7 +40,6 @@ internal sealed partial class PeerConnection
                     var (messages, written) = Write(writer, frames, ref next, ref room);
                     var result = await output.FlushAsync();
                     frames.LetGoBefore(next);
-                    Volatile.Write(ref _lastSent, _mesh.Time.GetTimestamp());
                     _outbound.Release(room);
                     _counters.CountSent(next - first, messages, written);
                     if (result.IsCompleted || result.IsCanceled)

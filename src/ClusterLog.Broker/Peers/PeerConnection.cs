@@ -21,12 +21,11 @@ internal sealed partial class PeerConnection : IDisposable
     private readonly bool _hasChecksums;
     private readonly PeerOutbound _outbound;
     private readonly PeerRequestTable _requests;
+    private readonly PeerFailureDetector _detector;
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _endReason;
     private bool _isDismissed;
-    private long _lastReceived;
-    private long _lastSent;
 
     public PeerConnection(
         ConnectionContext context, PeerMeshContext mesh, PeerHello hello, PeerCounters counters)
@@ -45,7 +44,7 @@ internal sealed partial class PeerConnection : IDisposable
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
         _fairness = new SocketFairness(mesh.Time);
-        _lastReceived = _lastSent = mesh.Time.GetTimestamp();
+        _detector = new PeerFailureDetector(mesh.Time, DetectorTiming.For(mesh.Options, hello.Levels), OnSuspected);
     }
 
     public ReplicaId Peer { get; }
@@ -126,7 +125,11 @@ internal sealed partial class PeerConnection : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _ending.Dispose();
+    public void Dispose()
+    {
+        _detector.Dispose();
+        _ending.Dispose();
+    }
 
     /// <summary>Adds a Raft message to what waits for <see cref="Flush"/>; drops and counts it where there is no room.</summary>
     public void Send(GroupId group, RaftMessage message)
@@ -204,23 +207,33 @@ internal sealed partial class PeerConnection : IDisposable
         }
     }
 
-    /// <summary>Ends a connection whose peer is silent; pings over an idle one. Called by the mesh's timer.</summary>
+    /// <summary>Ends a connection whose peer is silent; pings over any other. Called by the mesh's timer.</summary>
     /// <param name="isLate">The timer itself was held up, so silence proves nothing this time.</param>
     public void Check(bool isLate)
     {
-        var silence = _mesh.Time.GetElapsedTime(Volatile.Read(ref _lastReceived));
+        _detector.Check();
+        var silence = _detector.Silence;
         if (silence >= _mesh.Options.SilenceMax && !isLate)
         {
             Abort($"no byte came from it for {silence.TotalMilliseconds:F0} ms");
         }
-        else if (_mesh.Time.GetElapsedTime(Volatile.Read(ref _lastSent)) >= _mesh.Options.PingInterval
-            && _outbound.Bytes == 0)
+        else if (_outbound.Bytes == 0)
         {
             TrySendControl(PeerPing.Instance);
         }
 
         // Nobody's missing Flush holds a message up for longer than one turn of the timer.
         _outbound.Flush();
+    }
+
+    private void OnSuspected(TimeSpan silence)
+    {
+        if (EndReason is null)
+        {
+            _counters.CountSuspicion();
+            _mesh.Events.OnPeerSuspected(Peer);
+            PeerLog.Suspected(_logger, Peer, (long)silence.TotalMilliseconds);
+        }
     }
 
     private bool TrySendControl(object content)

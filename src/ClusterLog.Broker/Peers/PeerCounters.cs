@@ -17,6 +17,7 @@ internal sealed class PeerCounters
     private long _droppedOutboundFull;
     private long _connects;
     private long _disconnects;
+    private long _suspicions;
     private long _refusals;
 
     public PeerCounters(PeerCounters? total = null) => _total = total;
@@ -44,6 +45,8 @@ internal sealed class PeerCounters
     public long Connects => Volatile.Read(ref _connects);
 
     public long Disconnects => Volatile.Read(ref _disconnects);
+
+    public long Suspicions => Volatile.Read(ref _suspicions);
 
     /// <summary>Handshakes that this broker has refused.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
@@ -86,6 +89,12 @@ internal sealed class PeerCounters
     {
         Interlocked.Increment(ref _disconnects);
         _total?.CountDisconnect();
+    }
+
+    public void CountSuspicion()
+    {
+        Interlocked.Increment(ref _suspicions);
+        _total?.CountSuspicion();
     }
 
     public void CountRefusal()

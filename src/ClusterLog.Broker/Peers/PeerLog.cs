@@ -33,4 +33,7 @@ internal static partial class PeerLog
 
     [LoggerMessage(4007, LogLevel.Error, "The loop to broker {Peer} failed and begins anew")]
     public static partial void DialLoopFailed(ILogger logger, ReplicaId peer, Exception exception);
+
+    [LoggerMessage(4008, LogLevel.Information, "Broker {Peer} is suspected after {SilenceMs} ms of silence")]
+    public static partial void Suspected(ILogger logger, ReplicaId peer, long silenceMs);
 }

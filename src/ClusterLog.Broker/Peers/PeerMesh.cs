@@ -157,9 +157,7 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
     private async Task RunWatchAsync()
     {
         var time = Beat.Of(_context.Time);
-
-        // Twice per ping interval, so that a ping is late by no more than half of it.
-        using var timer = new PeriodicTimer(_options.PingInterval / 2, time);
+        using var timer = new PeriodicTimer(_options.PingInterval, time);
         var last = _context.Time.GetTimestamp();
         try
         {

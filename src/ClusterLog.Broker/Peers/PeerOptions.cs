@@ -50,8 +50,11 @@ internal sealed record PeerOptions
     /// </summary>
     public int RequestsInFlightMax { get; init; } = 1024;
 
-    /// <summary>A link over which nothing was sent for this long carries a ping. 500 ms.</summary>
-    public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+    /// <summary>How often each link is checked and, unless bytes are queued for it, pinged. 250 ms.</summary>
+    public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The shortest silence after which a peer can be suspected: half the election timeout. 500 ms.</summary>
+    public TimeSpan SuspectAfterMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A peer from which no byte came for this long is taken for dead; several ping intervals. 3 s.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(3);

@@ -62,6 +62,12 @@ internal sealed class PeerWork(ReplicaId peer, bool isUp) : IShardWork
     }
 }
 
+/// <summary>The failure detector suspects a peer.</summary>
+internal sealed class PeerSuspectedWork(ReplicaId peer) : IShardWork
+{
+    public void Run(Shard shard) => shard.SuspectPeer(peer);
+}
+
 /// <summary>
 /// A replica has stopped in a broker that lives: to its group it is as if its broker were down. Nobody would hear of it
 /// otherwise, since quiet groups send no heartbeats.

@@ -80,6 +80,13 @@ internal sealed partial class Replica
         }
     }
 
+    /// <summary>The leader's broker may have failed.</summary>
+    public void SuspectLeader()
+    {
+        _shard.Touch(this);
+        _core.SuspectLeader();
+    }
+
     /// <summary>A broker cannot be reached, or its replica of this group has stopped, in a term.</summary>
     public void PeerDown(ReplicaId peer, Term? stoppedIn = null)
     {

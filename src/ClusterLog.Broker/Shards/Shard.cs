@@ -175,6 +175,16 @@ internal sealed partial class Shard
         }
     }
 
+    /// <summary>A broker may have failed. Its followers start pre-votes in turn; other replicas are not disturbed.</summary>
+    public void SuspectPeer(ReplicaId peer)
+    {
+        foreach (var replica in Replicas.Where(replica => !replica.IsStopped && replica.Leader.IsSameBroker(peer)))
+        {
+            Guard(replica, peer, static (follower, _) => follower.SuspectLeader());
+            _awake.WakeInTurn(replica, replica.IsFirstChoiceWithout(peer));
+        }
+    }
+
     /// <summary>The replicas whose state machines are to be called at some time, within a second.</summary>
     public DueReplicas Due { get; } = new();
 

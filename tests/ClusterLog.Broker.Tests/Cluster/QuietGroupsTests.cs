@@ -18,22 +18,22 @@ public sealed class QuietGroupsTests
     public async Task Cluster_WithNothingToDo_SendsPingsAndNoMessageOfAnyGroup()
     {
         await using var cluster = await StartQuietAsync();
-        (long Messages, long Disconnects) before;
+        (long Messages, long Outages) before;
         do
         {
-            // A machine that stands still for seconds breaks links, which wakes groups: then it counts from there.
+            // A machine that stands still breaks links or raises suspicions, which wakes groups: then it counts from there.
             await WaitUntilQuietAsync(cluster);
             before = Sum(cluster);
             var pings = cluster.Running.ToDictionary(broker => broker, broker => broker.PeerCounters.FramesSent + 10);
             await WaitUntilAsync(() => pings.All(ping => ping.Key.PeerCounters.FramesSent >= ping.Value));
         }
-        while (Sum(cluster).Disconnects != before.Disconnects);
+        while (Sum(cluster).Outages != before.Outages);
 
         Assert.Equal(before.Messages, Sum(cluster).Messages);
 
-        static (long Messages, long Disconnects) Sum(TestCluster cluster) => (
+        static (long Messages, long Outages) Sum(TestCluster cluster) => (
             cluster.Running.Sum(broker => broker.PeerCounters.MessagesSent),
-            cluster.Running.Sum(broker => broker.PeerCounters.Disconnects));
+            cluster.Running.Sum(broker => broker.PeerCounters.Disconnects + broker.PeerCounters.Suspicions));
     }
 
     [Fact]

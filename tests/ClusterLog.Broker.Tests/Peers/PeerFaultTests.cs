@@ -192,6 +192,18 @@ public sealed class PeerFaultTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Peer_Suspected_StaysConnected()
+    {
+        var node = await StartSecondOfThreeAsync();
+        using var peer = await GreetAsync(node);
+        await EventuallyAsync(() => node.Events.Suspected.Contains(new(1)));
+
+        await peer.SendAsync(new HeartbeatResponse(default, default, new(1)));
+        await node.Events.NextMessageAsync();
+        Assert.Equal(0, node.Mesh.Counters.Disconnects);
+    }
+
+    [Fact]
     public async Task Send_ToAPeerThatDoesNotRead_DropsAndCountsBeyondTheBound()
     {
         const int Max = 4 << 20;

@@ -60,6 +60,10 @@ internal sealed class RecordingEvents : IPeerEvents
         _links.Writer.TryWrite($"down {peer}");
     }
 
+    public ConcurrentQueue<ReplicaId> Suspected { get; } = [];
+
+    public void OnPeerSuspected(ReplicaId peer) => Suspected.Enqueue(peer);
+
     public void OnLeaders(ReplicaId peer, IReadOnlyList<LeaderAnnouncement> leaders) =>
         _leaders.Writer.TryWrite((peer, leaders));
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
@@ -20,6 +21,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     private readonly int[] _sessions;
     private readonly bool[] _isUp;
     private readonly BeatFrame[] _beats;
+    private readonly Dictionary<int, PeerFailureDetector> _detectors = [];
     private readonly Dictionary<long, (int To, TaskCompletionSource<ReadOnlyMemory<byte>> Source)> _asked = [];
     private long _lastId;
 
@@ -63,6 +65,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
                 TakeDown(peer);
             }
 
+            _detectors.GetValueOrDefault(peer)?.Check();
             _world.Network.Send(_beats[peer]);
         }
 
@@ -142,6 +145,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         if (!_isUp[frame.From])
         {
             _isUp[frame.From] = true;
+            _detectors[frame.From] = NewDetector(frame.From);
             _world.Trace.Note($"{_broker.Id} calls {frame.From} up");
             _life.OnPeerUp(new ReplicaId(frame.From));
 
@@ -149,6 +153,8 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
             _world.Broker(frame.From).Life?.TellLeaders(_broker.Id);
         }
 
+        _detectors[frame.From].OnReceived();
+        _detectors[frame.From].OnWaiting();
         frame.Deliver(_life);
     }
 
@@ -161,6 +167,8 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         }
 
         _isUp[peer] = false;
+        _detectors[peer].Dispose();
+        _detectors.Remove(peer);
         _world.Trace.Mix(15, (ulong)_broker.Id, (ulong)peer);
         _world.Trace.Note($"{_broker.Id} calls {peer} down");
         foreach (var id in _asked.Where(asked => asked.Value.To == peer).Select(asked => asked.Key).Order().ToArray())
@@ -193,6 +201,16 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     private static RaftMessage WithOwnPayloads(RaftMessage message) => message is AppendRequest { Entries.Count: > 0 } append
         ? append with { Entries = [.. append.Entries.Select(static entry => entry.WithOwnPayload())] }
         : message with { };
+
+    private PeerFailureDetector NewDetector(int peer)
+    {
+        var interval = TimeSpan.FromMicroseconds(_world.Settings.BeatInterval);
+        return new PeerFailureDetector(_life.Time, new DetectorTiming(interval, interval, TimeSpan.Zero), _ =>
+        {
+            _world.Trace.Note($"{_broker.Id} suspects {peer}");
+            _life.Post(GroupId.Metadata, new PeerSuspectedWork(new ReplicaId(peer)));
+        });
+    }
 
     private void FailRequest(long id, string why)
     {
