@@ -33,7 +33,7 @@ internal sealed class SubscriptionConsumeRun(CommandContext context, RecordLayou
         }
     }
 
-    private async Task ProcessAsync(Connection.IWorker worker, CancellationToken cancellationToken)
+    private async Task ProcessAsync(IWorker worker, CancellationToken cancellationToken)
     {
         var output = new OutputBuffer(context.Console.Output);
         using var writer = layout.NewWriter(output);

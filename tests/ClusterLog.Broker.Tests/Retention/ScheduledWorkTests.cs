@@ -3,7 +3,6 @@ using ClusterLog.Broker.Retention;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Messages;
 using static ClusterLog.Broker.Tests.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.Retention;

@@ -5,7 +5,6 @@ using ClusterLog.Broker.Queues;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.Retention;
 

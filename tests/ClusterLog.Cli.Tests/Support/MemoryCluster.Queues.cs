@@ -17,7 +17,7 @@ internal sealed partial class MemoryCluster
     /// <summary>What was redriven last.</summary>
     public RedriveOptions? RedriveOptions { get; private set; }
 
-    public Connection.IWorker OpenWorker(string subscription, WorkerOptions options)
+    public IWorker OpenWorker(string subscription, WorkerOptions options)
     {
         WorkerOptions = options;
         return new MemoryWorker(this, FindSubscription(subscription).Topic);

@@ -4,7 +4,7 @@ using ClusterLog.Client;
 namespace ClusterLog.Cli.Tests.Support;
 
 /// <summary>Gives each record of a subscription's topic once, and keeps in the cluster which of them are done.</summary>
-internal sealed class MemoryWorker(MemoryCluster cluster, string topic) : Connection.IWorker
+internal sealed class MemoryWorker(MemoryCluster cluster, string topic) : IWorker
 {
     public Task<IReadOnlyList<LeasedRecord>> ReceiveAsync(int recordsMax, TimeSpan wait, CancellationToken cancellationToken)
     {
