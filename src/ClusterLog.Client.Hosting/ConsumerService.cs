@@ -7,7 +7,7 @@ internal sealed class ConsumerService<THandler>(IServiceProvider services, Group
     : HandlerService(services, typeof(THandler), $"consumer '{options.Group}'")
     where THandler : IRecordHandler
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ProcessAsync(CancellationToken stoppingToken)
     {
         var consumer = Client.JoinGroup(options);
         await using var leaving = consumer.ConfigureAwait(false);

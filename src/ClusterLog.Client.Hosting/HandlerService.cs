@@ -1,6 +1,8 @@
 using ClusterLog.Client.Abstractions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -13,9 +15,7 @@ internal abstract class HandlerService(IServiceProvider services, Type handlerTy
 
     public Exception? Failure => ExecuteTask?.Exception?.InnerException;
 
-    protected IServiceProvider Services { get; } = services;
-
-    protected IClusterLogClient Client { get; } = services.GetRequiredService<IClusterLogClient>();
+    protected IClusterLogClient Client => services.GetRequiredService<IClusterLogClient>();
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -48,8 +48,29 @@ internal abstract class HandlerService(IServiceProvider services, Type handlerTy
     /// <summary>The host only logs a failed background service. Rethrowing gives the process a nonzero exit code.</summary>
     public Task StoppedAsync(CancellationToken cancellationToken) => Failure is { } error ? Task.FromException(error) : Task.CompletedTask;
 
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                await ProcessAsync(stoppingToken).ConfigureAwait(false);
+                return;
+            }
+            catch (ClusterLogException error) when (error.IsTransient && error is not HandlerFailedException)
+            {
+                // Running consumers and workers survive outages by themselves, but their first request times out.
+                var client = services.GetRequiredService<IOptions<ClusterLogClientOptions>>().Value;
+                HostingLog.Retrying(services.GetRequiredService<ILogger<HandlerService>>(), Name, error.Message);
+                await Task.Delay(client.RetryBackoffMax, client.TimeProvider, stoppingToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    protected abstract Task ProcessAsync(CancellationToken stoppingToken);
+
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     protected abstract void Validate();
 
-    protected AsyncServiceScope CreateScope() => Services.CreateAsyncScope();
+    protected AsyncServiceScope CreateScope() => services.CreateAsyncScope();
 }

@@ -1,6 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -9,24 +7,7 @@ internal sealed class WorkerService<THandler>(IServiceProvider services, string 
     : HandlerService(services, typeof(THandler), $"worker '{subscription}'")
     where THandler : IWorkHandler
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            try
-            {
-                await Client.WorkAsync(subscription, HandleAsync, options, stoppingToken).ConfigureAwait(false);
-                return;
-            }
-            catch (ClusterLogException error) when (error.IsTransient)
-            {
-                // A running worker survives outages by itself, but its first lookup of the subscription times out.
-                var client = Services.GetRequiredService<IOptions<ClusterLogClientOptions>>().Value;
-                HostingLog.Retrying(Services.GetRequiredService<ILogger<HandlerService>>(), Name, error.Message);
-                await Task.Delay(client.RetryBackoffMax, client.TimeProvider, stoppingToken).ConfigureAwait(false);
-            }
-        }
-    }
+    protected override Task ProcessAsync(CancellationToken stoppingToken) => Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);
 
     protected override void Validate() => options.Validate();
 

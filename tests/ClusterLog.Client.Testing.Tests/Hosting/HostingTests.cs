@@ -11,7 +11,7 @@ namespace ClusterLog.Client.Testing.Tests.Hosting;
 
 public sealed class HostingTests : IAsyncLifetime
 {
-    private const int TimeoutMs = 60_000;
+    private const int TimeoutMs = 120_000;
 
     private readonly Channel<ProbeHandler> _calls = Channel.CreateUnbounded<ProbeHandler>();
     private TestCluster _cluster = null!;
@@ -80,6 +80,9 @@ public sealed class HostingTests : IAsyncLifetime
         await ProduceAsync("orders", "a");
         await _cluster.KillBrokerAsync();
         using var host = await StartAsync(worker, "RequestTimeout=00:00:01");
+
+        // Each check takes one request timeout, so two outlast the first request of the service.
+        Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(host)).Status);
         Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(host)).Status);
 
         await _cluster.StartBrokerAsync(1, Token);
@@ -183,11 +186,12 @@ public sealed class HostingTests : IAsyncLifetime
         var builder = CreateBuilder();
         builder.AddClusterLog().AddProducer<string, string>();
         using var host = builder.Build();
-        await host.Services.GetRequiredService<ClusterLogClient>().Admin.CreateSubscriptionAsync("billing", topic, null, Token);
+        var ordered = new SubscriptionOptions { Settings = new Dictionary<string, string> { ["order"] = "key" } };
+        await host.Services.GetRequiredService<ClusterLogClient>().Admin.CreateSubscriptionAsync("billing", topic, ordered, Token);
         var producer = host.Services.GetRequiredService<ITypedProducer<string, string>>();
         foreach (var value in values)
         {
-            await producer.EnqueueAsync(topic, null, value, null, Token);
+            await producer.EnqueueAsync(topic, "key", value, null, Token);
         }
     }
 
