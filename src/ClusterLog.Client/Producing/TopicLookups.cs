@@ -18,10 +18,11 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
     {
         var name = waiting.Record.Topic;
 
-        // A result that a cancelled record has left behind may be out of date.
+        // A result that a cancelled record has left behind may be out of date. The second lookup does not wait for
+        // connections again, or callers with short deadlines would never get past a frozen leader.
         if (!_lookups.TryGetValue(name, out var lookup) || (lookup.For != waiting && lookup.Task.IsCompleted))
         {
-            _lookups[name] = lookup = (waiting, FindAsync(name, cancellationToken));
+            _lookups[name] = lookup = (waiting, FindAsync(name, connects: lookup.Task?.IsCompletedSuccessfully != true, cancellationToken));
             lookup.Task.ConfigureAwait(false).GetAwaiter().OnCompleted(onCompleted);
         }
 
@@ -41,9 +42,13 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
     public async Task SettleAsync() =>
         await Task.WhenAll(_lookups.Values.Select(static lookup => (Task)lookup.Task)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task<MetadataTopic> FindAsync(string name, CancellationToken cancellationToken)
+    private async Task<MetadataTopic> FindAsync(string name, bool connects, CancellationToken cancellationToken)
     {
         var topic = await access.Metadata.GetCurrentTopicAsync(name, cancellationToken).ConfigureAwait(false);
+        if (!connects)
+        {
+            return topic;
+        }
 
         // Connect first, so that even the first keyless record avoids an unreachable leader.
         var snapshot = access.Metadata.Current;
