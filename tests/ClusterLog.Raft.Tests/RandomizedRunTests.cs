@@ -15,6 +15,7 @@ public sealed class RandomizedRunTests
     private const int Steps = 3_000;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Run_AnySeed_KeepsInvariantsAndHeals()
     {
         var counts = RunSeeds(Seeds, churns: false, out var runs);

@@ -47,6 +47,7 @@ public class SimulationTests
     };
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Run_SameSeedTwice_GivesTheSameHash()
     {
         Parallel.For(1, 51, seed => Assert.Equal(Run((ulong)seed).Hash, Run((ulong)seed).Hash));

@@ -63,6 +63,7 @@ public sealed class KeyStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Open_OfAnyDamagedFile_IsEmpty_OrTheDamageIsFoundWhenItIsRead()
     {
         using (var store = Open())
