@@ -124,7 +124,7 @@ internal sealed partial class PartitionSender
             return false;
         }
 
-        SendNext(connection, now, isAlone: true);
+        SendNext(connection, isAlone: true);
         PublishHealth();
         return true;
     }
@@ -214,23 +214,23 @@ internal sealed partial class PartitionSender
                 break;
             }
 
-            SendNext(connection, now, isAlone: false);
+            SendNext(connection, isAlone: false);
         }
 
         return long.MaxValue;
     }
 
-    private void SendNext(BrokerConnection connection, long now, bool isAlone)
+    private void SendNext(BrokerConnection connection, bool isAlone)
     {
         var batch = Accumulator.Take();
-        Seal(batch, now);
+        Seal(batch);
         _inFlight.Add(batch);
         Send(batch, connection, isAlone);
     }
 
-    private void Seal(ProducerBatch batch, long now)
+    private void Seal(ProducerBatch batch)
     {
-        if (now >= _uncompressedUntil)
+        if (_access.Time.GetTimestamp() >= _uncompressedUntil)
         {
             Accumulator.Compression = _options.Compression;
         }
