@@ -10,6 +10,9 @@ internal sealed class KeyedRecords
 {
     private readonly Dictionary<string, (long Offset, bool IsTombstone)> _latest = [];
 
+    /// <summary>Committed trims have deleted the records before this offset. No leader serves them again.</summary>
+    public long StartOffset { get; private set; }
+
     /// <summary>The group has agreed that tombstones before this offset may go.</summary>
     public long Horizon { get; private set; }
 
@@ -23,9 +26,14 @@ internal sealed class KeyedRecords
     {
         if (entry.Kind == EntryKind.Command)
         {
-            if (PartitionCommandCodec.Decode(entry.Payload, out _) is CleanedCommand cleaned)
+            switch (PartitionCommandCodec.Decode(entry.Payload, out _))
             {
-                Horizon = Math.Max(Horizon, cleaned.Offset);
+                case CleanedCommand cleaned:
+                    Horizon = Math.Max(Horizon, cleaned.Offset);
+                    break;
+                case TrimCommand trim:
+                    StartOffset = Math.Max(StartOffset, trim.StartOffset);
+                    break;
             }
 
             return;
@@ -77,6 +85,7 @@ internal sealed class KeyedRecords
         && left.Headers.Length == right.Headers.Length;
 
     private bool MayBeGone(in BatchRecord record) =>
-        (_latest.TryGetValue(KeyOf(record), out var latest) && latest.Offset > record.Offset)
+        record.Offset < StartOffset
+        || (_latest.TryGetValue(KeyOf(record), out var latest) && latest.Offset > record.Offset)
         || (record.Value is null && record.Offset < Horizon);
 }

@@ -62,7 +62,7 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
 
         foreach (var (key, latest) in keyed.Latest)
         {
-            if (latest.IsTombstone && found.Find(holding => holding.Lacks(latest.Offset)) is { } without)
+            if (latest.IsTombstone && latest.Offset >= keyed.StartOffset && found.Find(holding => holding.Lacks(latest.Offset)) is { } without)
             {
                 CheckDeleted(leader.Group, key, latest.Offset, without, found);
             }
