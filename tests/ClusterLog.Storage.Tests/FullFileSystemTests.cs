@@ -48,7 +48,8 @@ public abstract class FullFileSystemTests(bool portable)
         }
         finally
         {
-            Assert.True(Run("umount", folder.Path));
+            // Another test's child process holds copies of our descriptors until it has called exec.
+            await Until(() => Run("umount", folder.Path));
         }
     }
 

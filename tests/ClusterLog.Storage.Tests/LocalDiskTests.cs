@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Tests.Support;
@@ -28,6 +29,31 @@ public sealed class LocalDiskTests : IDisposable
                 var error = Assert.Throws<DataDirectoryException>(other.Lock);
                 Assert.Contains($"(pid {Environment.ProcessId})", error.Message, StringComparison.Ordinal);
                 Assert.Throws<DataDirectoryException>(other.LockForReading);
+            }
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Disks))]
+    public async Task Lock_ReleasedWhileChildProcessesStart_CanBeTakenAgain(string kind)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows does not fork.");
+        var children = Task.Factory.StartNew(StartChildren, TaskCreationOptions.LongRunning);
+        Write(Create(kind), "LOCK", "1");
+        do
+        {
+            using var held = Create(kind).LockForReading();
+            Assert.NotNull(held);
+        }
+        while (!children.IsCompleted);
+        await children;
+
+        static void StartChildren()
+        {
+            for (var i = 0; i < 30; i++)
+            {
+                using var child = Process.Start("true");
+                child.WaitForExit();
             }
         }
     }

@@ -29,7 +29,7 @@ internal sealed class LinuxDisk(string root, WalSyncMode mode, int filesOpenMax 
     protected override IStorageFile? TryLock(string full, bool writable)
     {
         var descriptor = PosixFile.Open(full, writable ? PosixFile.ReadWrite | PosixFile.CreateFlag : PosixFile.ReadOnly);
-        var file = new LinuxFile(full, descriptor, syncs: false);
+        var file = new LinuxFile(full, descriptor, syncs: false) { HoldsLock = true };
         if (PosixFile.TryLock(descriptor, full))
         {
             return file;

@@ -20,6 +20,9 @@ internal sealed class LinuxFile : IStorageFile
 
     ~LinuxFile() => Close();
 
+    /// <summary>Unlocks before closing: a child process shares the descriptor, and so its flock, between fork and exec.</summary>
+    public bool HoldsLock { get; init; }
+
     public long Length => new FileInfo(_path).Length;
 
     public int ReadAt(long position, Span<byte> buffer)
@@ -80,6 +83,11 @@ internal sealed class LinuxFile : IStorageFile
         var descriptor = Interlocked.Exchange(ref _descriptor, -1);
         if (descriptor >= 0)
         {
+            if (HoldsLock)
+            {
+                PosixFile.Unlock(descriptor);
+            }
+
             PosixFile.Close(descriptor);
         }
     }

@@ -28,6 +28,7 @@ internal static partial class PosixFile
     private const int WouldBlock = 11;
     private const int NotSupported = 95;
     private const int LockExclusiveNow = 2 | 4;
+    private const int LockRelease = 8;
 
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
 
@@ -79,6 +80,8 @@ internal static partial class PosixFile
         var error = Marshal.GetLastPInvokeError();
         return error == WouldBlock ? false : throw Error("flock", path, error);
     }
+
+    public static void Unlock(int descriptor) => _ = FlockCall(descriptor, LockRelease);
 
     public static unsafe int ReadAt(int descriptor, long position, Span<byte> buffer, string path)
     {
