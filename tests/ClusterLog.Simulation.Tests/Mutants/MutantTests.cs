@@ -8,23 +8,33 @@ public sealed class MutantTests
     /// <summary>Of the 28 faults that other systems had; the last is of queues.</summary>
     private const int FaultsMin = 20;
 
-    private static readonly TimeSpan GitDurationMax = TimeSpan.FromMinutes(1);
+    [Fact]
+    public void Patches_EachAppliesToTheSources()
+    {
+        var sources = new MutantSources(RepositoryRoot.Path);
+        Assert.All(Mutant.FindAll(RepositoryRoot.Path), mutant => Assert.NotEmpty(sources.Edit(mutant)));
+    }
 
     [Fact]
-    public async Task Patches_EachAppliesToTheSources()
+    public void Apply_WithOtherCommentsAndIndentation_StillMatches()
     {
-        var found = new List<string>();
-        foreach (var mutant in Mutant.FindAll(RepositoryRoot.Path))
+        var hunk = new MutantHunk("p", [" a();", " // Old wording.", "-b();", "+c();"]);
+        var (path, lines) = hunk.Apply(new Dictionary<string, string[]>
         {
-            var (exitCode, output) = await Command.RunAsync(
-                RepositoryRoot.Path, GitDurationMax, "git", "apply", "--check", mutant.Path);
-            if (exitCode != 0)
-            {
-                found.Add($"{mutant.Name}: {output}");
-            }
-        }
+            ["x"] = ["b();"],
+            ["y"] = ["{", "    a();", "", "    // New wording.", "    b();", "}"],
+        });
+        Assert.Equal(("y", "{a();c();}"), (path, string.Concat(lines)));
+    }
 
-        Assert.True(found.Count == 0, "Patches that do not apply any more:\n" + string.Join('\n', found));
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Apply_WithoutExactlyOneMatch_Throws(int matches)
+    {
+        var files = new Dictionary<string, string[]> { ["x"] = [.. Enumerable.Repeat("a();", matches)] };
+        var error = Assert.Throws<MutantException>(() => new MutantHunk("p", ["-a();"]).Apply(files));
+        Assert.Contains($"{matches} times", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -41,7 +51,7 @@ public sealed class MutantTests
     [Fact]
     public void Read_HeaderOverSeveralLines_IsJoined()
     {
-        using var file = new TemporaryFile("Fault: 6, 7\nBreaks: one\n  and two\nInvariant: three\n--- a/x\n+++ b/x\n");
+        using var file = new TemporaryFile("Fault: 6, 7\nBreaks: one\n  and two\nInvariant: three\n@@ x\n");
 
         var mutant = Mutant.Read(file.Path);
 
@@ -51,7 +61,7 @@ public sealed class MutantTests
     [Fact]
     public void Read_HeaderWithoutAField_NamesIt()
     {
-        using var file = new TemporaryFile("Fault: 6\nBreaks: one\n--- a/x\nInvariant: too late\n");
+        using var file = new TemporaryFile("Fault: 6\nBreaks: one\n@@ x\nInvariant: too late\n");
 
         var exception = Assert.Throws<InvalidDataException>(() => Mutant.Read(file.Path));
 

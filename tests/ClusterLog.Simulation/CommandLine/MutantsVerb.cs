@@ -15,15 +15,21 @@ internal sealed class MutantsVerb : IVerb
     public string Name => "mutants";
 
     public string Usage
-        => "[--only PART,…] [--seeds-max N] [--jobs N]: builds each mutant of the source and runs seeds until it is caught";
+        => "[--only PART,…] [--seeds-max N] [--jobs N] [--apply-to DIR]: builds each mutant of the source and runs seeds until it is caught";
 
     public int Run(IReadOnlyList<string> arguments)
     {
-        var parsed = new Arguments(arguments, "--only", "--seeds-max", "--jobs");
+        var parsed = new Arguments(arguments, "--only", "--seeds-max", "--jobs", "--apply-to");
         var parts = parsed.Option("--only")?.Split(',') ?? [""];
         var mutants = Mutant.FindAll(RepositoryRoot.Path)
             .Where(mutant => parts.Any(part => mutant.Name.Contains(part, StringComparison.Ordinal)))
             .ToList();
+        if (parsed.Option("--apply-to") is { } checkout)
+        {
+            mutants.ForEach(mutant => new MutantSources(checkout).Apply(mutant));
+            return mutants.Count > 0 ? 0 : 1;
+        }
+
         var hunt = new MutantHunt(
             (ulong)parsed.Number("--seeds-max", SeedsMax), parsed.Number("--jobs", Environment.ProcessorCount));
         using var workspace = new MutantWorkspace(RepositoryRoot.Path);
@@ -66,17 +72,10 @@ internal sealed class MutantsVerb : IVerb
         }
 
         var mutant = mutants[position];
+        Action? revert = null;
         try
         {
-            await workspace.ApplyAsync(mutant);
-        }
-        catch (MutantException exception)
-        {
-            return (null, exception.Message);
-        }
-
-        try
-        {
+            revert = workspace.Sources.Apply(mutant);
             return (await workspace.BuildMutantAsync(mutant), null);
         }
         catch (MutantException exception)
@@ -85,7 +84,7 @@ internal sealed class MutantsVerb : IVerb
         }
         finally
         {
-            await workspace.RevertAsync(mutant);
+            revert?.Invoke();
         }
     }
 

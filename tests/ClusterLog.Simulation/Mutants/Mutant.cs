@@ -10,14 +10,17 @@ namespace ClusterLog.Simulation.Mutants;
 /// <param name="Faults">Which faults it brings back, for example "6" or "11, 12".</param>
 /// <param name="Breaks">What the patch takes away.</param>
 /// <param name="Invariant">What should notice.</param>
-/// <param name="Projects">The folders of the projects that it changes.</param>
+/// <param name="Hunks">Its edits.</param>
 internal sealed record Mutant(
-    string Name, string Path, string Faults, string Breaks, string Invariant, IReadOnlyList<string> Projects)
+    string Name, string Path, string Faults, string Breaks, string Invariant, IReadOnlyList<MutantHunk> Hunks)
 {
     /// <summary>Where the patches of a checkout are, from its root.</summary>
     public const string Folder = "tests/ClusterLog.Simulation/Mutants";
 
-    private const string ChangedFile = "+++ b/";
+    private const string HunkStart = "@@ ";
+
+    /// <summary>The folders of the projects that it changes.</summary>
+    public IEnumerable<string> Projects => Hunks.Select(static hunk => hunk.Project).Distinct();
 
     /// <summary>All patches of a checkout, by name.</summary>
     /// <exception cref="InvalidDataException">A patch has no proper header.</exception>
@@ -29,17 +32,16 @@ internal sealed record Mutant(
     /// <exception cref="InvalidDataException">The patch has no proper header.</exception>
     public static Mutant Read(string path)
     {
-        var header = File.ReadLines(path).TakeWhile(line => !line.StartsWith("--- ", StringComparison.Ordinal)).ToList();
+        var header = File.ReadLines(path).TakeWhile(line => !line.StartsWith(HunkStart, StringComparison.Ordinal)).ToList();
         return new Mutant(
             System.IO.Path.GetFileNameWithoutExtension(path),
             path,
             Field(path, header, "Fault:"),
             Field(path, header, "Breaks:"),
             Field(path, header, "Invariant:"),
-            [.. File.ReadLines(path)
-                .Where(line => line.StartsWith(ChangedFile, StringComparison.Ordinal))
-                .Select(line => string.Join('/', line[ChangedFile.Length..].Split('/').Take(2)))
-                .Distinct()]);
+            [.. File.ReadAllText(path).Split("\n" + HunkStart).Skip(1)
+                .Select(static hunk => hunk.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
+                .Select(static lines => new MutantHunk(lines[0], lines[1..]))]);
     }
 
     private static string Field(string path, List<string> header, string name)

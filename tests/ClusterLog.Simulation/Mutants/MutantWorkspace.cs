@@ -9,8 +9,8 @@ namespace ClusterLog.Simulation.Mutants;
 internal sealed class MutantWorkspace : IDisposable
 {
     private const string Simulator = "tests/ClusterLog.Simulation/ClusterLog.Simulation.csproj";
+    private const string Framework = "net10.0";
 
-    private static readonly TimeSpan GitDurationMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan BuildDurationMax = TimeSpan.FromMinutes(15);
 
     private readonly string _folder;
@@ -20,17 +20,24 @@ internal sealed class MutantWorkspace : IDisposable
     public MutantWorkspace(string root)
     {
         _folder = Directory.CreateTempSubdirectory("clusterlog-mutants-").FullName;
+        Sources = new MutantSources(_folder);
         foreach (var file in Directory.GetFiles(root))
         {
             CopyFile(root, file);
         }
 
-        CopyFile(root, Path.Combine(root, "tests", "Directory.Build.props"));
+        foreach (var file in Directory.GetDirectories(root).SelectMany(static folder => Directory.GetFiles(folder, "Directory.Build.*")))
+        {
+            CopyFile(root, file);
+        }
+
         foreach (var project in ProjectsOf(root))
         {
             CopyFolder(root, Path.GetDirectoryName(project)!);
         }
     }
+
+    public MutantSources Sources { get; }
 
     /// <summary>Builds the simulator from the sources as they are; returns the folder of a program of its own.</summary>
     /// <exception cref="MutantException">They do not build.</exception>
@@ -50,20 +57,15 @@ internal sealed class MutantWorkspace : IDisposable
         var program = CopyProgram(_control!, mutant.Name);
         foreach (var project in mutant.Projects)
         {
-            await BuildAsync(mutant.Name, $"{project}/{Path.GetFileName(project)}.csproj", ["--no-dependencies", "--no-restore"]);
-            var built = Path.Combine(_folder, project, "bin", "Release");
+            await BuildAsync(
+                mutant.Name, $"{project}/{Path.GetFileName(project)}.csproj", ["--no-dependencies", "--no-restore", "-f", Framework]);
+            var built = Path.Combine(_folder, project, "bin", "Release", Framework);
             var library = Directory.GetFiles(built, $"{Path.GetFileName(project)}.dll", SearchOption.AllDirectories)[0];
             File.Copy(library, Path.Combine(program, Path.GetFileName(library)), overwrite: true);
         }
 
         return program;
     }
-
-    /// <exception cref="MutantException">The patch does not fit the sources.</exception>
-    public Task ApplyAsync(Mutant mutant) => GitApplyAsync(mutant, []);
-
-    /// <summary>Takes a patch back that was applied before.</summary>
-    public Task RevertAsync(Mutant mutant) => GitApplyAsync(mutant, ["-R"]);
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -92,16 +94,6 @@ internal sealed class MutantWorkspace : IDisposable
         }
 
         return copy;
-    }
-
-    private async Task GitApplyAsync(Mutant mutant, string[] options)
-    {
-        var (exitCode, output) = await Command.RunAsync(
-            _folder, GitDurationMax, "git", ["apply", .. options, Path.GetFullPath(mutant.Path)]);
-        if (exitCode != 0)
-        {
-            throw new MutantException($"{mutant.Name} does not fit the sources:\n{LastLines(output)}");
-        }
     }
 
     private static HashSet<string> ProjectsOf(string root)
