@@ -62,20 +62,16 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Lane = new WalLane(disk, options, Files, Stores, Counters, time, logger, Progress.Of, recovered)
         {
             Failed = error => OnFailed(error),
-            Lost = Lost,
-            GroupRemoved = DeleteFiles,
-            StartMoved = (progress, start, installed) =>
-                SegmentWriter.Enqueue(new SegmentWrite(progress, Start: start, Installed: installed)),
+            Completions =
+            {
+                StateDurable = Lost.OnDurable,
+                GroupRemoved = DeleteFiles,
+                StartMoved = (progress, start, installed) =>
+                    SegmentWriter.Enqueue(new SegmentWrite(progress, Start: start, Installed: installed)),
+            },
         };
         SegmentWriter.Advanced = Lane.SegmentsAdvanced;
-        foreach (var id in recovered.Removed)
-        {
-            var progress = Progress.Of(id);
-            progress.Removed = true;
-            Lost.Forget(id);
-            DeleteFiles(progress);
-        }
-
+        ResumeRemovals(recovered);
         if (threads)
         {
             _walThread = new StorageThread("wal", options.IsPortable, Lane.RunOnce, Lane.Fail, () => Lane.IdleWait);
@@ -246,5 +242,16 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Lane.Dispose();
         SegmentWriter.Dispose();
         _lock?.Dispose();
+    }
+
+    private void ResumeRemovals(WalRecoveryResult recovered)
+    {
+        foreach (var id in recovered.Removed)
+        {
+            var progress = Progress.Of(id);
+            progress.Removed = true;
+            Lost.Forget(id);
+            DeleteFiles(progress);
+        }
     }
 }

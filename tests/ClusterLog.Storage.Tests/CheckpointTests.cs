@@ -120,8 +120,8 @@ public sealed class CheckpointTests
     {
         var log = Written();
         Install(log, SnapshotAt(30, null), Entries.Make(31, 2, 30));
-        var moved = _machine.Engine.Lane.StartMoved;
-        _machine.Engine.Lane.StartMoved = (progress, start, installed) =>
+        var moved = _machine.Engine.Lane.Completions.StartMoved;
+        _machine.Engine.Lane.Completions.StartMoved = (progress, start, installed) =>
         {
             // The owner's thread runs right here. Behind a gap the segment writer would refuse what it got.
             log.CommitTo(new LogIndex(31));

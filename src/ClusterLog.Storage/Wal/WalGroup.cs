@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Wal;
 
@@ -26,4 +27,12 @@ internal sealed class WalGroup
 
     /// <summary>How far segments reach according to the last group state in the WAL.</summary>
     public LogIndex Mark { get; set; }
+
+    /// <summary>Adds the group's state record to a block, with the current end of its segments as the mark.</summary>
+    public void AddState(WalBlock block)
+    {
+        Mark = Progress.Segments.LastIndex;
+        Progress.Incarnation = HardState.Incarnation;
+        block.AddGroupState(new GroupStateRecord(Progress.Group, HardState, Mark, SyncsLater));
+    }
 }

@@ -7,40 +7,29 @@ namespace ClusterLog.Storage.Wal;
 /// <summary>
 /// The write-ahead log of one data directory. One thread calls <see cref="RunOnce"/>; each call takes whatever has
 /// been submitted since the last, writes it as one block with one sync, and tells the submitters, in order. Blocks that
-/// hold only what may be synced later are synced later (WalLane.Unsynced.cs).
+/// hold only what may be synced later are synced later (<see cref="WalWriter"/>).
 /// <para>
 /// Policy for failed writes. A failed write or sync poisons the lane: nothing is retried, since after a failed sync
 /// nobody knows what is on disk; all that waits and all that comes is told <see cref="IStorageCompletion.OnFailed"/>.
 /// A full disk is met before it can hurt: blocks go into space that was written before, and while there is no next
 /// file, or less than <see cref="StorageOptions.MinFreeBytes"/>, the queue is held and nothing is attempted but what
-/// frees room (WalLane.Passing.cs).
+/// frees room (<see cref="WalQueue"/>).
 /// </para>
 /// </summary>
-internal sealed partial class WalLane : IDisposable
+internal sealed class WalLane : IDisposable
 {
-    /// <summary>Bytes at which a block takes no more records. Longer than that only by one record.</summary>
-    internal const int BlockBytesMax = 4 << 20;
-
-    private readonly IStorageDisk _disk;
-    private readonly StorageOptions _options;
     private readonly WalFiles _files;
-    private readonly WalStores _stores;
     private readonly StorageCounters _counters;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Func<GroupId, GroupProgress> _progressOf;
-    private readonly Lock _gate = new();
-    private readonly WalBlock _block = new(256 << 10);
-    private readonly Queue<WalWork> _pending = new();
-    private readonly List<WalWork> _ended = [];
-    private List<WalWork> _arrived = [];
-    private List<WalWork> _taken = [];
-    private WalFile? _current;
-    private ulong _nextSequence;
+    private readonly BootMarker _boot;
+    private readonly WalGroups _groups;
+    private readonly WalQueue _queue;
+    private readonly FreeSpaceMonitor _space;
+    private readonly SnapshotSaver _snapshots;
+    private readonly WalWriter _writer;
+    private readonly WalRotation _rotation;
+    private readonly WalBlockBuilder _builder;
     private volatile Exception? _failure;
-    private volatile bool _isFull;
-    private bool _freeIsLow;
-    private long? _freePolledAt;
 
     public WalLane(
         IStorageDisk disk,
@@ -53,29 +42,35 @@ internal sealed partial class WalLane : IDisposable
         Func<GroupId, GroupProgress> progressOf,
         WalRecoveryResult recovered)
     {
-        (_disk, _options, _files, _counters, _time, _logger) = (disk, options, files, counters, time, logger);
-        (_stores, _progressOf) = (stores, progressOf);
-        _nextSequence = recovered.NextSequence;
-        _syncedThrough = _nextSequence - 1;
-        _isBootSaved = BootFile.IsOfThisBoot(disk);
-        _sealed.AddRange(recovered.Files);
-        TakeOver(recovered);
-        _counters.SetWalFiles(_sealed.Count);
+        (_files, _counters, _logger) = (files, counters, logger);
+        var runs = new WalRunTracker(disk, options, stores);
+        _boot = new BootMarker(disk);
+        _groups = new WalGroups(progressOf, recovered);
+        _queue = new WalQueue(_groups);
+        _space = new FreeSpaceMonitor(disk, options, stores, time, logger);
+        _snapshots = new SnapshotSaver(disk, time, logger);
+        _writer = new WalWriter(disk, options, runs, counters, time, recovered.NextSequence);
+        _rotation = new WalRotation(files, _writer, _groups, counters, progressOf, recovered.Files);
+        _builder = new WalBlockBuilder(_writer, _groups, _rotation, runs, _snapshots, _boot);
+        Completions = new WalCompletions(_groups, runs, counters, progressOf);
+        counters.SetWalFiles(_rotation.SealedCount);
     }
 
     /// <summary>Called when there is something to do for the thread that calls <see cref="RunOnce"/>.</summary>
     public Action Wake { get; set; } = () => { };
 
-    /// <summary>Called once a group's removal is durable.</summary>
-    public Action<GroupProgress> GroupRemoved { get; set; } = _ => { };
-
     /// <summary>Told, once, why the lane was poisoned; any thread, must not block.</summary>
     public Action<Exception> Failed { get; set; } = static _ => { };
 
+    public WalCompletions Completions { get; }
+
     public StorageState State =>
-        _failure is not null ? StorageState.Failed : _isFull ? StorageState.Full : StorageState.Ok;
+        _failure is not null ? StorageState.Failed : _space.IsFull ? StorageState.Full : StorageState.Ok;
 
     public Exception? Failure => _failure;
+
+    /// <inheritdoc cref="WalWriter.IdleWait"/>
+    public TimeSpan IdleWait => _writer.IdleWait;
 
     /// <summary>Any thread. Bounded by the submitters: a shard has few submissions under way at a time.</summary>
     public void Submit(WalSubmission submission)
@@ -98,13 +93,37 @@ internal sealed partial class WalLane : IDisposable
     /// <summary>Any thread. Records where a group's log begins now; the checkpoint there is durable already.</summary>
     public void Trim(GroupId group, LogStart start) => Add(new WalWork(null, group, start, 0));
 
+    /// <summary>
+    /// Any thread. Calls back on the lane's thread once all that was submitted before is durable, with the commit sequence
+    /// that comes next: whatever was written of the group has a lower one.
+    /// </summary>
+    public void Fence(GroupId group, Action<ulong> reached) => Add(new WalWork(null, group, null, 0, Fence: reached));
+
+    /// <summary>Any thread. Records a log that was made anew: all that the WAL has of the group from before is void.</summary>
+    public void Remake(RecoveredGroup remade) =>
+        Add(new WalWork(null, remade.Segments.Group, null, 0, Remade: remade));
+
+    /// <summary>Any thread. Records that a group that was removed is here again, with an empty log.</summary>
+    public void Readmit(RecoveredGroup blank) =>
+        Add(new WalWork(null, blank.Segments.Group, null, 0, Remade: blank, Readmits: true));
+
+    /// <summary>Segments have grown: a file may be free. Any thread.</summary>
+    public void SegmentsAdvanced()
+    {
+        _rotation.SegmentsAdvanced();
+        if (_rotation.SealedCount > 0)
+        {
+            Wake();
+        }
+    }
+
     /// <summary>Writes one block of what waits; false when there is nothing to do, or nothing that can be done now.</summary>
     public bool RunOnce()
     {
-        TakeArrived();
+        _queue.TakeArrived();
         if (_failure is { } failure)
         {
-            FailAll(failure);
+            Completions.FailAll(_queue, failure);
             return false;
         }
 
@@ -115,7 +134,7 @@ internal sealed partial class WalLane : IDisposable
         catch (Exception error) when (error is IOException or InvalidOperationException or UnauthorizedAccessException)
         {
             Fail(error);
-            FailAll(error);
+            Completions.FailAll(_queue, error);
             return false;
         }
     }
@@ -134,163 +153,119 @@ internal sealed partial class WalLane : IDisposable
     /// <summary>Tells whatever still waits that it was not written. The thread has ended before.</summary>
     public void Close()
     {
-        TakeArrived();
+        _queue.TakeArrived();
         if (_failure is null)
         {
             CloseCleanly();
         }
 
-        var error = _failure ?? new ObjectDisposedException(nameof(StorageEngine), "Storage was closed.");
+        var error = _failure ?? new ObjectDisposedException("StorageEngine", "Storage was closed.");
         _failure = error;
-        FailAll(error);
-        _current?.Close();
+        Completions.FailAll(_queue, error);
+        _writer.Current?.Close();
     }
 
-    public void Dispose() => _block.Dispose();
+    public void Dispose() => _writer.Dispose();
+
+    private void Add(WalWork work)
+    {
+        _counters.AddWalQueueBytes(work.Bytes);
+        _queue.Add(work);
+        Wake();
+    }
 
     private bool Work()
     {
-        SyncIfDue();
-        PollFreeSpace();
-        FindReleasable();
-        TakePassing();
-        if (_pending.Count == 0 && _passing.Count == 0 && _releasing.Count == 0)
+        _writer.SyncIfDue();
+        _space.PollFreeSpace();
+        _rotation.FindReleasable();
+        if (_space.IsLow)
         {
-            SealIfDue();
-            SetFull(_freeIsLow, "little free space");
+            _queue.TakePassing();
+        }
+
+        var freesSpace = _queue.HasPassing || _rotation.HasReleasable;
+        if (!_queue.HasPending && !freesSpace)
+        {
+            _writer.SealIfDue();
+            _space.SetFull(_space.IsLow, "little free space");
             return false;
         }
 
-        if (_freeIsLow && _passing.Count == 0 && _releasing.Count == 0)
+        if (_space.IsLow && !freesSpace)
         {
-            SetFull(true, "little free space");
+            _space.SetFull(true, "little free space");
             return false;
         }
 
-        if (_current is null && !TryRoll())
+        if (_writer.Current is null && !TryRoll())
         {
             return false;
         }
 
         var needsRoll = BuildBlock();
-        if (_block.RecordCount > 0)
+        if (_writer.Block.RecordCount > 0)
         {
-            WriteBlock(_current!);
-            ReleaseFiles();
+            _writer.WriteBlock();
+            _rotation.ReleaseFiles();
         }
 
-        CompleteEnded();
-        if (_block.RecordCount == 0 && needsRoll)
+        Completions.CompleteEnded(_writer.NextSequence);
+        if (_writer.Block.RecordCount == 0 && needsRoll)
         {
             return TryRoll();
         }
 
-        if (_block.RecordCount == 0 && _noRoomSince is not null)
+        if (_writer.Block.RecordCount == 0 && _snapshots.IsWaitingForSpace)
         {
-            SetFull(true, "no room for a snapshot");
+            _space.SetFull(true, "no room for a snapshot");
             return false;
         }
 
-        SetFull(_freeIsLow, "little free space");
+        _space.SetFull(_space.IsLow, "little free space");
         return true;
     }
 
-    private void Add(WalWork work)
+    /// <summary>Lays out as much of what waits as one block and the file take; true when the file is too full.</summary>
+    private bool BuildBlock()
     {
-        _counters.AddWalQueueBytes(work.Bytes);
-        lock (_gate)
+        _writer.Begin(mustSync: false);
+        _rotation.AddReleases();
+        var fit = Fit.Yes;
+        while (_queue.TryPeek(_space.IsLow, out var work) && (fit = _builder.TryAdd(work)) == Fit.Yes)
         {
-            _arrived.Add(work);
+            Completions.Add(_queue.Dequeue());
         }
 
-        Wake();
+        return fit == Fit.NotInFile;
     }
 
-    private void TakeArrived()
+    private bool TryRoll()
     {
-        lock (_gate)
+        if (_rotation.TryRoll(_queue.HasHeld))
         {
-            (_arrived, _taken) = (_taken, _arrived);
+            return true;
         }
 
-        foreach (var work in _taken)
-        {
-            _pending.Enqueue(work);
-        }
-
-        _taken.Clear();
+        _space.SetFull(_space.IsLow || _files.IsFull, "no room for the next WAL file");
+        return false;
     }
 
-    private void CompleteEnded()
+    private void CloseCleanly()
     {
-        foreach (var work in _ended)
+        try
         {
-            _counters.AddWalQueueBytes(-work.Bytes);
-            if (work.Submission is { } submission)
+            _writer.SyncWritten();
+            _writer.Seal(bytesKept: 0);
+            if (_groups.AnySyncsLater)
             {
-                submission.Dispose();
-                OnWritesDurable(submission);
-                _counters.WalSubmissionDone();
-                submission.Completion.OnDurable(submission);
-            }
-            else if (work.Trim is { } start)
-            {
-                OnStartDurable(work.Group, start, null);
-            }
-            else if (work.Fence is not null || work.Remade is not null)
-            {
-                OnRepairDurable(work);
-            }
-            else
-            {
-                // Its own, even where the group is here again by now.
-                GroupRemoved(work.Removed!);
+                _boot.MarkClean();
             }
         }
-
-        _ended.Clear();
-    }
-
-    private void FailAll(Exception error)
-    {
-        foreach (var work in _ended.Concat(_pending))
+        catch (IOException error)
         {
-            _counters.AddWalQueueBytes(-work.Bytes);
-            work.Submission?.Completion.OnFailed(work.Submission, error);
-        }
-
-        _ended.Clear();
-        _pending.Clear();
-        _passing.Clear();
-    }
-
-    private void PollFreeSpace()
-    {
-        if (_freePolledAt is { } polled && _time.GetElapsedTime(polled) < TimeSpan.FromSeconds(1))
-        {
-            return;
-        }
-
-        _freePolledAt = _time.GetTimestamp();
-        _freeIsLow = _disk.FreeBytes < _options.MinFreeBytes;
-        _stores.IsRoomShort = _freeIsLow;
-    }
-
-    private void SetFull(bool isFull, string reason)
-    {
-        if (_isFull == isFull)
-        {
-            return;
-        }
-
-        _isFull = isFull;
-        if (isFull)
-        {
-            WalLog.Full(_logger, reason);
-        }
-        else
-        {
-            WalLog.RoomAgain(_logger);
+            // The next start finds out for itself what is there.
+            WalLog.NotClosedCleanly(_logger, error);
         }
     }
 }

@@ -1,13 +1,15 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Wal;
 
-/// <content>
-/// Where entries come to stand. Segments name long runs of them in place of copying them, and the file is kept for that; so
+/// <summary>Finds long runs among the entries written, and adds them to <see cref="WalRuns"/> once they are synced.</summary>
+/// <remarks>
+/// Segments name long runs of entries in place of copying them, and the file is kept for that; so
 /// it must be worth it: where too little of a file was in long runs, nothing stays in the next one. Nor does anything where room
 /// runs short: the WAL then needs its files back.
-/// </content>
-internal sealed partial class WalLane
+/// </remarks>
+internal sealed class WalRunTracker(IStorageDisk disk, StorageOptions options, WalStores stores)
 {
     private const int FilesFreeMin = 4;
 
@@ -16,22 +18,29 @@ internal sealed partial class WalLane
     private readonly List<LaidEntry> _unsynced = [];
     private long _bytesInRuns;
 
-    private void NoteEntry(WalGroup group, LogEntry entry, int bytes)
+    /// <summary>Decides from the previous file whether segments may refer to entries in the next one.</summary>
+    public void BeginFile(WalFile next, WalFile? before)
     {
-        if (_stores.IsOn)
+        next.MayHaveSegments = IsWorthKeeping(before);
+        _bytesInRuns = 0;
+    }
+
+    /// <summary>Notes an entry whose record ends at file position <paramref name="end"/>.</summary>
+    public void NoteEntry(WalGroup group, LogEntry entry, int bytes, int end)
+    {
+        if (stores.IsOn)
         {
-            var end = (int)_current!.Position + _block.Length;
             _laid.Add(new LaidEntry(
                 group.Progress, entry.Index, entry.Term, end - bytes, end, entry.Kind == EntryKind.Configuration));
         }
     }
 
     // The block is written: what it holds may be named now, or with the next sync.
-    private void OnWritten(bool isSynced)
+    public void OnWritten(WalFile file, bool isSynced)
     {
         if (isSynced)
         {
-            TellRuns(_laid);
+            TellRuns(file, _laid);
         }
         else
         {
@@ -41,7 +50,20 @@ internal sealed partial class WalLane
         _laid.Clear();
     }
 
-    private void TellRuns(List<LaidEntry> entries)
+    public void OnSynced(WalFile file)
+    {
+        TellRuns(file, _unsynced);
+        _unsynced.Clear();
+    }
+
+    public void ForgetRuns(GroupProgress progress, LogIndex first)
+    {
+        progress.Runs.ForgetFrom(first);
+        _laid.RemoveAll(entry => entry.Progress == progress && entry.Index >= first);
+        _unsynced.RemoveAll(entry => entry.Progress == progress && entry.Index >= first);
+    }
+
+    private void TellRuns(WalFile file, List<LaidEntry> entries)
     {
         for (int first = 0, next = 1; first < entries.Count; first = next++)
         {
@@ -51,13 +73,13 @@ internal sealed partial class WalLane
             }
 
             var bytes = entries[next - 1].End - entries[first].Start;
-            if (bytes < _options.RunBytesMin || entries[first].IsConfiguration)
+            if (bytes < options.RunBytesMin || entries[first].IsConfiguration)
             {
                 continue;
             }
 
             _bytesInRuns += bytes;
-            if (_current!.MayHaveSegments)
+            if (file.MayHaveSegments)
             {
                 var (progress, index, term) = (entries[first].Progress, entries[first].Index, entries[first].Term);
                 var starts = progress.Runs.BeginStarts();
@@ -67,22 +89,15 @@ internal sealed partial class WalLane
                 }
 
                 starts.Add(entries[next - 1].End);
-                progress.Runs.Add(new WalRun(_current, index, term, starts));
+                progress.Runs.Add(new WalRun(file, index, term, starts));
             }
         }
     }
 
     private bool IsWorthKeeping(WalFile? before) =>
-        _stores.IsOn
-        && (before is null || _bytesInRuns >= before.FileBytes / 100 * _options.RunPercentMin)
-        && _disk.FreeBytes >= _options.MinFreeBytes + (FilesFreeMin * _options.WalFileBytes);
-
-    private void ForgetRuns(GroupProgress progress, LogIndex first)
-    {
-        progress.Runs.ForgetFrom(first);
-        _laid.RemoveAll(entry => entry.Progress == progress && entry.Index >= first);
-        _unsynced.RemoveAll(entry => entry.Progress == progress && entry.Index >= first);
-    }
+        stores.IsOn
+        && (before is null || _bytesInRuns >= before.FileBytes / 100 * options.RunPercentMin)
+        && disk.FreeBytes >= options.MinFreeBytes + (FilesFreeMin * options.WalFileBytes);
 
     private readonly record struct LaidEntry(
         GroupProgress Progress, LogIndex Index, Term Term, int Start, int End, bool IsConfiguration)

@@ -1,0 +1,39 @@
+using ClusterLog.Raft;
+using ClusterLog.Storage.Checkpoints;
+using ClusterLog.Storage.Disk;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Storage.Wal;
+
+/// <summary>Saves an installed snapshot as a checkpoint file. On a full disk it retries at most once a second.</summary>
+internal sealed class SnapshotSaver(IStorageDisk disk, TimeProvider time, ILogger logger)
+{
+    private long? _noRoomSince;
+
+    public bool IsWaitingForSpace => _noRoomSince is not null;
+
+    public bool TrySave(GroupProgress progress, RaftSnapshot snapshot)
+    {
+        if (_noRoomSince is { } since && time.GetElapsedTime(since) < TimeSpan.FromSeconds(1))
+        {
+            return false;
+        }
+
+        try
+        {
+            CheckpointFiles.Save(
+                disk, progress.Group, snapshot, makeFolder: progress.Segments.LastIndex == LogIndex.Zero);
+            _noRoomSince = null;
+            return true;
+        }
+        catch (DiskFullException error)
+        {
+            CheckpointLog.NoRoomForSnapshot(logger, error, progress.Group, snapshot.Index);
+            _noRoomSince = time.GetTimestamp();
+            return false;
+        }
+    }
+
+    /// <summary>The waiting snapshot is no longer needed.</summary>
+    public void Cancel() => _noRoomSince = null;
+}

@@ -1,0 +1,196 @@
+using System.Diagnostics;
+using ClusterLog.Storage.Disk;
+
+namespace ClusterLog.Storage.Wal;
+
+/// <summary>Writes blocks to the current WAL file and decides when to fsync. Used on the lane's thread.</summary>
+/// <remarks>
+/// Blocks that are acknowledged once written and synced a little later, of groups that ask for it
+/// (<see cref="GroupWrite.MaySyncLater"/>). They go through the page cache, by a second descriptor: under O_DSYNC each
+/// write would be a sync.
+/// <para>
+/// Invariant: everything before a block that somebody waits for, in this file and in older ones, was synced before the
+/// block is written. So a crash can only lose blocks of which nobody was told more than that they were written, and
+/// each block says how far everything before it is known to be synced (<see cref="WalBlockHeader.SyncedThrough"/>).
+/// </para>
+/// </remarks>
+internal sealed class WalWriter(
+    IStorageDisk disk,
+    StorageOptions options,
+    WalRunTracker runs,
+    StorageCounters counters,
+    TimeProvider time,
+    ulong nextSequence) : IDisposable
+{
+    /// <summary>Bytes at which a block takes no more records. Longer than that only by one record.</summary>
+    private const int BlockBytesMax = 4 << 20;
+
+    private static readonly TimeSpan SealAfter = TimeSpan.FromSeconds(1);
+
+    private bool _mustSync;
+    private ulong _syncedThrough = nextSequence - 1;
+    private long _unsyncedBytes;
+    private long _unsyncedSince;
+    private long _afterHead;
+    private bool _isSealed = true;
+    private long _writtenAt;
+
+    /// <summary>The block being built.</summary>
+    public WalBlock Block { get; } = new(256 << 10);
+
+    /// <summary>The file being written; null before the first <see cref="BeginHead"/>.</summary>
+    public WalFile? Current { get; private set; }
+
+    public ulong NextSequence { get; private set; } = nextSequence;
+
+    /// <summary>The longest that the lane's thread may wait before it calls <see cref="WalLane.RunOnce"/> again.</summary>
+    public TimeSpan IdleWait
+    {
+        get
+        {
+            var left = options.UnsyncedTimeMax - time.GetElapsedTime(Volatile.Read(ref _unsyncedSince));
+            return Volatile.Read(ref _unsyncedBytes) == 0 || left > StorageThread.IdleWait ? StorageThread.IdleWait
+                : left > TimeSpan.FromMilliseconds(1) ? left
+                : TimeSpan.FromMilliseconds(1);
+        }
+    }
+
+    /// <summary>Switches to a new file and begins its first block.</summary>
+    public void BeginHead(WalFile next)
+    {
+        runs.BeginFile(next, Current);
+        Current = next;
+        Begin(mustSync: true);
+    }
+
+    public void WriteHead()
+    {
+        WriteBlock();
+        _afterHead = Current!.Position;
+    }
+
+    public void Begin(bool mustSync)
+    {
+        Block.Begin(Current!.Epoch, NextSequence);
+        _mustSync = mustSync;
+    }
+
+    /// <summary>The block being built must be synced before it is acknowledged.</summary>
+    public void RequireSync() => _mustSync = true;
+
+    public Fit FitOf(int bytes)
+    {
+        var length = (long)Block.Length + bytes;
+        var end = Current!.FileBytes - ReserveBytes(Current);
+        if (Current.Position + AlignedBuffer.RoundUp(length) > end)
+        {
+            // The next file is no larger: rolling on would never end.
+            return _afterHead + AlignedBuffer.RoundUp(WalBlockHeader.SizeBytes + bytes) <= end
+                ? Fit.NotInFile
+                : throw new InvalidOperationException(
+                    $"A record of {bytes} bytes does not fit into an empty WAL file of {Current.FileBytes} bytes.");
+        }
+
+        return length > BlockBytesMax && Block.RecordCount > 0 ? Fit.NotInBlock : Fit.Yes;
+    }
+
+    public void WriteBlock()
+    {
+        var file = Current!;
+
+        // So long a block would be synced before the next one anyhow: the way through the page cache would only add a copy.
+        _mustSync |= Block.Length >= Math.Max(options.UnsyncedBytesMax, DirectPages.BytesMin);
+        if (_mustSync)
+        {
+            SyncWritten();
+        }
+
+        var bytes = Block.Finish(_syncedThrough);
+        if (file.Position + bytes.Length > file.FileBytes)
+        {
+            throw new InvalidOperationException(
+                $"A block of {bytes.Length} bytes at {file.Position} does not fit into {file.Path}, "
+                + $"which has {file.FileBytes}.");
+        }
+
+        var started = Stopwatch.GetTimestamp();
+        if (_mustSync)
+        {
+            file.Reserved?.Prepare(file.File!, file.Position, bytes.Length);
+            file.File!.WriteAt(file.Position, bytes);
+            file.File.Sync();
+            _syncedThrough = Block.Sequence;
+        }
+        else
+        {
+            file.Buffered(disk).WriteAt(file.Position, bytes);
+            _unsyncedSince = _unsyncedBytes == 0 ? time.GetTimestamp() : _unsyncedSince;
+            _unsyncedBytes += bytes.Length;
+        }
+
+        counters.WalWritten(bytes.Length, Block.RecordCount, isSynced: _mustSync, Stopwatch.GetElapsedTime(started));
+        counters.SetWalUnsyncedBytes(_unsyncedBytes);
+        runs.OnWritten(file, isSynced: _mustSync);
+        (_isSealed, _writtenAt) = (Block.RecordCount == 0, time.GetTimestamp());
+        file.Position += bytes.Length;
+        file.LastSequence = Block.Sequence;
+        NextSequence = Block.Sequence + 1;
+    }
+
+    public void SyncIfDue()
+    {
+        if (_unsyncedBytes >= options.UnsyncedBytesMax
+            || (_unsyncedBytes > 0 && time.GetElapsedTime(_unsyncedSince) >= options.UnsyncedTimeMax))
+        {
+            SyncWritten();
+        }
+    }
+
+    // All that was written through the page cache; nothing else is ever unsynced.
+    public void SyncWritten()
+    {
+        if (_unsyncedBytes == 0)
+        {
+            return;
+        }
+
+        var started = Stopwatch.GetTimestamp();
+        Current!.Buffered(disk).Sync();
+        counters.WalSynced(Stopwatch.GetElapsedTime(started));
+        _unsyncedBytes = 0;
+        runs.OnSynced(Current);
+        counters.SetWalUnsyncedBytes(0);
+        _syncedThrough = NextSequence - 1;
+    }
+
+    public void SealIfDue()
+    {
+        if (!_isSealed && _unsyncedBytes == 0 && time.GetElapsedTime(_writtenAt) >= SealAfter)
+        {
+            // Half of what is kept back for the marks that free older files stays so.
+            Seal(Current is null ? 0 : ReserveBytes(Current) / 2);
+        }
+    }
+
+    /// <summary>
+    /// Of the newest block nothing on disk says that it was synced: rot in it looks like a torn write, and what was
+    /// acknowledged would be lost in silence. So when nothing follows for a while, and at the end, an empty block does.
+    /// </summary>
+    public void Seal(long bytesKept)
+    {
+        if (_isSealed
+            || Current is null
+            || Current.Position + AlignedBuffer.RoundUp(WalBlockHeader.SizeBytes) > Current.FileBytes - bytesKept)
+        {
+            return;
+        }
+
+        Begin(mustSync: true);
+        WriteBlock();
+    }
+
+    public void Dispose() => Block.Dispose();
+
+    // Kept back at the end of a file, so that the marks that free an older file can be written even on a full disk.
+    private static long ReserveBytes(WalFile file) => Math.Min(1 << 20, file.FileBytes / 16);
+}
