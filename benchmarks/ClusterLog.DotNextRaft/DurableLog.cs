@@ -33,6 +33,20 @@ internal sealed class DurableLog(WriteAheadLog.Options options)
         }
     }
 
+    // A commit can wait for a flush, too.
+    async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken token)
+    {
+        await _flushing.WaitAsync(token);
+        try
+        {
+            return await CommitAsync(endIndex, token);
+        }
+        finally
+        {
+            _flushing.Release();
+        }
+    }
+
     /// <summary>Group commit, one flush at a time: concurrent calls of FlushAsync crash the process.</summary>
     private async Task FlushAppendedAsync(CancellationToken token)
     {
