@@ -14,7 +14,7 @@ public static class DeadLetters
     /// </summary>
     /// <remarks>
     /// A letter that the topic cannot take as it is gets adapted without loss: split into parts if it is too large, and given a key and
-    /// a value if the topic is compacted. See docs/client-consumer.md for the headers that say so.
+    /// a value if the topic is compacted. See docs/guides/handler-failures.md for the headers that say so.
     /// </remarks>
     /// <param name="producer">Sends them; to be disposed after the consumer.</param>
     /// <param name="topic">The topic, which must exist.</param>

@@ -26,6 +26,27 @@ public partial class DocumentTests
         select $"{link.At}: {link.Text}: {missing}");
 
     [Fact]
+    public void Index_OfTheManual_ReachesEveryPage() => Report.None(
+        "Add these pages to docs/README.md, or to the README.md of their folder:",
+        Document.All.Select(document => document.Path)
+            .Where(path => path.StartsWith("docs/", StringComparison.Ordinal))
+            .Except(References.IndexedPages("docs/README.md", Document.All)));
+
+    [Fact]
+    public void IndexedPages_PageLinkedOnlyFromAnOrdinaryPage_IsNotIndexed()
+    {
+        Document[] documents =
+        [
+            Document.FromText("docs/README.md", "[a](a.md#top) [more](more/README.md)"),
+            Document.FromText("docs/a.md", "[orphan](orphan.md)"),
+            Document.FromText("docs/more/README.md", "[b](b.md) [up](../README.md)"),
+        ];
+        Assert.Equal(
+            ["docs/README.md", "docs/a.md", "docs/more/README.md", "docs/more/b.md"],
+            References.IndexedPages("docs/README.md", documents).Distinct());
+    }
+
+    [Fact]
     public void Members_ThatADocumentNames_AreDeclared() => Report.None(
         "A document names a member that its type does not have:",
         from document in Document.All
@@ -63,7 +84,7 @@ public partial class DocumentTests
     [InlineData("docs/a.md", "#two-words--one-more", null)]
     [InlineData("docs/a.md", "#nothing", "no heading #nothing in docs/a.md")]
     [InlineData("docs/a.md", "../README.md", null)]
-    [InlineData("docs/a.md", "README.md", "no file docs/README.md")]
+    [InlineData("docs/a.md", "CHANGELOG.md", "no file docs/CHANGELOG.md")]
     [InlineData("docs/a.md", "../../secret.md", "no file ../../secret.md")]
     public void MissingTarget_OfALink_SaysWhatIsMissing(string from, string link, string? missing) => Assert.Equal(
         missing, References.MissingTarget(Document.FromText(from, "# Two words – one more\n"), link));

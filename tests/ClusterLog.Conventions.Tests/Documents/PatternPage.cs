@@ -3,10 +3,10 @@ using ClusterLog.Conventions.Tests.Sources;
 
 namespace ClusterLog.Conventions.Tests.Documents;
 
-/// <summary>A page of docs/patterns: commands, a program, and what that prints when the commands were run before.</summary>
+/// <summary>A page of docs/guides/patterns: commands, a program, and what that prints when the commands were run before.</summary>
 internal sealed partial class PatternPage
 {
-    private const string Folder = "docs/patterns/";
+    private const string Folder = "docs/guides/patterns/";
 
     private PatternPage(string path)
     {

@@ -5,7 +5,7 @@ using ClusterLog.Client.Testing;
 
 namespace ClusterLog.Conventions.Tests.Documents;
 
-/// <summary>What a page of docs/patterns says is what happens: with its commands, its program and a real broker.</summary>
+/// <summary>What a page of docs/guides/patterns says is what happens: with its commands, its program and a real broker.</summary>
 public class PatternPageTests
 {
     public static TheoryData<string> Names => [.. PatternPage.Names];

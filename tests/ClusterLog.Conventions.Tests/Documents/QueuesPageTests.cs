@@ -5,7 +5,7 @@ using ClusterLog.Client.Testing;
 namespace ClusterLog.Conventions.Tests.Documents;
 
 /// <summary>
-/// The snippets of docs/queues.md do their work with a real broker. Several of them work until they are interrupted: each of these gets a
+/// The snippets of the queue guides do their work with a real broker. Several of them work until they are interrupted: each of these gets a
 /// task, and is interrupted when its subscription has nothing left.
 /// </summary>
 public partial class QueuesPageTests
@@ -14,6 +14,20 @@ public partial class QueuesPageTests
     private const int Traced = 4711;
 
     private static readonly ProducerRecord Mail = new("mails", "Hello"u8.ToArray()) { Partition = 0 };
+
+    /// <summary>The pages whose snippets form one program, in execution order.</summary>
+    internal static IReadOnlyList<string> Pages { get; } =
+    [
+        "docs/guides/queues/workers.md",
+        "docs/guides/queues/subscriptions.md",
+        "docs/guides/queues/filters.md",
+        "docs/guides/message-ids.md",
+        "docs/guides/queues/backpressure.md",
+        "docs/guides/queues/dead-letters.md",
+        "docs/guides/queues/seek.md",
+        "docs/guides/queues/inspecting.md",
+        "docs/guides/queues/manual-acks.md",
+    ];
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -26,7 +40,7 @@ public partial class QueuesPageTests
         await using var producer = client.CreateProducer();
         await MakeDeadLetterAsync(client, producer);
 
-        var program = new RunningProgram([.. DocumentProgram.Read("docs/queues.md").SelectMany(Announced)], cluster.Bootstrap[0]);
+        var program = new RunningProgram([.. Pages.SelectMany(DocumentProgram.Read).SelectMany(Announced)], cluster.Bootstrap[0]);
         var printed = new List<string>();
         await foreach (var line in program.ReadLinesAsync())
         {

@@ -39,6 +39,18 @@ internal static class References
             : null;
     }
 
+    /// <summary>The pages that an index links to, directly or through the README.md of a folder below it.</summary>
+    public static IEnumerable<string> IndexedPages(string index, IReadOnlyList<Document> documents)
+    {
+        var linked = documents.Where(document => document.Path == index)
+            .SelectMany(document => document.Links())
+            .Select(link => Resolve(index, link.Text.Split('#')[0]))
+            .OfType<string>()
+            .ToArray();
+        var nested = linked.Where(path => path.Length > index.Length && path.EndsWith("/README.md", StringComparison.Ordinal));
+        return [index, .. linked, .. nested.SelectMany(path => IndexedPages(path, documents))];
+    }
+
     /// <summary>The path from the root of the repository; null if it leads out of it.</summary>
     private static string? Resolve(string from, string link)
     {

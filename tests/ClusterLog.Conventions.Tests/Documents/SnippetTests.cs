@@ -6,17 +6,19 @@ namespace ClusterLog.Conventions.Tests.Documents;
 /// <summary>The C# of a document is one program, in the order in which it is read. It must compile as users would compile it.</summary>
 public class SnippetTests
 {
+    /// <summary>Every guide with C#, except those that other tests run against a broker.</summary>
+    public static TheoryData<string> Guides =>
+    [
+        .. Document.All.Select(static document => document.Path)
+            .Where(static path => path.Split('/') is ["docs", "getting-started" or "guides", not "patterns", ..])
+            .Except(QueuesPageTests.Pages)
+            .Where(static path => DocumentProgram.Read(path).Length > 0),
+    ];
+
     [Theory]
-    [InlineData("docs/client.md")]
-    [InlineData("docs/client-consumer.md")]
-    [InlineData("docs/client-errors.md")]
-    [InlineData("docs/client-from-kafka.md")]
-    [InlineData("docs/client-hosting.md")]
-    [InlineData("docs/client-producer.md")]
-    [InlineData("docs/client-spool.md")]
+    [MemberData(nameof(Guides))]
+    [InlineData("README.md")]
     [InlineData("src/ClusterLog.Client.Spool/README.md")]
-    [InlineData("docs/client-testing.md")]
-    [InlineData("docs/client-tuning.md")]
     [InlineData("src/ClusterLog.Client.Hosting/README.md")]
     [InlineData("src/ClusterLog.Client.Testing/README.md")]
     [InlineData("src/ClusterLog.Client/README.md")]
