@@ -28,7 +28,7 @@ internal sealed class CommandLine
     {
         _host = host;
         _root = new RootCommand(
-            "ClusterLog on the command line: topics, records, consumer groups, the state of the cluster, benchmarks.")
+            "Manage a ClusterLog cluster, produce and consume records, and run benchmarks.")
         {
             TopicCommand.Create(host),
             ProduceCommand.Create(host),

@@ -1,6 +1,6 @@
 namespace ClusterLog.Cli;
 
-/// <summary>What the process tells its caller; docs/cli.md lists the same numbers.</summary>
+/// <summary>What the process tells its caller; docs/reference/cli-scripting.md lists the same numbers.</summary>
 internal static class ExitCode
 {
     /// <summary>The command did what it was asked to do.</summary>

@@ -3,171 +3,250 @@ namespace ClusterLog.Protocol;
 /// <summary>
 /// Why a broker did not do what it was asked for. The numbers are on the wire and keep their meaning for ever; a client
 /// treats a number that it does not know as not transient. <see cref="ErrorCodes"/> tells which are transient.
+/// Each summary (the cause) and remark (the remedy) is copied to docs/reference/errors.md.
 /// </summary>
 public enum ErrorCode : short
 {
     /// <summary>No error.</summary>
     None = 0,
 
-    /// <summary>The broker met a fault of its own; its log says more.</summary>
+    /// <summary>An unexpected error occurred. The outcome of a produce is unknown.</summary>
+    /// <remarks>Report it with the broker's log.</remarks>
     Internal = 1,
 
-    /// <summary>The request is not what its API and version prescribe.</summary>
+    /// <summary>The message does not match its API and version.</summary>
+    /// <remarks>Check that the address is the client port, not the HTTP port. Otherwise fix the client.</remarks>
     MalformedRequest = 2,
 
-    /// <summary>The broker knows no API of this number.</summary>
+    /// <summary>The broker does not support this API.</summary>
+    /// <remarks>Upgrade the broker.</remarks>
     UnknownApi = 3,
 
-    /// <summary>The broker knows the API, but not in this version.</summary>
+    /// <summary>The broker does not support this version of the API.</summary>
+    /// <remarks>Use a version from the handshake, or upgrade the older side.</remarks>
     UnsupportedVersion = 4,
 
-    /// <summary>Something else than a handshake came first on the connection, which is closed.</summary>
+    /// <summary>The first request was not a handshake. The connection is closed.</summary>
+    /// <remarks>Send the handshake first, and check any proxy in between.</remarks>
     HandshakeRequired = 5,
 
-    /// <summary>The frame is longer than the broker accepts; the connection is closed.</summary>
+    /// <summary>The frame exceeds the receiver's limit. The connection is closed.</summary>
+    /// <remarks>
+    /// Send smaller frames, or match the client's <c>FrameBytesMax</c> with <c>Limits.FrameBytesMax</c>.
+    /// </remarks>
     FrameTooLarge = 6,
 
-    /// <summary>The broker has as many connections as it may have.</summary>
+    /// <summary>The broker has reached its connection limit.</summary>
+    /// <remarks>Share one client per application. Check <c>Limits.ConnectionsMax</c> and the open-file limit.</remarks>
     TooManyConnections = 7,
 
-    /// <summary>As many requests, or bytes of them, wait as may wait.</summary>
+    /// <summary>A broker, connection or producer queue is full.</summary>
+    /// <remarks>
+    /// Retry after the given delay. Await each enqueue, so that <c>ProducerOptions.WaitingRecordsMax</c> is not
+    /// reached.
+    /// </remarks>
     TooManyRequests = 8,
 
-    /// <summary>The broker is about to stop.</summary>
+    /// <summary>
+    /// The broker is shutting down, or a producer was disposed with undelivered records (not transient).
+    /// </summary>
+    /// <remarks>Refresh metadata from another broker. Await <c>FlushAsync</c> before disposing a producer.</remarks>
     ShuttingDown = 9,
 
-    /// <summary>The request was not done in its time. Its outcome is unknown: it may still take effect.</summary>
+    /// <summary>The request timed out or its connection was lost. It may still take effect.</summary>
+    /// <remarks>Retry only idempotent requests; check the outcome of others first.</remarks>
     RequestTimedOut = 10,
 
-    /// <summary>No topic has this name.</summary>
+    /// <summary>The topic does not exist.</summary>
+    /// <remarks>
+    /// Create it. If it is new, refresh metadata and retry: the .NET client does for a few seconds, and group members
+    /// wait for it.
+    /// </remarks>
     UnknownTopic = 11,
 
-    /// <summary>The topic has no partition of this number.</summary>
+    /// <summary>The partition does not exist.</summary>
+    /// <remarks>Check the number. If it is new, retry as for <c>UnknownTopic</c>.</remarks>
     UnknownPartition = 12,
 
-    /// <summary>A topic of this name exists.</summary>
+    /// <summary>The topic already exists.</summary>
+    /// <remarks>Use it, or choose another name.</remarks>
     TopicAlreadyExists = 13,
 
-    /// <summary>The name is not one that a topic may have.</summary>
+    /// <summary>The topic name is invalid.</summary>
+    /// <remarks>Use up to 249 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>.</remarks>
     InvalidTopicName = 14,
 
-    /// <summary>The number of partitions is out of range.</summary>
+    /// <summary>The partition count is out of range.</summary>
+    /// <remarks>Stay between the current count and <c>Topics.PartitionsPerTopicMax</c>.</remarks>
     InvalidPartitionCount = 15,
 
-    /// <summary>The number of replicas is out of range, or above the number of brokers.</summary>
+    /// <summary>The replica count is out of range or exceeds the number of brokers.</summary>
+    /// <remarks>Request fewer replicas, or add brokers.</remarks>
     InvalidReplicaCount = 16,
 
-    /// <summary>The broker does not lead this partition: ask for metadata, then the leader.</summary>
+    /// <summary>The broker does not lead this partition.</summary>
+    /// <remarks>Retry at the leader named in the error, or else refresh metadata.</remarks>
     NotLeader = 17,
 
-    /// <summary>The partition has no leader now, or its leader is not ready to serve.</summary>
+    /// <summary>The partition has no leader that is ready and reachable.</summary>
+    /// <remarks>
+    /// Refresh metadata. If it persists, check the bootstrap addresses and that a majority of replicas is up.
+    /// </remarks>
     LeaderNotAvailable = 18,
 
-    /// <summary>A record is longer than the broker accepts.</summary>
+    /// <summary>A record exceeds a size limit.</summary>
+    /// <remarks>
+    /// Send a reference instead, or raise <c>ProducerOptions.RecordBytesMax</c>, <c>max.record.bytes</c> and
+    /// <c>Limits.RecordBytesMax</c>.
+    /// </remarks>
     RecordTooLarge = 19,
 
-    /// <summary>The batch's checksum does not fit its bytes.</summary>
+    /// <summary>The batch does not match its checksum.</summary>
+    /// <remarks>
+    /// Resend if the local copy is intact, as the .NET producer does. A .NET consumer fails after three attempts. Check
+    /// for faulty memory.
+    /// </remarks>
     CorruptBatch = 20,
 
-    /// <summary>The batch's checksum is right, and its content breaks a rule.</summary>
+    /// <summary>The batch has a valid checksum but violates the format.</summary>
+    /// <remarks>Report it as a bug. The .NET producer resends a compressed batch uncompressed.</remarks>
     InvalidBatch = 21,
 
-    /// <summary>The offset is below the partition's first, or above its high watermark.</summary>
+    /// <summary>The offset is below the log start or above the high watermark.</summary>
+    /// <remarks>Resume at either end (<c>WhenOutOfRange</c>). Lengthen retention, or consume faster.</remarks>
     OffsetOutOfRange = 22,
 
-    /// <summary>The batch is not the next one of its producer: one before it is missing.</summary>
+    /// <summary>An earlier batch of this producer is missing.</summary>
+    /// <remarks>
+    /// The .NET producer retries while that batch can still arrive, then starts a new sequence. Produce the records
+    /// again if their order allows it.
+    /// </remarks>
     OutOfOrderSequence = 23,
 
-    /// <summary>The partition does not know the producer, which did not start with sequence 0.</summary>
+    /// <summary>The partition has no state for the producer, and the sequence is not 0.</summary>
+    /// <remarks>Handle it like <c>OutOfOrderSequence</c>.</remarks>
     UnknownProducer = 24,
 
     /// <summary>A newer epoch of the same producer has written.</summary>
+    /// <remarks>Stop using this producer.</remarks>
     ProducerFenced = 25,
 
-    /// <summary>The disk is full.</summary>
+    /// <summary>The disk is full. Reads continue.</summary>
+    /// <remarks>Free disk space; writes resume automatically.</remarks>
     StorageFull = 26,
 
-    /// <summary>The disk failed; the replica has stopped and another will lead.</summary>
+    /// <summary>A disk failed, and another replica will take over.</summary>
+    /// <remarks>Refresh metadata. Replace the disk.</remarks>
     StorageFailed = 27,
 
-    /// <summary>The cluster's metadata cannot be changed or read now: it has no controller.</summary>
+    /// <summary>The cluster has no reachable controller.</summary>
+    /// <remarks>If it persists, check the bootstrap addresses and <c>clusterlog cluster status</c>.</remarks>
     MetadataNotAvailable = 28,
 
-    /// <summary>The cluster has as many topics or partitions as it may have.</summary>
+    /// <summary>The cluster has reached its topic or partition limit.</summary>
+    /// <remarks>Delete topics, or raise <c>Topics.TopicsMax</c>.</remarks>
     TooManyTopics = 29,
 
-    /// <summary>A field of the request is out of its range.</summary>
+    /// <summary>A field or setting is invalid.</summary>
+    /// <remarks>Correct the one that the message names.</remarks>
     InvalidArgument = 30,
 
-    /// <summary>A record without a key was sent to a compacted topic, which keeps records by their keys.</summary>
+    /// <summary>A record for a compacted topic has no key. Nothing of the batch was stored.</summary>
+    /// <remarks>Give every record a key.</remarks>
     KeyRequired = 31,
 
-    /// <summary>The topic is not compacted, so its records cannot be asked for by key.</summary>
+    /// <summary>A key lookup was sent to a topic that is not compacted.</summary>
+    /// <remarks>Use a topic with <c>cleanup=compact</c>.</remarks>
     NotCompacted = 32,
 
-    /// <summary>No broker of the cluster has this id.</summary>
+    /// <summary>No broker has this id.</summary>
+    /// <remarks>See <c>clusterlog broker list</c>.</remarks>
     UnknownBroker = 33,
 
-    /// <summary>The broker still holds replicas, so it cannot be removed.</summary>
+    /// <summary>The broker cannot be removed while it holds replicas.</summary>
+    /// <remarks>Drain it first.</remarks>
     BrokerNotEmpty = 34,
 
-    /// <summary>Another broker, which is connected, has this id.</summary>
+    /// <summary>A connected broker already has this id.</summary>
+    /// <remarks>Choose another id, or stop that broker.</remarks>
     BrokerIdInUse = 35,
 
     /// <summary>The broker was removed from the cluster.</summary>
+    /// <remarks>Rejoin with an empty data directory.</remarks>
     BrokerRemoved = 36,
 
-    /// <summary>The partition does not move, so there is no move to take back.</summary>
+    /// <summary>The partition has no move to cancel.</summary>
     NotMoving = 37,
 
-    /// <summary>What the request rests on has changed since it was decided; ask again.</summary>
+    /// <summary>A concurrent change conflicted with the request.</summary>
+    /// <remarks>Check the current state and retry.</remarks>
     AssignmentChanged = 38,
 
-    /// <summary>The cluster's feature level is too low for this: not every broker runs a version that knows it.</summary>
+    /// <summary>The request needs a higher cluster feature level.</summary>
+    /// <remarks>Upgrade the brokers that the message names.</remarks>
     FeatureLevelTooLow = 41,
 
-    /// <summary>A broker's version does not speak the cluster's feature level, or the one it is to rise to.</summary>
+    /// <summary>A broker does not support the cluster's current or next feature level.</summary>
+    /// <remarks>Run a version that does.</remarks>
     FeatureLevelMismatch = 42,
 
-    /// <summary>No consumer group has this name.</summary>
+    /// <summary>The consumer group does not exist or has expired.</summary>
+    /// <remarks>Check the name. A group is created by its first member.</remarks>
     UnknownGroup = 43,
 
-    /// <summary>The member is not in its group any more: its session has ended, or it never joined.</summary>
+    /// <summary>The member's session has expired, or it never joined.</summary>
+    /// <remarks>Treat its partitions as lost and rejoin. The .NET consumer does, and calls <c>OnLost</c>.</remarks>
     UnknownMember = 44,
 
-    /// <summary>Another member with the same instance id has taken this one's place.</summary>
+    /// <summary>Another member joined with the same instance id.</summary>
+    /// <remarks>Stop one of them.</remarks>
     InstanceReplaced = 45,
 
-    /// <summary>The partition is not the member's any more, or is so by a later grant.</summary>
+    /// <summary>The commit belongs to an earlier assignment of the partition.</summary>
+    /// <remarks>Release the partition. Its next owner resumes at the last committed offset.</remarks>
     StaleEpoch = 46,
 
-    /// <summary>The group has members, and this works only without.</summary>
+    /// <summary>The operation needs a group without members.</summary>
+    /// <remarks>Stop its consumers first.</remarks>
     GroupNotEmpty = 47,
 
-    /// <summary>There are as many groups, or the group has as many members or offsets, as there may be.</summary>
+    /// <summary>A group, member or offset limit was reached.</summary>
+    /// <remarks>Delete groups, or raise the limits under <c>Groups</c>.</remarks>
     TooManyGroups = 48,
 
-    /// <summary>The broker does not take the batch compressed like this, and takes the same records uncompressed.</summary>
+    /// <summary>The compression codec is not supported.</summary>
+    /// <remarks>
+    /// Resend uncompressed with the same sequence, as the .NET producer does, or upgrade the brokers.
+    /// </remarks>
     UnsupportedCompression = 49,
 
-    /// <summary>No subscription has this name.</summary>
+    /// <summary>The subscription does not exist.</summary>
+    /// <remarks>Create it. If it is new, refresh metadata and retry.</remarks>
     UnknownSubscription = 50,
 
-    /// <summary>A subscription of this name exists.</summary>
+    /// <summary>The subscription already exists.</summary>
+    /// <remarks>Use it, or choose another name.</remarks>
     SubscriptionAlreadyExists = 51,
 
-    /// <summary>The topic has as many subscriptions as it may have.</summary>
+    /// <summary>The topic has reached its subscription limit.</summary>
+    /// <remarks>Delete unused subscriptions.</remarks>
     TooManySubscriptions = 52,
 
-    /// <summary>The lease is not valid any more: the record was leased anew, or is settled.</summary>
+    /// <summary>The record was leased again or is already settled, possibly by a settle whose reply was lost.</summary>
+    /// <remarks>Stop processing it. If this is frequent, extend leases or lengthen <c>lease</c>.</remarks>
     LeaseLost = 53,
 
-    /// <summary>As many records wait in the partition, or for one of its subscriptions, as may. Nothing was stored.</summary>
+    /// <summary>The partition or a subscription has reached a depth limit. Nothing was stored.</summary>
+    /// <remarks>Retry after the given delay. Add workers, or raise the limit.</remarks>
     QueueFull = 54,
 
-    /// <summary>The broker knows the topic under another id. Either the client's metadata or the broker's is out of date.</summary>
+    /// <summary>The client's or the broker's topic id is out of date.</summary>
+    /// <remarks>Refresh metadata, and retry only if the topic still has the id that was sent.</remarks>
     TopicIdMismatch = 55,
 
-    /// <summary>The topic was deleted, or its cluster rebuilt, and another topic has its name now.</summary>
+    /// <summary>The topic was deleted and created again, or the cluster was rebuilt.</summary>
+    /// <remarks>
+    /// Discard stored offsets and open a new consumer. Resend failed records if they belong in the new topic.
+    /// </remarks>
     TopicRecreated = 56,
 }

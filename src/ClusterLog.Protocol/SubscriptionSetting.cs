@@ -2,81 +2,78 @@ namespace ClusterLog.Protocol;
 
 /// <summary>
 /// The names of a subscription's settings, as clients send them when they create or alter one and as brokers describe it. The
-/// broker reads the values; docs/protocol.md has the table.
+/// broker reads the values; docs/reference/topic-settings.md has these summaries and the defaults.
 /// </summary>
 public static class SubscriptionSetting
 {
-    /// <summary>How long a record stays with who received it, such as <c>30s</c>, the default; up to <c>12h</c>.</summary>
+    /// <summary>
+    /// Visibility timeout: how long a worker holds a record without extending its lease, from 0 to <c>12h</c>.
+    /// </summary>
     public const string Lease = "lease";
 
-    /// <summary>After how many failures a record goes to the dead letters; 5 unless set. 0: it is tried for ever.</summary>
+    /// <summary>Failures after which a record is dead-lettered, up to 1000. 0 retries forever.</summary>
     public const string FailuresMax = "failures.max";
 
-    /// <summary>The pause after a record's first failure, such as <c>1s</c>, the default; it doubles with each further one.</summary>
+    /// <summary>Retry delay after the first failure, up to <c>12h</c>. It doubles with each further failure.</summary>
     public const string Backoff = "backoff";
 
-    /// <summary>The longest pause, such as <c>1m</c>, the default.</summary>
+    /// <summary>Maximum retry delay, from <c>backoff</c> to <c>12h</c>.</summary>
     public const string BackoffMax = "backoff.max";
 
     /// <summary>
-    /// How pauses vary: <c>proportional</c> (the default), by half, or a time such as <c>100ms</c>, the most that is added.
+    /// <c>proportional</c> multiplies each delay by 0.5 to 1.5. A duration adds up to that much, within
+    /// <c>backoff.max</c>; <c>0</c> disables jitter.
     /// </summary>
     public const string BackoffJitter = "backoff.jitter";
 
-    /// <summary>
-    /// The topic of the dead letters; the subscription's name with <c>.dead</c> unless set. <c>none</c> goes only with
-    /// <see cref="FailuresMax"/> 0. Cannot be altered.
-    /// </summary>
+    /// <summary>Topic for dead letters. <c>none</c> requires <c>failures.max=0</c>. Cannot be changed.</summary>
     public const string DeadLetterTopic = "dead.letter.topic";
 
-    /// <summary>The most records of a partition that are with workers; 0, the default, is as many as the broker allows.</summary>
+    /// <summary>Maximum leased records per partition. 0 uses the broker's limit.</summary>
     public const string InFlightMax = "in.flight.max";
 
     /// <summary>
-    /// <c>none</c>, the default, or <c>key</c>: of the records with one key one is worked on at a time, by offset. Those without a
-    /// key wait for no other.
+    /// <c>none</c>, or <c>key</c> to deliver one record per key at a time, in offset order. Records without a key never
+    /// wait.
     /// </summary>
     public const string Order = "order";
 
     /// <summary>
-    /// What priorities mean: <c>strict</c>, the default, urgent records go first; or <c>weighted</c>, they go more often, and no
-    /// record waits for ever.
+    /// <c>strict</c> delivers higher priorities first. <c>weighted</c> delivers them more often, so that no record
+    /// starves.
     /// </summary>
     public const string Priority = "priority";
 
     /// <summary>
-    /// Which records are work here by their routing keys: patterns with commas between them, where <c>*</c> stands for one word
-    /// between dots and <c>#</c> for any number. <c>none</c>, the default, is all records.
+    /// Comma-separated routing key patterns, up to 4096 bytes. <c>*</c> matches one dot-separated word and <c>#</c> any
+    /// number. <c>none</c> delivers all records.
     /// </summary>
     public const string RoutingKeys = "routing.keys";
 
     /// <summary>
-    /// Which records are work here by their headers, such as <c>tenant = '7' AND amount &gt;= 100</c>. <c>none</c>, the default, is
+    /// Condition on headers, up to 4096 bytes, such as <c>tenant = '7' AND amount &gt;= 100</c>. <c>none</c> delivers
     /// all records.
     /// </summary>
     public const string Filter = "filter";
 
     /// <summary>
-    /// What a dead record means for the later ones of its key: <c>skip</c>, the default, nothing; <c>park</c>, they wait until it is
-    /// redriven or purged. <c>park</c> goes only with an <see cref="Order"/> of <c>key</c> and a topic for dead letters.
+    /// After a record is dead-lettered, <c>skip</c> continues with its key, and <c>park</c> blocks the key until a
+    /// redrive or purge. <c>park</c> requires <c>order=key</c> and a dead-letter topic.
     /// </summary>
     public const string DeadKeys = "dead.keys";
 
-    /// <summary>
-    /// The most records of a partition that may wait for a worker; <c>none</c>, the default, is no limit. At it, and at the other
-    /// limits of depth, <see cref="Overflow"/> says what becomes of further ones.
-    /// </summary>
+    /// <summary>Maximum records waiting for a worker per partition, or <c>none</c>.</summary>
     public const string DepthRecords = "depth.records";
 
-    /// <summary>The same in bytes, about, such as <c>64MiB</c>.</summary>
+    /// <summary>Approximate maximum bytes waiting per partition, such as <c>64MiB</c>, or <c>none</c>.</summary>
     public const string DepthBytes = "depth.bytes";
 
-    /// <summary>The same for the age of the oldest of them, such as <c>10m</c>.</summary>
+    /// <summary>Maximum age of the oldest waiting record, such as <c>10m</c>, or <c>none</c>.</summary>
     public const string DepthAge = "depth.age";
 
     /// <summary>
-    /// What happens at a limit of depth: producers are refused and try again (<c>reject</c>, the default), or wait for their answer
-    /// (<c>hold</c>), or the oldest records that wait are given up (<c>drop-oldest</c>).
+    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the reply waits
+    /// for room) or <c>drop-oldest</c> (skip the oldest waiting records).
     /// </summary>
     public const string Overflow = "overflow";
 

@@ -2,58 +2,67 @@ namespace ClusterLog.Protocol;
 
 /// <summary>
 /// The names of a topic's settings, as clients send them when they create a topic and as brokers describe it. The broker
-/// reads the values; docs/operations.md has the table.
+/// reads the values; docs/reference/topic-settings.md has these summaries and the defaults.
 /// </summary>
 public static class TopicSetting
 {
     /// <summary>
-    /// What becomes of old records: <c>delete</c> (the default; by age and size), <c>compact</c> (the latest record of
-    /// each key stays), <c>compact,delete</c>, or <c>acked</c> (as <c>delete</c>, and once all subscriptions are done with them).
+    /// How records are removed: <c>delete</c> (by retention), <c>compact</c> (keep each key's latest record and ignore
+    /// retention), <c>compact,delete</c> (both), or <c>acked</c> (by retention, and when all subscriptions are done
+    /// with them).
     /// </summary>
     public const string Cleanup = "cleanup";
 
-    /// <summary>Bytes that a partition keeps of each replica, such as <c>64MiB</c>; <c>-1</c>, the default, is all.</summary>
+    /// <summary>
+    /// Bytes kept per partition replica, such as <c>64MiB</c>. At least 1, or <c>-1</c> for no limit.
+    /// </summary>
     public const string RetentionBytes = "retention.bytes";
 
-    /// <summary>How long records are kept, such as <c>7d</c> or <c>90m</c>; <c>-1</c>, the default, is for ever.</summary>
+    /// <summary>
+    /// How long a record is kept after it is appended or due, such as <c>7d</c>. At least <c>1ms</c>, or <c>-1</c> for
+    /// no limit.
+    /// </summary>
     public const string RetentionTime = "retention.time";
 
     /// <summary>
-    /// When a record counts as stored: <c>disk</c> (the default), once a majority has it on disk, or <c>memory</c>, once a
-    /// majority has it in memory.
+    /// When a record is committed: <c>disk</c> (fsynced on a majority) or <c>memory</c> (in memory on a majority; not
+    /// with <c>compact</c>).
     /// </summary>
     public const string Durability = "durability";
 
-    /// <summary>How long a compacted topic keeps the mark that a key was deleted, such as <c>24h</c>, the default.</summary>
+    /// <summary>
+    /// How long a tombstone is kept after every replica has removed the records that it deletes; 0 or more. Consumers
+    /// that reach the end within this time see every deletion.
+    /// </summary>
     public const string TombstoneGrace = "tombstone.grace";
 
     /// <summary>
-    /// The most bytes of one encoded record, such as <c>64KiB</c>; <c>-1</c>, the default, is what the broker takes, which no
-    /// topic exceeds.
+    /// Maximum encoded record size, up to the broker's <c>Limits.RecordBytesMax</c>; <c>-1</c> uses that limit. A
+    /// larger record fails its batch with <c>RecordTooLarge</c>, and the .NET producer resends the rest. Dead letters
+    /// and stored records are exempt.
     /// </summary>
     public const string MaxRecordBytes = "max.record.bytes";
 
     /// <summary>
-    /// For how long a record with a message id keeps others with the same id from being stored, such as <c>5m</c>, the default, up to
-    /// <c>7d</c>; <c>0</c> for not at all.
+    /// How long message ids are remembered, from <c>0</c> (off) to <c>7d</c>. A longer window applies only to new
+    /// records.
     /// </summary>
     public const string DeduplicationWindow = "deduplication.window";
 
     /// <summary>
-    /// The most records that a partition may hold; <c>none</c>, the default, is no limit. At it, and at the other limits of depth,
-    /// <see cref="Overflow"/> says what becomes of further ones.
+    /// Maximum records per partition, or <c>none</c>. Depth limits cannot be combined with <c>compact</c>.
     /// </summary>
     public const string DepthRecords = SubscriptionSetting.DepthRecords;
 
-    /// <summary>The same in bytes, about, such as <c>64MiB</c>.</summary>
+    /// <summary>Approximate maximum bytes per partition, such as <c>64MiB</c>, or <c>none</c>.</summary>
     public const string DepthBytes = SubscriptionSetting.DepthBytes;
 
-    /// <summary>The same for the age of the oldest of them, such as <c>10m</c>.</summary>
+    /// <summary>Maximum age of a partition's oldest record, such as <c>10m</c>, or <c>none</c>.</summary>
     public const string DepthAge = SubscriptionSetting.DepthAge;
 
     /// <summary>
-    /// What happens at a limit of depth: producers are refused and try again (<c>reject</c>, the default), or wait for their answer
-    /// (<c>hold</c>), or the oldest records are deleted (<c>drop-oldest</c>).
+    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the reply waits
+    /// for room) or <c>drop-oldest</c> (delete the oldest records).
     /// </summary>
     public const string Overflow = SubscriptionSetting.Overflow;
 

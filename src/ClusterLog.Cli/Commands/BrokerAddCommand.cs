@@ -17,10 +17,11 @@ internal static class BrokerAddCommand
     {
         var command = new CliCommand(
             "add",
-            "Say how a new broker is started so that it joins",
-            new CommandExample("With the next free id", "clusterlog broker add"));
-        command.Details = "A broker joins by itself: it needs an id that no other has, the address of any member and the "
-            + "cluster's join token. Nothing is changed by this command.";
+            "Print the command that starts a new broker",
+            new CommandExample("Use the next free id", "clusterlog broker add"));
+        command.Details =
+            "Changes nothing. A broker joins when it starts with an unused id, the address of any member and the "
+            + "cluster's join token.";
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));
         return command;
     }

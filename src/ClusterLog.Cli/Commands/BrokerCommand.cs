@@ -9,8 +9,8 @@ internal static class BrokerCommand
     public static Command Create(CliHost host) => new CliCommand(
         "broker",
         "List, add, drain and remove brokers",
-        new("What there is", "clusterlog broker list"),
-        new("Take broker 3 out: empty it first", "clusterlog broker drain 3"))
+        new("List the brokers", "clusterlog broker list"),
+        new("Drain broker 3 before removing it", "clusterlog broker drain 3"))
     {
         BrokerListCommand.Create(host),
         BrokerAddCommand.Create(host),
@@ -20,5 +20,5 @@ internal static class BrokerCommand
     };
 
     /// <summary>The argument that names a broker.</summary>
-    public static Argument<int> Id() => new("ID") { Description = "The broker's id" };
+    public static Argument<int> Id() => new("ID") { Description = "Broker id" };
 }

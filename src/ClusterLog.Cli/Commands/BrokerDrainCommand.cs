@@ -14,16 +14,17 @@ internal static class BrokerDrainCommand
         var command = isDraining
             ? new CliCommand(
                 "drain",
-                "Empty a broker: what it leads and holds moves away",
-                new CommandExample("Begin, and see what is left", "clusterlog broker drain 3"))
+                "Move all leaders and replicas off a broker",
+                new CommandExample("Start draining, or show progress", "clusterlog broker drain 3"))
             : new CliCommand(
                 "undrain",
-                "Let a broker stay after all",
-                new CommandExample("Take it back", "clusterlog broker undrain 3"));
+                "Stop draining a broker",
+                new CommandExample("Return a broker to service", "clusterlog broker undrain 3"));
         command.Arguments.Add(id);
         command.Details = isDraining
-            ? "Returns at once; the same command, or broker list, shows what is left. An empty broker can be removed."
-            : "What has moved away does not come back by itself.";
+            ? "Returns immediately. Repeat the command or run `broker list` to see progress. An empty broker can "
+                + "be removed."
+            : "Replicas that have already moved stay where they are.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse), parse.GetRequiredValue(id), isDraining, cancellationToken));
         return command;

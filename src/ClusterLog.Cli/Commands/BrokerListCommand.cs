@@ -11,9 +11,11 @@ internal static class BrokerListCommand
     {
         var command = new CliCommand(
             "list",
-            "List all brokers with what they hold",
-            new("For people", "clusterlog broker list"),
-            new("What is left on those that drain", "clusterlog broker list --output json | jq '.brokers[] | select(.isDraining)'"));
+            "List brokers with their racks, replica counts and feature levels",
+            new("Print a table", "clusterlog broker list"),
+            new(
+                "Show what remains on draining brokers",
+                "clusterlog broker list --output json | jq '.brokers[] | select(.isDraining)'"));
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));
         return command;

@@ -8,16 +8,16 @@ internal static class ClusterCommand
 {
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) =>
-        new CliCommand("cluster", "Look at the cluster itself", StatusExamples)
+        new CliCommand("cluster", "Inspect the cluster", StatusExamples)
     {
         CreateStatus(host),
     };
 
     private static readonly CommandExample[] StatusExamples =
     [
-        new("Is it well?", "clusterlog cluster status"),
-        new("Every replica on a line of its own", "clusterlog cluster status --replicas"),
-        new("All groups of a large cluster", "clusterlog cluster status --all"),
+        new("Check cluster health", "clusterlog cluster status"),
+        new("Show every replica", "clusterlog cluster status --replicas"),
+        new("Show every Raft group of a large cluster", "clusterlog cluster status --all"),
         new("In a script", "clusterlog cluster status -o json | jq .isHealthy"),
     ];
 
@@ -27,20 +27,21 @@ internal static class ClusterCommand
             new Option<bool>("--replicas", "-r") { Description = "Show each replica, not only those that differ" };
         var all = new Option<bool>("--all", "-a")
         {
-            Description = $"Show all groups, however many; else, of more than {StatusSelection.GroupsMax}, those that are not well",
+            Description =
+                $"Show all Raft groups. Default: above {StatusSelection.GroupsMax} groups, only the worst that are "
+                + "not equal",
         };
         var command = new CliCommand(
-            "status", "Show brokers, groups, leaders, and whether replicas are equal", StatusExamples)
+            "status", "Show brokers, Raft groups, leaders and replica consistency", StatusExamples)
         {
             replicas,
             all,
         };
         command.Details =
-            "Exits with 0 when every broker answers, every group has a leader, no replica has failed, "
-            + "no internal or dead-letter topic has yet to gain replicas on added brokers, and "
-            + "replicas at the same offset have the same checksum; otherwise with 1. A replica that is behind, "
-            + "a partition that is under-replicated and a broker that is not ready are shown, and are no failure. "
-            + "Takes few seconds when a broker does not answer.";
+            "Exits with 1 if a broker is unreachable, a group has no leader, a replica has failed or is lost, "
+            + "replicas at the same offset have different checksums, or an internal or dead-letter topic is still "
+            + "waiting for replicas on added brokers. Lag, under-replication and unready brokers are shown but exit "
+            + "with 0.";
         command.SetAction((parse, cancellationToken) =>
             RunAsync(new CommandContext(host, parse), parse.GetValue(replicas), parse.GetValue(all), cancellationToken));
         return command;

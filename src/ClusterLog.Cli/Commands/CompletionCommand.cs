@@ -19,9 +19,9 @@ internal static class CompletionCommand
         });
         var command = new CliCommand(
             "completion",
-            "Print a script that completes commands, options and topics in a shell",
+            "Print a shell completion script",
             new("bash, for this session", "source <(clusterlog completion bash)"),
-            new("bash, for good", "clusterlog completion bash > ~/.local/share/bash-completion/completions/clusterlog"),
+            new("bash, permanently", "clusterlog completion bash > ~/.local/share/bash-completion/completions/clusterlog"),
             new("zsh, in a folder of $fpath", "clusterlog completion zsh > ~/.zfunc/_clusterlog"),
             new("fish", "clusterlog completion fish > ~/.config/fish/completions/clusterlog.fish"))
         {

@@ -8,9 +8,9 @@ internal static class DeadLetterCommand
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) => new CliCommand(
         "dlq",
-        "See the records on which a subscription's workers have failed, and have them worked on again",
-        new("What has gone wrong?", "clusterlog dlq peek mails"),
-        new("Try it again", "clusterlog dlq redrive mails"))
+        "Inspect, redrive and purge a subscription's dead letters",
+        new("Show failed records", "clusterlog dlq peek mails"),
+        new("Retry them", "clusterlog dlq redrive mails"))
     {
         DeadLetterListCommand.Create(host),
         DeadLetterPeekCommand.Create(host),

@@ -15,8 +15,8 @@ internal static class DeadLetterListCommand
         subscription.Arity = ArgumentArity.ZeroOrOne;
         var command = new CliCommand(
             "list",
-            "Show how many dead letters are left, of each subscription or of one",
-            new("For people", "clusterlog dlq list"),
+            "Count dead letters that are neither redriven nor purged",
+            new("Print a table", "clusterlog dlq list"),
             new("For an alert", "clusterlog dlq list mails -o json | jq '.subscriptions[0].deadLetters'"))
         {
             subscription,

@@ -16,14 +16,15 @@ internal static class DeadLetterPeekCommand
         var limit = Options.Long("--limit", $"Stop after N dead letters. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "peek",
-            "Print dead letters that are left, and leave them as they are",
-            new("What has gone wrong?", "clusterlog dlq peek mails"),
-            new("With all their headers", "clusterlog dlq peek mails --limit 1 --output json"))
+            "Print dead letters without removing them",
+            new("Show failed records", "clusterlog dlq peek mails"),
+            new("Include headers", "clusterlog dlq peek mails --limit 1 --output json"))
         {
             subscription, limit,
         };
-        command.Details = "A letter is a line: where its original stands, how often it has failed, why it did the last time, and its "
-            + "value, with a tab after each. With --output json it is as `consume` writes it.";
+        command.Details =
+            "Each line has the original's position (TOPIC/PARTITION@OFFSET), failure count, last failure reason "
+            + "and value, separated by tabs. JSON output is that of `consume`.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(limit) ?? LimitDefault, cancellationToken));
         return command;

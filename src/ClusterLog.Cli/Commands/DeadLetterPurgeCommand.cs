@@ -13,13 +13,15 @@ internal static class DeadLetterPurgeCommand
         var yes = Confirmation.Option();
         var command = new CliCommand(
             "purge",
-            "Give up the dead letters that are left",
-            new("Asks first", "clusterlog dlq purge mails"),
+            "Discard a subscription's dead letters",
+            new("Ask for confirmation", "clusterlog dlq purge mails"),
             new("In a script", "clusterlog dlq purge mails --yes"))
         {
             subscription, yes,
         };
-        command.Details = "They stay in their topic until its retention deletes them, but are no longer listed, nor redriven.";
+        command.Details =
+            "Purged dead letters are no longer listed or redriven, and their parked keys are released. They stay "
+            + "in their topic until retention deletes them.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(yes), cancellationToken));
         return command;

@@ -11,23 +11,26 @@ internal static class DeadLetterRedriveCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var rate = Options.Rate("How many a second at most; as fast as brokers take them when left out");
+        var rate = Options.Rate("Maximum records per second. Default: unlimited");
         var where = Options.Create<KeyValuePair<string, string>?>(
-            "--where", "HEADER=VALUE", "Only letters with this header", "HEADER=VALUE, such as tenant=7", TryParseHeader);
+            "--where", "HEADER=VALUE", "Only dead letters with this header", "HEADER=VALUE, such as tenant=7", TryParseHeader);
         var limit = Options.Long("--limit", "Redrive at most N dead letters, oldest first", 1).WithAlias("--max");
         var copies = new Option<bool>("--copies")
         {
-            Description = "Produce the records anew, for originals that retention has deleted; all who read the topic get them",
+            Description =
+                "Produce copies, for originals that retention has deleted. Every reader of the topic gets them",
         };
         var command = new CliCommand(
             "redrive",
-            "Have the records of dead letters worked on again, by this subscription alone",
-            new("All of them, slowly", "clusterlog dlq redrive mails --rate 100"),
-            new("Those of one kind", "clusterlog dlq redrive mails --where tenant=7"))
+            "Redeliver dead-lettered records to this subscription only",
+            new("Redrive all at a limited rate", "clusterlog dlq redrive mails --rate 100"),
+            new("Redrive by header", "clusterlog dlq redrive mails --where tenant=7"))
         {
             subscription, rate, where, limit, copies,
         };
-        command.Details = "The same records come again, as if they had never failed. Letters whose originals are gone stay where they are.";
+        command.Details =
+            "The original records are delivered again with their failure counts reset. A dead letter whose "
+            + "original was deleted stays in place.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),

@@ -12,7 +12,7 @@ internal static class GetCommand
     public static Command Create(CliHost host)
     {
         var topic = TopicArgument.Existing(host);
-        var key = new Argument<string>("KEY") { Description = "The key", HelpName = "KEY" };
+        var key = new Argument<string>("KEY") { Description = "Record key", HelpName = "KEY" };
         var metadata = new Option<bool>("--show-metadata")
         {
             Description = "Print partition, offset and time before the value, with a tab after each",
@@ -20,15 +20,14 @@ internal static class GetCommand
         var command = new CliCommand(
             "get",
             "Print the latest record of a key of a compacted topic",
-            new("The value of a key", "clusterlog get users alice"),
+            new("Print a key's value", "clusterlog get users alice"),
             new("In a script", "clusterlog get users alice --output json | jq .value"))
         {
             topic, key, metadata,
         };
         command.Details =
-            "The topic must have been created with --config cleanup=compact. The answer holds everything that was "
-            + "acknowledged before the command began. Where the key has no record, or was deleted, nothing is printed and "
-            + "the exit code is 1.";
+            "Requires a topic with cleanup=compact. The read reflects every write acknowledged before it began. A "
+            + "missing or deleted key prints nothing and exits with 1 (KeyNotFound).";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(topic),

@@ -9,7 +9,7 @@ internal static class GroupArgument
     /// <summary>The name of a group.</summary>
     public static Argument<string> Create(CliHost host)
     {
-        var argument = new Argument<string>("GROUP") { Description = "The group's name", HelpName = "GROUP" };
+        var argument = new Argument<string>("GROUP") { Description = "Group name", HelpName = "GROUP" };
         argument.Validators.Add(NameRule.For("group"));
         argument.CompletionSources.Add(context => Complete(host, context));
         return argument;

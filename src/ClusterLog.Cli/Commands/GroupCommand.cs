@@ -8,8 +8,8 @@ internal static class GroupCommand
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) => new CliCommand(
         "group",
-        "See how far consumer groups are, and have them go on elsewhere",
-        new("How far behind is it?", "clusterlog group describe billing"),
+        "Inspect consumer groups and manage their offsets",
+        new("Show a group's lag", "clusterlog group describe billing"),
         new("Process the last hour again", "clusterlog group reset billing --topic orders --to -1h"))
     {
         GroupListCommand.Create(host),

@@ -12,15 +12,16 @@ internal static class GroupDescribeCommand
         var group = GroupArgument.Create(host);
         var command = new CliCommand(
             "describe",
-            "Show a group's members, and how far it is in each partition",
-            new("For people", "clusterlog group describe billing"),
-            new("Records it has not processed", "clusterlog group describe billing -o json | jq .lag"))
+            "Show a group's members, offsets and lag",
+            new("Print a table", "clusterlog group describe billing"),
+            new("Print the total lag", "clusterlog group describe billing -o json | jq .lag"))
         {
             group,
         };
         command.Details =
-            "LAG is how many records the group has not processed, BEHIND how old the oldest of them is. A '-' stands where the "
-            + "group has committed nothing, a '?' where nobody who knows could be asked.";
+            "COMMITTED is the first unprocessed offset, and LATEST the end of the partition. LAG counts "
+            + "unprocessed records (an upper bound in compacted topics). BEHIND is the age of the oldest one, by its "
+            + "timestamp. '-' means no committed offset, and '?' means unavailable.";
         command.SetAction((parse, cancellationToken) =>
             RunAsync(new CommandContext(host, parse), parse.GetRequiredValue(group), cancellationToken));
         return command;

@@ -11,19 +11,21 @@ internal static class GroupExportCommand
     public static Command Create(CliHost host)
     {
         var group = GroupArgument.Create(host);
-        var file = Options.Text("--file", "FILE", "Write to this file; to standard output when left out or '-'");
+        var file = Options.Text("--file", "FILE", "Write to this file. Default: standard output ('-')");
         var command = new CliCommand(
             "export",
-            "Write a group's offsets, as `group import` reads them",
-            new("Before a change", "clusterlog group export billing --file billing.jsonl"),
-            new("As another group", "clusterlog group export billing | clusterlog group import billing-test"))
+            "Export a group's offsets for `group import`",
+            new("Save offsets before a change", "clusterlog group export billing --file billing.jsonl"),
+            new(
+                "Copy offsets to another group",
+                "clusterlog group export billing | clusterlog group import billing-test"))
         {
             group, file,
         };
         command.Details =
-            "A JSON object a line for each partition: topic, topicId, partition, offset (the first one that is not processed), time (that of "
-            + "the record there, or 'latest' where there is none yet) and metadata (the note that came with the offset). A file is "
-            + "written once all is known.";
+            "Writes one JSON object per partition, regardless of --output: topic, topicId, partition, offset (the "
+            + "first unprocessed one), time (that record's timestamp, 'latest' if there is none yet, null if "
+            + "unreadable) and metadata (committed with the offset). A file is written only on success.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse), parse.GetRequiredValue(group), parse.GetValue(file), cancellationToken));
         return command;

@@ -22,7 +22,7 @@ internal static class GroupImportCommand
         var dryRun = GroupResetCommand.DryRun();
         var command = new CliCommand(
             "import",
-            "Set a group's offsets to those that `group export` wrote",
+            "Import offsets written by `group export`",
             new("Restore saved offsets", "clusterlog group import billing --file billing.jsonl"),
             new("Move a group to another cluster", "clusterlog group import billing --file billing.jsonl --by-time --bootstrap new:9400"),
             new("Check the file without changing anything", "clusterlog group import billing --file billing.jsonl --dry-run"))

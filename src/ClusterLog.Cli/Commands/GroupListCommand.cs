@@ -12,8 +12,10 @@ internal static class GroupListCommand
         var command = new CliCommand(
             "list",
             "List all consumer groups",
-            new("For people", "clusterlog group list"),
-            new("Those that nobody consumes for", "clusterlog group list -o json | jq -r '.groups[] | select(.members == 0).name'"));
+            new("Print a table", "clusterlog group list"),
+            new(
+                "List groups without members",
+                "clusterlog group list -o json | jq -r '.groups[] | select(.members == 0).name'"));
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));
         return command;

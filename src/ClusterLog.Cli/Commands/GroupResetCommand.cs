@@ -10,10 +10,10 @@ internal static class GroupResetCommand
 {
     private static readonly CommandExample[] Examples =
     [
-        new("What would it process again?", "clusterlog group reset billing --topic orders --to -1h --dry-run"),
-        new("The last hour again", "clusterlog group reset billing --topic orders --to -1h"),
-        new("Nothing of what is there by now", "clusterlog group reset billing --all-topics --to latest"),
-        new("Over one record that cannot be processed", "clusterlog group reset billing --topic orders --partition 3 --shift 1"),
+        new("Preview a reset", "clusterlog group reset billing --topic orders --to -1h --dry-run"),
+        new("Reprocess the last hour", "clusterlog group reset billing --topic orders --to -1h"),
+        new("Skip all existing records", "clusterlog group reset billing --all-topics --to latest"),
+        new("Skip one record", "clusterlog group reset billing --topic orders --partition 3 --shift 1"),
     ];
 
     /// <summary>Builds the command.</summary>
@@ -21,22 +21,25 @@ internal static class GroupResetCommand
     {
         var group = GroupArgument.Create(host);
         var topic = TopicArgument.Option(host, isRequired: false);
-        var all = new Option<bool>("--all-topics") { Description = "In all topics that the group has committed offsets in" };
+        var all = new Option<bool>("--all-topics")
+        {
+            Description = "All topics in which the group has committed offsets",
+        };
         var partitions = NewPartitions();
         var to = PositionOption.Create(
             host,
             "--to",
             "earliest, latest, an offset, a time (2026-01-31T12:00:00Z) or a time before now (-1h)");
         var shift = NewShift();
-        var create = new Option<bool>("--create") { Description = "Make the group if there is none, before its consumers start" };
+        var create = new Option<bool>("--create") { Description = "Create the group if it does not exist" };
         var dryRun = DryRun();
-        var command = new CliCommand("reset", "Have a group go on at other offsets", Examples)
+        var command = new CliCommand("reset", "Reset a group's offsets", Examples)
         {
             group, topic, all, partitions, to, shift, create, dryRun,
         };
         command.Details =
-            "The group must have no members: stop its consumers first. Each partition's offset before and after is shown; "
-            + "nothing is changed if one of the partitions does not hold its new offset.";
+            "The group must have no members: stop its consumers first. Prints each partition's old and new offset. "
+            + "Nothing changes if any new offset is out of range.";
         command.Validators.Add(result =>
         {
             if (result.GetValue(all) == result.GetResult(topic) is not null)
@@ -102,7 +105,7 @@ internal static class GroupResetCommand
     private static Option<long?> NewShift() => Options.Create<long?>(
         "--shift",
         "N",
-        "So many records further, or back if negative, as far as the partition goes",
+        "Move forward by N records, or back if negative, within the partition's range",
         "a whole number, such as 1 or -100",
         static (string text, out long? shift) =>
         {

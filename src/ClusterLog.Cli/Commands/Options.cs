@@ -93,7 +93,7 @@ internal static class Options
     /// <summary>How many replicas must have a record before it counts.</summary>
     public static Option<Acks> Acks() => Choice(
         "--acks",
-        "Acknowledged when on the disks of a majority (all), on the leader's (leader), or as soon as received (none)",
+        "Wait for fsync on a majority (all), for fsync on the leader (leader), or only for receipt (none)",
         Protocol.Acks.All);
 
     /// <summary>One of the names of an enumeration, in any case.</summary>

@@ -10,14 +10,14 @@ internal static class PartitionCommand
 {
     private static readonly CommandExample[] Examples =
     [
-        new("Partition 3 to brokers 1, 4 and 5", "clusterlog partition move orders 3 --to 1,4,5"),
-        new("How far is it?", "clusterlog partition moves"),
-        new("Back to where it was", "clusterlog partition cancel orders 3"),
+        new("Move partition 3 to brokers 1, 4 and 5", "clusterlog partition move orders 3 --to 1,4,5"),
+        new("Show progress", "clusterlog partition moves"),
+        new("Cancel the move", "clusterlog partition cancel orders 3"),
     ];
 
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) =>
-        new CliCommand("partition", "Move partitions between brokers, and see how far they are", Examples)
+        new CliCommand("partition", "Reassign partitions to other brokers", Examples)
     {
         CreateMove(host),
         CreateCancel(host),
@@ -31,14 +31,14 @@ internal static class PartitionCommand
         var to = Options.Create<int[]?>(
             "--to",
             "BROKERS",
-            "The brokers to hold it, the preferred leader first",
+            "One broker id per replica, the preferred leader first",
             "ids of brokers, separated by commas, each once",
             TryParseBrokers);
         to.Required = true;
-        var command = new CliCommand("move", "Have a partition held by other brokers", Examples[0]) { topic, partition, to };
+        var command = new CliCommand("move", "Reassign a partition's replicas", Examples[0]) { topic, partition, to };
         command.Details =
-            "Ends once that is decided; the move itself takes as long as new replicas need to fill themselves, which "
-            + "'clusterlog partition moves' shows. The partition serves all the while.";
+            "Returns when the assignment is committed. New replicas catch up in the background while the partition "
+            + "stays available. `partition moves` shows progress.";
         command.SetAction((parse, cancellationToken) => ChangeAsync(
             new CommandContext(host, parse),
             new TopicPartition(parse.GetRequiredValue(topic), parse.GetRequiredValue(partition)),
@@ -51,7 +51,7 @@ internal static class PartitionCommand
     {
         var topic = TopicArgument.Existing(host);
         var partition = NewPartition();
-        var command = new CliCommand("cancel", "Take a partition back to where it was before its move", Examples[2])
+        var command = new CliCommand("cancel", "Cancel a move and restore the previous assignment", Examples[2])
         {
             topic, partition,
         };
@@ -65,12 +65,12 @@ internal static class PartitionCommand
 
     private static CliCommand CreateMoves(CliHost host)
     {
-        var command = new CliCommand("moves", "Show the partitions that move", Examples[1]);
+        var command = new CliCommand("moves", "List moves in progress and the lag of their new replicas", Examples[1]);
         command.SetAction((parse, cancellationToken) => ShowAsync(new CommandContext(host, parse), cancellationToken));
         return command;
     }
 
-    private static Argument<int> NewPartition() => new("partition") { Description = "The partition's number, from 0" };
+    private static Argument<int> NewPartition() => new("partition") { Description = "Partition number, from 0" };
 
     private static bool TryParseBrokers(string text, out int[]? brokers)
     {

@@ -9,19 +9,20 @@ internal static class RebalanceCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var execute = new Option<bool>("--execute") { Description = "Move them; without it they are only shown" };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would move, as without any option" };
+        var execute = new Option<bool>("--execute") { Description = "Start the moves" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show the plan. This is the default" };
         var command = new CliCommand(
             "rebalance",
-            "Level the brokers: racks for each partition, then replicas for each broker",
-            new("What would move?", "clusterlog rebalance --dry-run"),
-            new("Move it", "clusterlog rebalance --execute"))
+            "Spread replicas evenly over racks and brokers",
+            new("Show the plan", "clusterlog rebalance --dry-run"),
+            new("Execute it", "clusterlog rebalance --execute"))
         {
             execute, dryRun,
         };
         command.Details =
-            "The cluster moves a few partitions at a time, and goes on with that by itself until the brokers are level; "
-            + "'clusterlog partition moves' shows those under way.";
+            "Spreads each partition over as many racks as possible, then evens out the brokers' replica counts to "
+            + "within one. The cluster moves a few partitions at a time in the background. `partition moves` shows "
+            + "progress.";
         command.Validators.Add(result =>
         {
             if (result.GetValue(execute) && result.GetValue(dryRun))

@@ -14,14 +14,14 @@ internal static class SubscriptionAlterCommand
         config.Required = true;
         var command = new CliCommand(
             "alter",
-            "Change settings of a subscription while it is in use",
-            new("More time for each record", "clusterlog subscription alter mails --config lease=10m"),
-            new("The default again", "clusterlog subscription alter mails --config lease=default"))
+            "Change a subscription's settings",
+            new("Lengthen the lease", "clusterlog subscription alter mails --config lease=10m"),
+            new("Restore the default", "clusterlog subscription alter mails --config lease=default"))
         {
             subscription, config,
         };
-        command.Details = "Only the settings that are named change. " + SubscriptionConfigOption.Settings
-            + "; 'default' stands for each one's default. dead.letter.topic stays as it is.";
+        command.Details = "Only the named settings change. " + SubscriptionConfigOption.Settings
+            + ". The value 'default' resets a setting. dead.letter.topic cannot be changed.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),

@@ -8,7 +8,7 @@ internal static class SubscriptionArgument
     /// <summary>The name of a subscription that exists.</summary>
     public static Argument<string> Existing(CliHost host)
     {
-        var argument = New("The subscription's name");
+        var argument = New("Subscription name");
         argument.CompletionSources.Add(context => NameCompletion.Complete(
             host,
             context,
@@ -18,7 +18,7 @@ internal static class SubscriptionArgument
     }
 
     /// <summary>The name of a subscription that is to be made.</summary>
-    public static Argument<string> New() => New("The new subscription's name: letters, digits, '.', '_' and '-', at most 249");
+    public static Argument<string> New() => New("Subscription name: up to 249 letters, digits, '.', '_' and '-'");
 
     private static Argument<string> New(string description)
     {

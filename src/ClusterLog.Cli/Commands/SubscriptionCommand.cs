@@ -8,9 +8,9 @@ internal static class SubscriptionCommand
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) => new CliCommand(
         "subscription",
-        "Have a topic's records handed out one by one, to be done once each",
-        new("Work from a topic", "clusterlog subscription create mails --topic orders"),
-        new("How much is left?", "clusterlog subscription describe mails"))
+        "Manage subscriptions, which deliver a topic's records as a work queue",
+        new("Create a work queue", "clusterlog subscription create mails --topic orders"),
+        new("Show its backlog", "clusterlog subscription describe mails"))
     {
         SubscriptionCreateCommand.Create(host),
         SubscriptionListCommand.Create(host),

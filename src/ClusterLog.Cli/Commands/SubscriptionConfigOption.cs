@@ -8,13 +8,13 @@ internal static class SubscriptionConfigOption
 {
     /// <summary>The settings that there are, for the help below the options.</summary>
     public const string Settings =
-        "Settings: lease (how long a record stays with who has it, such as 30s), failures.max (after so many it goes to the dead "
-        + "letters; 0 = never), backoff and backoff.max (the pause after a failure, and the longest), backoff.jitter (proportional, "
-        + "or a time), dead.letter.topic, in.flight.max (records of each partition that are with workers), "
-        + "order (key = one record of a key at a time), priority (strict, or weighted), routing.keys (patterns such as 'orders.*,bills.#'), "
-        + "filter (a condition on headers, such as \"tenant = '7'\"), dead.keys (skip, or park = a dead record holds its key back)";
+        "Settings include lease (visibility timeout, such as 30s), failures.max (failures before dead-lettering; 0 "
+        + "= unlimited), backoff and backoff.max (first and maximum retry delay), backoff.jitter (proportional or a "
+        + "duration), dead.letter.topic, in.flight.max (leased records per partition), order (none or key), priority "
+        + "(strict or weighted), routing.keys (patterns such as `orders.*,bills.#`), filter (a condition on headers, "
+        + "such as \"tenant = '7'\") and dead.keys (skip or park)";
 
     /// <summary>Makes the option.</summary>
     public static Option<Dictionary<string, string>?> New() =>
-        SettingsOption.New("A setting of the subscription; may be given several times", "lease=5m", SubscriptionSetting.All);
+        SettingsOption.New("Subscription setting; repeatable", "lease=5m", SubscriptionSetting.All);
 }

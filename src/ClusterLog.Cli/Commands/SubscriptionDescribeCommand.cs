@@ -12,9 +12,11 @@ internal static class SubscriptionDescribeCommand
         var subscription = SubscriptionArgument.Existing(host);
         var command = new CliCommand(
             "describe",
-            "Show a subscription's settings, and how much is left in each partition",
-            new("For people", "clusterlog subscription describe mails"),
-            new("How much is left", "clusterlog subscription describe mails -o json | jq '.ready + .inFlight + .waiting'"))
+            "Show a subscription's settings and backlog per partition",
+            new("Print a table", "clusterlog subscription describe mails"),
+            new(
+                "Print the backlog",
+                "clusterlog subscription describe mails -o json | jq '.ready + .inFlight + .waiting'"))
         {
             subscription,
         };

@@ -11,10 +11,10 @@ internal static class SubscriptionListCommand
     {
         var command = new CliCommand(
             "list",
-            "List all subscriptions and how much is left of each",
-            new("For people", "clusterlog subscription list"),
+            "List subscriptions and their backlogs",
+            new("Print a table", "clusterlog subscription list"),
             new(
-                "Those with dead letters",
+                "List subscriptions with dead letters",
                 "clusterlog subscription list -o json | jq -r '.subscriptions[] | select(.deadLetters > 0).name'"));
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));

@@ -16,19 +16,21 @@ internal static class SubscriptionPeekCommand
     {
         var subscription = SubscriptionArgument.Existing(host);
         var state = Options.Choice(
-            "--state", "Those that workers get next, are not due yet, are with a worker, come again, or hold back their key", WorkState.Ready);
+            "--state",
+            "Show records that are next, not yet due, leased, awaiting a retry, or blocking "
+            + "their key", WorkState.Ready);
         var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "peek",
-            "Print records of a subscription, and leave them as they are",
-            new("What comes next?", "clusterlog subscription peek mails --limit 10"),
-            new("What is being worked on?", "clusterlog subscription peek mails --state leased"))
+            "Print a subscription's records without leasing them",
+            new("Show the next records", "clusterlog subscription peek mails --limit 10"),
+            new("Show leased records", "clusterlog subscription peek mails --state leased"))
         {
             subscription, state, limit,
         };
         command.Details =
-            "A record is a line: its partition and offset, how often it was given out, how often that has failed, until when it is leased or "
-            + "from when on it comes, and its value, with a tab after each. With --output json it is as `consume` writes it.";
+            "Each line has the partition (such as orders/0), offset, delivery count, failure count, lease expiry "
+            + "or due time ('-' means now) and value, separated by tabs. JSON output is that of `consume`.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),

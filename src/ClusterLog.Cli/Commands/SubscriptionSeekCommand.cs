@@ -14,21 +14,25 @@ internal static class SubscriptionSeekCommand
         var to = PositionOption.Create(
             host, "--to", "earliest, latest, an offset, a time (2026-01-31T12:00:00Z) or a time before now (-1h)");
         to.Required = true;
-        var skip = new Option<bool>("--skip-earlier") { Description = "Records before it are done, whatever goes on with them" };
+        var skip = new Option<bool>("--skip-earlier")
+        {
+            Description = "Mark all earlier records as done, whatever their state",
+        };
         var topic = TopicArgument.Option(host, isRequired: false);
-        topic.Description = "Only this topic, of a subscription to a pattern";
+        topic.Description = "Only this topic of a pattern subscription";
         var partition = Options.Integer("--partition", "Only this partition of the topic", 0);
         var command = new CliCommand(
             "seek",
-            "Have a subscription's records worked on again from somewhere on, or leave some out",
-            new("The last hour again", "clusterlog subscription seek mails --to -1h"),
-            new("Nothing of what is there by now", "clusterlog subscription seek mails --to latest --skip-earlier"))
+            "Replay or skip a subscription's records",
+            new("Replay the last hour", "clusterlog subscription seek mails --to -1h"),
+            new("Skip all existing records", "clusterlog subscription seek mails --to latest --skip-earlier"))
         {
             subscription, to, skip, topic, partition,
         };
         command.Details =
-            "From there on all records are work again, also those that were done, or are dead letters by now. What lies before stays as it "
-            + "is, unless --skip-earlier is given. Workers may go on meanwhile: what they have of these records comes again.";
+            "Every record from the position on is delivered again, including acknowledged, leased and "
+            + "dead-lettered ones. Earlier records keep their state unless --skip-earlier is given. Workers can keep "
+            + "running.";
         command.Validators.Add(result =>
         {
             if (PositionOption.Peek(result, to) == StartPosition.Latest && !result.GetValue(skip))

@@ -11,20 +11,22 @@ internal static class SubscriptionTraceCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var partition = NumberArgument.Create("PARTITION", "The number of the partition that the record is in");
+        var partition = NumberArgument.Create("PARTITION", "Partition number");
         var topic = TopicArgument.Option(host, isRequired: false);
-        var offset = NumberArgument.Create("OFFSET", "The record's offset, as `peek` and dead letters tell it");
+        var offset = NumberArgument.Create("OFFSET", "Record offset, as shown by `peek`");
         var command = new CliCommand(
             "trace",
-            "Show what has become of one record: who had it, when, and why it came again",
-            new("Why is it not done?", "clusterlog subscription trace mails 0 4711"),
-            new("Who had it?", "clusterlog subscription trace mails 0 4711 -o json | jq -r '.events[] | select(.event == \"leased\").worker'"))
+            "Show the delivery history of one record",
+            new("Show every delivery and failure", "clusterlog subscription trace mails 0 4711"),
+            new(
+                "Show which workers received it",
+                "clusterlog subscription trace mails 0 4711 -o json | jq -r '.events[] | select(.event == \"leased\").worker'"))
         {
             subscription, partition, offset, topic,
         };
         command.Details =
-            "The partition's log is read for that from the record on, which takes a while where much has come since. What retention has "
-            + "deleted of it can no longer be told. --topic is for subscriptions to a pattern.";
+            "Scans the partition's log from the record on, which can be slow. Fails with OffsetOutOfRange if "
+            + "retention has deleted the record. A pattern subscription requires --topic.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),

@@ -11,22 +11,23 @@ internal static class TopicAlterCommand
     {
         var topic = TopicArgument.Existing(host);
         var config = TopicConfigOption.New();
-        var partitions = Options.Integer("--partitions", "How many partitions it is to have, at least as many as it has", 1);
-        var replicas = Options.Integer("--replicas", "On how many brokers each partition is to be", 1);
+        var partitions = Options.Integer("--partitions", "New partition count; cannot decrease", 1);
+        var replicas = Options.Integer("--replicas", "New number of replicas per partition", 1);
         var force = new Option<bool>("--force") { Description = "Add partitions even if that breaks get, key order or deduplication" };
         var command = new CliCommand(
             "alter",
-            "Change settings of a topic, or its size, while it is in use",
-            new("Keep a day", "clusterlog topic alter logs --config retention.time=1d"),
-            new("Keep everything again", "clusterlog topic alter logs --config retention.time=default"),
-            new("More of it", "clusterlog topic alter logs --partitions 12 --replicas 3"))
+            "Change a topic's settings, partition count or replica count",
+            new("Keep records for one day", "clusterlog topic alter logs --config retention.time=1d"),
+            new("Remove the retention limit", "clusterlog topic alter logs --config retention.time=default"),
+            new("Resize the topic", "clusterlog topic alter logs --partitions 12 --replicas 3"))
         {
             topic, config, partitions, replicas, force,
         };
-        command.Details = "Only the settings that are named change. " + TopicConfigOption.Settings
-            + "; 'default' stands for each one's default. With durability=disk it ends once every partition "
-            + "keeps what it acknowledges, and has acknowledged, on the disks of a majority. A topic that is compacted stays so. With more partitions most keys go to another partition than before, and are in order "
-            + "only from then on; no partition is ever taken away. Replicas come and go a few partitions at a time.";
+        command.Details = "Only the named settings change. " + TopicConfigOption.Settings
+            + ". The value 'default' resets a setting.\n\nA change to durability=disk returns when all "
+                + "acknowledged records are fsynced on a majority. Compaction cannot be turned off. Adding "
+                + "partitions maps most keys to a different partition, so key order holds only from then on. Replica "
+                + "counts change a few partitions at a time.";
         command.Validators.Add(result =>
         {
             if (result.GetResult(config) is null && result.GetResult(partitions) is null && result.GetResult(replicas) is null)

@@ -10,22 +10,22 @@ internal static class TopicArgument
     /// <summary>The name of a topic that exists.</summary>
     public static Argument<string> Existing(CliHost host)
     {
-        var argument = New("The topic's name");
+        var argument = New("Topic name");
         argument.CompletionSources.Add(context => Complete(host, context));
         return argument;
     }
 
     /// <summary>The name of a topic that is to be made.</summary>
-    public static Argument<string> New() => New("The new topic's name: letters, digits, '.', '_' and '-', at most 249");
+    public static Argument<string> New() => New("Topic name: up to 249 letters, digits, '.', '_' and '-'");
 
     /// <summary>The same as an option, for commands whose argument is something else, or that have none.</summary>
     public static Option<string> Option(CliHost host, bool isRequired = true) =>
-        Option(host, "The topic's name", NameRule.For("topic"), isRequired);
+        Option(host, "Topic name", NameRule.For("topic"), isRequired);
 
     /// <summary>As an option, the name of a topic, or patterns that describe the names of several.</summary>
     public static Option<string> PatternOption(CliHost host) => Option(
         host,
-        "The topic's name; or a pattern: words with dots between them, where '*' is one word and '#' any number",
+        "Topic name, or a pattern of dot-separated words in which '*' matches one word and '#' any number",
         NameRule.ForTopics,
         isRequired: true);
 

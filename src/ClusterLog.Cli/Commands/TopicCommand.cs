@@ -9,8 +9,8 @@ internal static class TopicCommand
     public static Command Create(CliHost host) => new CliCommand(
         "topic",
         "Create, list, describe, alter and delete topics",
-        new("A topic of 6 partitions, each on 3 brokers", "clusterlog topic create orders --partitions 6 --replicas 3"),
-        new("What there is", "clusterlog topic list"))
+        new("Create 6 partitions with 3 replicas each", "clusterlog topic create orders --partitions 6 --replicas 3"),
+        new("List the topics", "clusterlog topic list"))
     {
         TopicCreateCommand.Create(host),
         TopicListCommand.Create(host),

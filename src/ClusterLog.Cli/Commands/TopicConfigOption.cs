@@ -8,15 +8,15 @@ internal static class TopicConfigOption
 {
     /// <summary>What the help says below the options.</summary>
     public const string Details =
-        Settings + ". Those that are not named get their defaults, which keep everything, on disk.";
+        Settings + ". By default, records are fsynced and kept forever.";
 
     /// <summary>The settings that there are.</summary>
     public const string Settings =
-        "Settings: cleanup (delete, compact or compact,delete), retention.bytes (of each partition, such as 64MiB), "
-        + "retention.time (such as 7d), durability (disk or memory), tombstone.grace (such as 24h), "
-        + "max.record.bytes (such as 64KiB)";
+        "Settings include cleanup (delete, compact, 'compact,delete' or acked), retention.bytes (per partition, "
+        + "such as 64MiB), retention.time (such as 7d), durability (disk or memory), tombstone.grace (such as 24h) "
+        + "and max.record.bytes (such as 64KiB)";
 
     /// <summary>Makes the option.</summary>
     public static Option<Dictionary<string, string>?> New() =>
-        SettingsOption.New("A setting of the topic; may be given several times", "retention.bytes=64MiB", TopicSetting.All);
+        SettingsOption.New("Topic setting; repeatable", "retention.bytes=64MiB", TopicSetting.All);
 }

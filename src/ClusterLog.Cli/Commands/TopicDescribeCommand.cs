@@ -12,10 +12,10 @@ internal static class TopicDescribeCommand
         var topic = TopicArgument.Existing(host);
         var command = new CliCommand(
             "describe",
-            "Show a topic's partitions: leader, replicas, offsets",
-            new("For people", "clusterlog topic describe orders"),
+            "Show a topic's settings, leaders, replicas and offsets",
+            new("Print a table", "clusterlog topic describe orders"),
             new(
-                "How many records",
+                "Count the records",
                 "clusterlog topic describe orders -o json | jq '[.partitions[].latestOffset] | add'"))
         {
             topic,

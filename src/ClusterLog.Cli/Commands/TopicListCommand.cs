@@ -12,8 +12,8 @@ internal static class TopicListCommand
         var command = new CliCommand(
             "list",
             "List all topics",
-            new("For people", "clusterlog topic list"),
-            new("The names alone", "clusterlog topic list --output json | jq -r '.topics[].name'"));
+            new("Print a table", "clusterlog topic list"),
+            new("Print only the names", "clusterlog topic list --output json | jq -r '.topics[].name'"));
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(new CommandContext(host, parse), cancellationToken));
         return command;

@@ -30,7 +30,7 @@ internal static class TopicTrimCommand
         new CliCommand(
             "purge",
             "Delete all records of a topic, and keep the topic",
-            new("Asks first", "clusterlog topic purge orders"),
+            new("Ask for confirmation", "clusterlog topic purge orders"),
             new("In a script", "clusterlog topic purge orders --yes")),
         static _ => (StartPosition.Latest, "all records"));
 

@@ -46,7 +46,7 @@ internal static class HelpText
         var global = Lineage(command)
             .SelectMany(one => one.Options)
             .Where(option => option.Recursive && !option.Hidden);
-        AppendSection(text, "Options of every command", global.Select(Row), palette, width);
+        AppendSection(text, "Global options", global.Select(Row), palette, width);
         AppendExamples(text, command, palette);
         return text.ToString();
     }
@@ -112,11 +112,13 @@ internal static class HelpText
     private static (string Name, string Description) Row(Option option) =>
         (Names(option), option.Description ?? string.Empty);
 
-    private static string Label(Argument argument) => argument.HelpName ?? argument.Name;
+    /// <summary>The placeholder of an argument.</summary>
+    public static string Label(Argument argument) => argument.HelpName ?? argument.Name;
 
     private static string Names(Command command) => string.Join(", ", command.Aliases.Prepend(command.Name));
 
-    private static string Names(Option option)
+    /// <summary>The aliases, name and value placeholder of an option.</summary>
+    public static string Names(Option option)
     {
         var names = string.Join(", ", option.Aliases.OrderBy(alias => alias.Length).Append(option.Name));
         return option.HelpName is null ? names : $"{names} {option.HelpName}";

@@ -11,11 +11,11 @@ internal sealed class CheckCommand
 {
     private const string Examples =
         """
-        Every file is read through and held against its checksums, and against what the others say. A start of the
-        broker verifies less, and needs none of this: it isolates damage by itself.
+        Verifies the checksums and consistency of every file, and changes nothing. This is more thorough than
+        startup recovery, but never required: a broker isolates corruption automatically.
 
-        The exit code is 0 when all is well, 1 when something is damaged, 2 when the directory cannot be checked, such as
-        while its broker runs.
+        Exits with 0 if the data is intact, 1 if it is corrupt, and 2 if it cannot be checked: the broker is
+        running, or this is not a data directory of a supported version.
 
         Examples:
           clusterlog-server check /var/lib/clusterlog
@@ -24,7 +24,7 @@ internal sealed class CheckCommand
 
     private readonly Argument<string[]> _directories = new("DIR")
     {
-        Description = "The broker's data directory, or each of several.",
+        Description = "One or more data directories.",
         Arity = ArgumentArity.OneOrMore,
     };
 

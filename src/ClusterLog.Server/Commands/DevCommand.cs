@@ -14,12 +14,12 @@ namespace ClusterLog.Server.Commands;
 internal sealed class DevCommand
 {
     private const string Description =
-        "Run a cluster of three brokers in this process, on 127.0.0.1, to try things out.";
+        "Run a three-broker development cluster in this process, on 127.0.0.1.";
 
     private const string Examples =
         """
-        Clients reach it at ports 9400, 9410 and 9420; health and metrics are at 9402, 9412 and 9422. Data is kept
-        from one start to the next.
+        Client ports are 9400, 9410 and 9420. Health checks and metrics are at 9402, 9412 and 9422. Data is kept
+        across restarts.
 
         Examples:
           clusterlog-server dev
@@ -30,21 +30,23 @@ internal sealed class DevCommand
 
     private readonly Option<string> _data = new("--data-dir")
     {
-        Description = "Where the brokers keep their data, in broker-1 to broker-3.",
+        Description = "Parent of the data directories broker-1 to broker-3.",
         HelpName = "DIR",
         DefaultValueFactory = _ => "./data",
     };
 
     private readonly Option<string> _port = new("--port-base")
     {
-        Description = "The first broker's client port; peers are at +1, HTTP at +2, further brokers at +10 and +20.",
+        Description =
+            "Client port of the first broker. Its peer port is +1 and HTTP +2; the other brokers are at +10 and "
+            + "+20.",
         HelpName = "PORT",
         DefaultValueFactory = _ => DevCluster.PortBaseDefault.ToString(CultureInfo.InvariantCulture),
     };
 
     private readonly Option<string> _level = new("--log-level")
     {
-        Description = "The least level that is logged: trace, debug, information, warning, error, critical or none.",
+        Description = "Minimum log level: trace, debug, information, warning, error, critical or none.",
         HelpName = "LEVEL",
         DefaultValueFactory = _ => "warning",
     };

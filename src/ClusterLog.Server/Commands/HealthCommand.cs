@@ -11,8 +11,8 @@ internal sealed class HealthCommand
 {
     private const string Examples =
         """
-        Prints what the broker answers. The exit code is 0 when it is ready, 1 when it is not or does not answer, 2 when the
-        command line or the file is wrong.
+        Prints the broker's response. Exits with 0 if it is ready, 1 if it is unready or unreachable, and 2 for
+        invalid arguments or configuration.
 
         Examples:
           clusterlog-server health
@@ -27,19 +27,20 @@ internal sealed class HealthCommand
 
     private readonly Option<string> _config = new("--config")
     {
-        Description = "The broker's file, which may say where it serves health.",
+        Description = "Read HttpListen from this configuration file.",
         HelpName = "FILE",
     };
 
     private readonly Option<string> _address = new("--http-listen")
     {
-        Description = "Where it serves health. Default: as the broker's own, by variable and file, else 127.0.0.1:9402.",
+        Description =
+            "The broker's HTTP address. Default: HttpListen from the environment or file, else 127.0.0.1:9402.",
         HelpName = "HOST:PORT",
     };
 
     private readonly Option<bool> _live = new("--live")
     {
-        Description = "Ask whether it works at all, not whether clients should be sent to it.",
+        Description = "Check liveness instead of readiness.",
     };
 
     private readonly ServerConsole _console;
@@ -49,7 +50,7 @@ internal sealed class HealthCommand
     public static Command Create(ServerConsole console)
     {
         var health = new HealthCommand(console);
-        var command = new CommandWithExamples("health", "Ask the broker on this machine whether it is ready.", Examples)
+        var command = new CommandWithExamples("health", "Check whether the local broker is ready.", Examples)
         {
             health._config,
             health._address,

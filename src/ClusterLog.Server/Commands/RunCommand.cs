@@ -11,7 +11,7 @@ internal sealed class RunCommand
 {
     private const string Examples =
         """
-        Each setting comes from its option, else its variable, else the file, else its default.
+        Options override environment variables, which override the configuration file.
 
         Examples:
           clusterlog-server run --config broker-1.json
@@ -24,13 +24,13 @@ internal sealed class RunCommand
 
     private readonly Option<string> _config = new("--config")
     {
-        Description = "A JSON file with settings.",
+        Description = "JSON configuration file.",
         HelpName = "FILE",
     };
 
     private readonly Option<bool> _print = new("--print-config")
     {
-        Description = "Print every setting with its value and where that came from, and start nothing.",
+        Description = "Print every setting with its value and source, then exit.",
     };
 
     private readonly SettingOptions _settings = new();

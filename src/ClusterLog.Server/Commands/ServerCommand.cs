@@ -10,15 +10,7 @@ internal static class ServerCommand
     public static async Task<int> InvokeAsync(IReadOnlyList<string> args, ServerConsole console)
     {
         var run = new RunCommand(console);
-        var root = new RootCommand("ClusterLog server: a durable, replicated log service.")
-        {
-            run.Command,
-            DevCommand.Create(console),
-            CheckCommand.Create(console),
-            HealthCommand.Create(console),
-        };
-        HelpWithExamples.AddTo(root);
-        var parsed = root.Parse(args);
+        var parsed = CreateRoot(run, console).Parse(args);
         var errors = parsed.Action is HelpWithExamples ? [] : CommandLineErrors.Of(parsed);
         if (errors.Count > 0)
         {
@@ -36,5 +28,18 @@ internal static class ServerCommand
             EnableDefaultExceptionHandler = false,
             ProcessTerminationTimeout = null,
         });
+    }
+
+    public static RootCommand CreateRoot(RunCommand run, ServerConsole console)
+    {
+        var root = new RootCommand("ClusterLog server: a durable, replicated log service.")
+        {
+            run.Command,
+            DevCommand.Create(console),
+            CheckCommand.Create(console),
+            HealthCommand.Create(console),
+        };
+        HelpWithExamples.AddTo(root);
+        return root;
     }
 }

@@ -16,14 +16,14 @@ internal sealed class SettingOptions
             setting,
             new Option<string>(setting.Option!)
             {
-                Description = $"{setting.Description} Default: {setting.Default}.",
+                Description = $"{setting.Description} Default: {(setting.Default is "" ? "empty" : setting.Default)}.",
                 HelpName = "VALUE",
             })),
     ];
 
     private readonly Option<string[]> _set = new("--set")
     {
-        Description = "Sets any setting by its key, such as Limits.ConnectionsMax=100; may be given several times.",
+        Description = "Set any setting by key, such as Limits.ConnectionsMax=100; repeatable.",
         HelpName = "KEY=VALUE",
         DefaultValueFactory = _ => [],
     };

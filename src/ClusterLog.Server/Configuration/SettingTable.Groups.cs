@@ -5,19 +5,22 @@ internal static partial class SettingTable
 {
     private static IEnumerable<Setting> Groups() =>
     [
-        Setting.Number("Groups.Coordinators", null, "Coordinators that groups are spread over; decided for ever when the first group is used.",
+        Setting.Number("Groups.Coordinators", null,
+            "Number of group coordinators. Fixed when the first consumer group is used.",
             o => o.Groups.Coordinators, (o, v) => o.Groups.Coordinators = v),
-        Setting.Number("Groups.GroupsMax", null, "Most groups of one coordinator. Full: TooManyGroups.",
+        Setting.Number("Groups.GroupsMax", null,
+            "Maximum groups per coordinator. Further groups fail with TooManyGroups.",
             o => o.Groups.GroupsMax, (o, v) => o.Groups.GroupsMax = v),
-        Setting.Number("Groups.MembersMax", null, "Most members of a group. Full: TooManyGroups.",
+        Setting.Number("Groups.MembersMax", null, "Maximum members per group. Further joins fail with TooManyGroups.",
             o => o.Groups.MembersMax, (o, v) => o.Groups.MembersMax = v),
-        Setting.Number("Groups.OffsetsMax", null, "Most partitions that a group consumes, or has offsets of. Full: TooManyGroups.",
+        Setting.Number("Groups.OffsetsMax", null,
+            "Maximum partitions that a group consumes or has offsets for. More fail with TooManyGroups.",
             o => o.Groups.OffsetsMax, (o, v) => o.Groups.OffsetsMax = v),
-        Setting.Time("Groups.SessionMin", null, "The shortest session that a member may ask for. Less: InvalidArgument.",
+        Setting.Time("Groups.SessionMin", null, "Minimum session timeout. Shorter ones fail with InvalidArgument.",
             o => o.Groups.SessionMin, (o, v) => o.Groups.SessionMin = v),
-        Setting.Time("Groups.SessionMax", null, "The longest session that a member may ask for. More: InvalidArgument.",
+        Setting.Time("Groups.SessionMax", null, "Maximum session timeout. Longer ones fail with InvalidArgument.",
             o => o.Groups.SessionMax, (o, v) => o.Groups.SessionMax = v),
-        Setting.Time("Groups.OffsetsRetention", null, "How long a group that nobody uses is kept, with its offsets.",
+        Setting.Time("Groups.OffsetsRetention", null, "How long an unused group and its offsets are kept.",
             o => o.Groups.OffsetsRetention, (o, v) => o.Groups.OffsetsRetention = v),
     ];
 }

@@ -5,15 +5,16 @@ internal static partial class SettingTable
 {
     private static IEnumerable<Setting> Telemetry() =>
     [
-        Setting.Choice("Log.Level", "--log-level", "The least level that is logged.",
+        Setting.Choice("Log.Level", "--log-level", "Minimum log level.",
             o => o.LogLevel, (o, v) => o.LogLevel = v).Normalized(CanonicalLevel),
-        Setting.Choice("Log.Format", "--log-format", "How log lines are written.",
+        Setting.Choice("Log.Format", "--log-format", "Log output format.",
             o => o.LogFormat, (o, v) => o.LogFormat = v),
-        new("Otlp.Endpoint", "--otlp-endpoint", "The OpenTelemetry collector that gets metrics and traces. Empty: none does.",
+        new(
+            "Otlp.Endpoint", "--otlp-endpoint", "OpenTelemetry collector for metrics and traces. Empty disables export.",
             "a URL, such as http://127.0.0.1:4317, or nothing",
             options => options.OtlpEndpoint?.OriginalString ?? "",
             TryWriteEndpoint),
-        Setting.Choice("Otlp.Protocol", null, "How that collector is spoken to.",
+        Setting.Choice("Otlp.Protocol", null, "OTLP transport protocol.",
             o => o.OtlpProtocol, (o, v) => o.OtlpProtocol = v).Normalized(CanonicalProtocol),
     ];
 

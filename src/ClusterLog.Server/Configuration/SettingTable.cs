@@ -21,38 +21,41 @@ internal static partial class SettingTable
 
     private static IEnumerable<Setting> Identity() =>
     [
-        Setting.Number("BrokerId", "--broker-id", "This broker's id, one of Cluster's unless it joins.",
+        Setting.Number(
+            "BrokerId", "--broker-id", "Unique broker id. Must be listed in Cluster unless the broker uses Join.",
             o => o.BrokerId, (o, v) => o.BrokerId = v) with { IsRequired = true },
-        Setting.Text("ClusterName", "--cluster-name", "The cluster's name, the same on every broker and for ever.",
+        Setting.Text("ClusterName", "--cluster-name", "Cluster name. Cannot be changed.",
             o => o.ClusterName, (o, v) => o.ClusterName = v),
         Members() with { IsRequired = true, DefaultText = "none, required without Join" },
         JoinAddresses() with { DefaultText = "none" },
-        Setting.Text("JoinToken", null, "What a broker must know to join, the same on every broker; a secret, so better in the file or the variable. Empty: nobody can join.",
+        Setting.Text("JoinToken", null,
+            "Shared secret required to join. Set it in the file or environment. Empty disables joining.",
             o => o.JoinToken, (o, v) => o.JoinToken = v) with
         {
             Form = "a text",
             IsSecret = true,
         },
-        Setting.Address("ClientListen", "--client-listen", "Where clients connect.",
+        Setting.Address("ClientListen", "--client-listen", "Listen address for clients.",
             o => o.ClientListen, (o, v) => o.ClientListen = v),
-        Setting.Address("PeerListen", "--peer-listen", "Where other brokers connect.",
+        Setting.Address("PeerListen", "--peer-listen", "Listen address for other brokers.",
             o => o.PeerListen, (o, v) => o.PeerListen = v),
-        Setting.Address("HttpListen", "--http-listen", "Where health and metrics are served.",
+        Setting.Address("HttpListen", "--http-listen", "Listen address for health checks and metrics.",
             o => o.HttpListen, (o, v) => o.HttpListen = v).Normalized(text => AddressParser.WithoutScheme(text, "http://")),
-        Setting.Address("ClientAdvertised", "--client-advertise", "Where clients are told to reach this broker.",
+        Setting.Address("ClientAdvertised", "--client-advertise", "Address advertised to clients.",
             o => o.ClientAdvertised, (o, v) => o.ClientAdvertised = v) with { DefaultText = "ClientListen" },
-        Setting.Address("PeerAdvertised", "--peer-advertise", "Where other brokers are told to reach a broker that joins.",
+        Setting.Address(
+            "PeerAdvertised", "--peer-advertise", "Address that a joining broker advertises to other brokers.",
             o => o.PeerAdvertised, (o, v) => o.PeerAdvertised = v) with { DefaultText = "PeerListen" },
-        Setting.Text("Rack", "--rack", "What this broker shares its fate with, such as a rack or a zone; replicas are spread over several.",
+        Setting.Text("Rack", "--rack", "Failure domain, such as a rack or zone. Replicas are spread across racks.",
             o => o.Rack, (o, v) => o.Rack = v) with { Form = "a text" },
-        Setting.Text("DataDirectory", "--data-dir", "Where this broker keeps its data, one directory for each disk; made if absent.",
+        Setting.Text("DataDirectory", "--data-dir", "Data directories, one per disk. Created if missing.",
             o => o.DataDirectory, (o, v) => o.DataDirectory = v).Normalized(ExpandPaths) with
         {
             Form = "a path, or several separated by commas",
         },
-        Setting.Number("Shards", null, "Single-threaded loops that groups are spread over.",
+        Setting.Number("Shards", null, "Number of single-threaded event loops that run Raft groups.",
             o => o.Shards, (o, v) => o.Shards = v) with { DefaultText = "cores, at most 4" },
-        Setting.Time("ShutdownTimeout", "--shutdown-timeout", "How long a graceful stop may take.",
+        Setting.Time("ShutdownTimeout", "--shutdown-timeout", "Time limit for a graceful shutdown.",
             o => o.ShutdownTimeout, (o, v) => o.ShutdownTimeout = v),
     ];
 
@@ -62,7 +65,7 @@ internal static partial class SettingTable
     private static Setting Members() => new(
         "Cluster",
         "--cluster",
-        "The cluster's first members and where their peer listeners are, the same on every broker.",
+        "Ids and peer addresses of the founding brokers, identical on every broker.",
         "members as " + PeerAddress.Form + ", separated by commas",
         options => string.Join(",", options.Broker.Cluster),
         (options, text) =>
@@ -86,7 +89,7 @@ internal static partial class SettingTable
     private static Setting JoinAddresses() => new(
         "Join",
         "--join",
-        "Peer listeners of members of the cluster, for a broker that is none of Cluster's to join by.",
+        "Peer addresses through which a broker not listed in Cluster joins.",
         "addresses as HOST:PORT, separated by commas",
         options => string.Join(",", options.Broker.Join),
         (options, text) =>
@@ -109,104 +112,115 @@ internal static partial class SettingTable
 
     private static IEnumerable<Setting> Topics() =>
     [
-        Setting.Number("Topics.PartitionsDefault", null, "Partitions of a topic whose creator names no number.",
+        Setting.Number("Topics.PartitionsDefault", null, "Default partition count of a new topic.",
             o => o.Topics.PartitionsDefault, (o, v) => o.Topics.PartitionsDefault = v),
-        Setting.Number("Topics.ReplicasDefault", null, "Replicas of a topic whose creator names no number.",
+        Setting.Number("Topics.ReplicasDefault", null, "Default replica count of a new topic.",
             o => o.Topics.ReplicasDefault, (o, v) => o.Topics.ReplicasDefault = v),
-        Setting.Number("Topics.TopicsMax", null, "Most topics. Full: TooManyTopics.",
+        Setting.Number("Topics.TopicsMax", null, "Maximum number of topics. Further creates fail with TooManyTopics.",
             o => o.Topics.TopicsMax, (o, v) => o.Topics.TopicsMax = v),
-        Setting.Number("Topics.PartitionsPerTopicMax", null, "Most partitions of a topic. More: InvalidPartitionCount.",
+        Setting.Number("Topics.PartitionsPerTopicMax", null,
+            "Maximum partitions per topic. More fail with InvalidPartitionCount.",
             o => o.Topics.PartitionsPerTopicMax, (o, v) => o.Topics.PartitionsPerTopicMax = v),
-        Setting.Time("Topics.CreateTimeout", null, "Time to create a topic where the client names none.",
+        Setting.Time("Topics.CreateTimeout", null, "Default timeout for creating a topic.",
             o => o.Topics.CreateTimeout, (o, v) => o.Topics.CreateTimeout = v),
     ];
 
     private static IEnumerable<Setting> Raft() =>
     [
-        Setting.Time("Raft.TickInterval", null, "The tick that Raft's times count in; the same on every broker.",
+        Setting.Time("Raft.TickInterval", null, "Duration of one Raft tick.",
             o => o.Raft.TickInterval, (o, v) => o.Raft.TickInterval = v),
-        Setting.Number("Raft.ElectionTicks", null, "Ticks of a leader's silence before an election, up to twice this.",
+        Setting.Number("Raft.ElectionTicks", null, "Election timeout in ticks, randomized up to twice this value.",
             o => o.Raft.ElectionTicks, (o, v) => o.Raft.ElectionTicks = v),
-        Setting.Number("Raft.HeartbeatTicks", null, "Ticks between a leader's heartbeats.",
+        Setting.Number("Raft.HeartbeatTicks", null, "Heartbeat interval in ticks.",
             o => o.Raft.HeartbeatTicks, (o, v) => o.Raft.HeartbeatTicks = v),
-        Setting.SmallBytes("Raft.AppendBytesMax", "Most bytes of entries in one append message.",
+        Setting.SmallBytes("Raft.AppendBytesMax", "Maximum entry bytes per append message.",
             o => o.Raft.AppendBytesMax, (o, v) => o.Raft.AppendBytesMax = v),
-        Setting.SmallBytes("Raft.InflightBytesMax", "Most bytes of entries on the way to one follower.",
+        Setting.SmallBytes("Raft.InflightBytesMax", "Maximum in-flight entry bytes per follower.",
             o => o.Raft.InflightBytesMax, (o, v) => o.Raft.InflightBytesMax = v),
-        Setting.Number("Raft.InflightMessagesMax", null, "Most append messages on the way to one follower.",
+        Setting.Number("Raft.InflightMessagesMax", null, "Maximum in-flight append messages per follower.",
             o => o.Raft.InflightMessagesMax, (o, v) => o.Raft.InflightMessagesMax = v),
         Setting.Bytes("Raft.UncommittedBytesMax",
-            "Most bytes of one partition proposed and not committed. Full: TooManyRequests.",
+            "Maximum uncommitted bytes per partition. Further writes fail with TooManyRequests.",
             o => o.Raft.UncommittedBytesMax, (o, v) => o.Raft.UncommittedBytesMax = v),
     ];
 
     private static IEnumerable<Setting> Storage() =>
     [
-        Setting.Bytes("Storage.WalFileBytes", "Bytes of one write-ahead log file.",
+        Setting.Bytes("Storage.WalFileBytes", "Size of each write-ahead log (WAL) file.",
             o => o.Storage.WalFileBytes, (o, v) => o.Storage.WalFileBytes = v),
-        Setting.Number("Storage.WalSpareFilesMax", null, "Write-ahead log files kept for reuse; more while it is busy.",
+        Setting.Number("Storage.WalSpareFilesMax", null, "WAL files kept for reuse. More are kept under load.",
             o => o.Storage.WalSpareFilesMax, (o, v) => o.Storage.WalSpareFilesMax = v),
-        Setting.Choice("Storage.WalSync", null, "How write-ahead log writes are made lasting.",
+        Setting.Choice("Storage.WalSync", null, "How WAL writes are made durable.",
             o => o.Broker.Storage.WalSync, (o, v) => o.Broker.Storage.WalSync = v),
-        Setting.SmallBytes("Storage.UnsyncedBytesMax", "Bytes that topics with durability=memory may have written and not synced.",
+        Setting.SmallBytes(
+            "Storage.UnsyncedBytesMax", "Maximum bytes awaiting fsync for topics with durability=memory.",
             o => o.Storage.UnsyncedBytesMax, (o, v) => o.Storage.UnsyncedBytesMax = v),
-        Setting.Time("Storage.UnsyncedTimeMax", null, "The longest that they wait for their sync.",
+        Setting.Time("Storage.UnsyncedTimeMax", null, "Maximum fsync delay for topics with durability=memory.",
             o => o.Storage.UnsyncedTimeMax, (o, v) => o.Storage.UnsyncedTimeMax = v),
-        Setting.Bytes("Storage.SegmentBytesMax", "Bytes at which a segment ends and the next begins.",
+        Setting.Bytes("Storage.SegmentBytesMax", "Size at which a new segment starts.",
             o => o.Storage.SegmentBytesMax, (o, v) => o.Storage.SegmentBytesMax = v),
-        Setting.Number("Storage.SegmentFilesOpenMax", null, "Segments kept open that nobody reads at the moment.",
+        Setting.Number("Storage.SegmentFilesOpenMax", null, "Maximum idle segments kept open.",
             o => o.Storage.SegmentFilesOpenMax, (o, v) => o.Storage.SegmentFilesOpenMax = v),
-        Setting.SmallBytes("Storage.SegmentFlushBytes", "Committed bytes of a group that start a segment write; 8 times as many if they stay in the WAL.",
+        Setting.SmallBytes(
+            "Storage.SegmentFlushBytes",
+            "Committed bytes per Raft group that trigger a segment flush; 8 times this for records kept in the WAL.",
             o => o.Storage.SegmentFlushBytes, (o, v) => o.Storage.SegmentFlushBytes = v),
-        Setting.Time("Storage.SegmentFlushInterval", null, "Longest wait of committed entries for a segment write.",
+        Setting.Time("Storage.SegmentFlushInterval", null,
+            "Maximum delay before committed entries are flushed to a segment.",
             o => o.Storage.SegmentFlushInterval, (o, v) => o.Storage.SegmentFlushInterval = v),
-        Setting.Bytes("Storage.TailBytesMax", "Memory for the newest records of all partitions.",
+        Setting.Bytes("Storage.TailBytesMax", "Memory for caching the newest records of all partitions.",
             o => o.Storage.TailBytesMax, (o, v) => o.Storage.TailBytesMax = v),
-        Setting.Bytes("Storage.MinFreeBytes", "Free bytes of the disk below which produce meets StorageFull.",
+        Setting.Bytes("Storage.MinFreeBytes", "Free disk space below which produce requests fail with StorageFull.",
             o => o.Storage.MinFreeBytes, (o, v) => o.Storage.MinFreeBytes = v),
-        Setting.Bytes("Storage.ScrubBytesPerSecond", "Bytes of stored data read through in the background, per second, to find damage. 0: never.",
+        Setting.Bytes(
+            "Storage.ScrubBytesPerSecond", "Read rate of the background scrub that detects corruption. 0 disables it.",
             o => o.Storage.ScrubBytesPerSecond, (o, v) => o.Storage.ScrubBytesPerSecond = v),
-        Setting.Time("Storage.ScrubInterval", null, "From one beginning of that to the next, at least.",
+        Setting.Time("Storage.ScrubInterval", null, "Minimum time between the starts of two scrubs.",
             o => o.Storage.ScrubInterval, (o, v) => o.Storage.ScrubInterval = v),
-        Setting.Bytes("Storage.DamagedBytesMax", "Bytes of damaged files kept in `damaged/`; the oldest go first.",
+        Setting.Bytes(
+            "Storage.DamagedBytesMax", "Maximum bytes of corrupt files kept in `damaged/`. The oldest are deleted first.",
             o => o.Storage.DamagedBytesMax, (o, v) => o.Storage.DamagedBytesMax = v),
-        Setting.Number("Storage.DamagedFilesMax", null, "Damaged files kept there.",
+        Setting.Number("Storage.DamagedFilesMax", null, "Maximum number of files kept in `damaged/`.",
             o => o.Storage.DamagedFilesMax, (o, v) => o.Storage.DamagedFilesMax = v),
-        Setting.Bytes("Storage.CheckpointBytes", "Bytes of entries that a group applies between two checkpoints.",
+        Setting.Bytes("Storage.CheckpointBytes", "Bytes that a Raft group applies between checkpoints.",
             o => o.Storage.CheckpointBytes, (o, v) => o.Storage.CheckpointBytes = v),
-        Setting.Number("Storage.CheckpointEntries", null, "Entries that a group applies between two checkpoints.",
+        Setting.Number("Storage.CheckpointEntries", null, "Entries that a Raft group applies between checkpoints.",
             o => o.Storage.CheckpointEntries, (o, v) => o.Storage.CheckpointEntries = v),
     ];
 
     private static IEnumerable<Setting> Compaction() =>
     [
-        Setting.Time("Compaction.Interval", null, "How often the broker looks for partitions that are worth compacting.",
+        Setting.Time("Compaction.Interval", null,
+            "Interval between checks for partitions to compact. Also applies to cleanup=acked.",
             o => o.Compaction.Interval, (o, v) => o.Compaction.Interval = v),
         Setting.Number("Compaction.DirtyPercentMin", null,
-            "How much of a partition's closed segments must be new since it was last compacted, in percent.",
+            "Percentage of a partition's closed segments that must be new to trigger compaction.",
             o => o.Compaction.DirtyPercentMin, (o, v) => o.Compaction.DirtyPercentMin = v),
         Setting.Time("Compaction.SegmentAgeMax", null,
-            "How long the newest segment grows before it is compacted, when it is that much of its partition; with less, longer.",
+            "Age at which the active segment is compacted if it makes up DirtyPercentMin of its partition. Smaller "
+            + "ones wait longer.",
             o => o.Compaction.SegmentAgeMax, (o, v) => o.Compaction.SegmentAgeMax = v),
-        Setting.Bytes("Compaction.BytesPerSecond", "Bytes a second that compaction reads, and writes at most.",
+        Setting.Bytes(
+            "Compaction.BytesPerSecond", "Maximum read and write rate of compaction. Also applies to cleanup=acked.",
             o => o.Compaction.BytesPerSecond, (o, v) => o.Compaction.BytesPerSecond = v),
-        Setting.Bytes("Compaction.MapBytesMax", "Memory for the keys of one run of compaction, some 30 bytes a key.",
+        Setting.Bytes("Compaction.MapBytesMax", "Memory for the key map of a compaction run, about 30 bytes per key.",
             o => o.Compaction.MapBytesMax, (o, v) => o.Compaction.MapBytesMax = v),
-        Setting.Bytes("Compaction.IndexMemoryBytes", "Memory for the newest part of the index of keys.",
+        Setting.Bytes("Compaction.IndexMemoryBytes", "Memory for the newest part of the key index.",
             o => o.Compaction.IndexMemoryBytes, (o, v) => o.Compaction.IndexMemoryBytes = v),
-        Setting.Time("Compaction.IndexCheckpointInterval", null, "How often the index of keys is saved while it changes.",
+        Setting.Time("Compaction.IndexCheckpointInterval", null,
+            "Interval between checkpoints of a changing key index.",
             o => o.Compaction.IndexCheckpointInterval, (o, v) => o.Compaction.IndexCheckpointInterval = v),
     ];
 
     private static IEnumerable<Setting> Replication() =>
     [
         Setting.Bytes("Replication.CatchUpBytesPerSecondMax",
-            "Bytes a second that this broker reads from its disk for replicas that are coming into their groups. 0: no limit.",
+            "Maximum disk read rate per broker for filling new replicas. 0 means unlimited.",
             o => o.Replication.CatchUpBytesPerSecondMax, (o, v) => o.Replication.CatchUpBytesPerSecondMax = v),
-        Setting.Number("Replication.MovesMax", null, "Partitions that the cluster moves at a time of its own accord.",
+        Setting.Number("Replication.MovesMax", null, "Maximum concurrent automatic partition moves.",
             o => o.Replication.MovesMax, (o, v) => o.Replication.MovesMax = v),
         Setting.Time("Replication.ReplaceAfter", null,
-            "How long a broker may be out of reach before what it holds is rebuilt on others. 0: never.",
+            "Time after which an unreachable broker's replicas are rebuilt elsewhere. 0 means never.",
             o => o.Replication.ReplaceAfter, (o, v) => o.Replication.ReplaceAfter = v),
     ];
 }

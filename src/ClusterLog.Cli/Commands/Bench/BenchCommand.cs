@@ -10,10 +10,10 @@ internal static class BenchCommand
         "bench",
         "Measure throughput and latency",
         new(
-            "Half a million records of 1 KiB",
+            "Produce 500,000 records of 1 KiB",
             "clusterlog bench produce --topic bench --record-size 1024 --count 500000"),
-        new("And back", "clusterlog bench consume --topic bench"),
-        new("From a producer to a consumer, at 1,000 records a second", "clusterlog bench latency --topic bench"))
+        new("Consume them", "clusterlog bench consume --topic bench"),
+        new("Measure end-to-end latency at 1,000 records per second", "clusterlog bench latency --topic bench"))
     {
         BenchProduceCommand.Create(host),
         BenchConsumeCommand.Create(host),

@@ -10,9 +10,9 @@ internal static class BenchConsumeCommand
 
     private static readonly CommandExample[] Examples =
     [
-        new("All there is", "clusterlog bench consume --topic bench"),
+        new("Read the whole topic", "clusterlog bench consume --topic bench"),
         new(
-            "How late records come that are produced now",
+            "Measure the age of new records on arrival",
             "clusterlog bench consume --topic bench --from latest --duration 30s"),
     ];
 
@@ -20,22 +20,22 @@ internal static class BenchConsumeCommand
     public static Command Create(CliHost host)
     {
         var topic = TopicArgument.Option(host);
-        var count = Options.Long("--count", "Stop after so many records, waiting for them if need be", 1);
-        var duration = Options.Duration("--duration", "Stop after so long, waiting for records if need be");
+        var count = Options.Long("--count", "Stop after N records, waiting for them if necessary", 1);
+        var duration = Options.Duration("--duration", "Stop after this time, waiting for records if necessary");
         var from = PositionOption.Create(
-            host, "--from", "Where to start, as with `clusterlog consume`; earliest when left out");
+            host, "--from", "Where to start, as in `consume --from`. Default: earliest");
         var connections = Options.Integer(
             "--connections",
-            "How many consumers, each with connections and a share of the partitions; 1 when left out",
+            "Number of consumers, each with its own connections and partitions. Default: 1",
             1,
             ConnectionsMax);
         var warmUp = BenchLoadOptions.WarmUpOption();
         var svg = BenchLoadOptions.SvgOption();
-        var command = new CliCommand("consume", "Consume records and measure how fast they come", Examples)
+        var command = new CliCommand("consume", "Measure consumer throughput", Examples)
         {
             topic, count, duration, warmUp, from, connections, svg,
         };
-        command.Details = "Ends with what the topic held when the command began, unless --count or --duration is given.";
+        command.Details = "Stops at the current end of the topic, unless --count or --duration is given.";
         command.SetAction((parse, cancellationToken) =>
         {
             var request = new BenchConsumeRequest(

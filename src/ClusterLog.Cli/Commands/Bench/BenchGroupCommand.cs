@@ -10,25 +10,24 @@ internal static class BenchGroupCommand
 
     private static readonly CommandExample[] Examples =
     [
-        new("All there is, by a new group of three", "clusterlog bench group --topic bench"),
-        new("By twelve members", "clusterlog bench group --topic bench --members 12"),
+        new("Read the whole topic with three members", "clusterlog bench group --topic bench"),
+        new("Use twelve members", "clusterlog bench group --topic bench --members 12"),
     ];
 
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
         var topic = TopicArgument.Option(host);
-        var members = Options.Integer("--members", "How many members; 3 when left out", 1, MembersMax);
-        var duration = Options.Duration("--duration", "Stop after so long, even if records are left");
+        var members = Options.Integer("--members", "Number of members. Default: 3", 1, MembersMax);
+        var duration = Options.Duration("--duration", "Stop after this time, even if records remain");
         var svg = BenchLoadOptions.SvgOption();
-        var command = new CliCommand("group", "Consume records in a consumer group and measure it", Examples)
+        var command = new CliCommand("group", "Measure consumer group throughput and join time", Examples)
         {
             topic, members, duration, svg,
         };
         command.Details =
-            "A new group reads what the topic holds when the command begins, commits its offsets as groups do, and is deleted "
-            + "afterwards. Joining is measured too: how long until the first record came, and until one had come of every "
-            + "partition that has any.";
+            "A temporary group reads to the current end of the topic and commits its offsets. Join time is "
+            + "measured until the first record, and until every non-empty partition has delivered one.";
         command.SetAction((parse, cancellationToken) => new BenchGroupRun(
             new CommandContext(host, parse),
             parse.GetRequiredValue(topic),

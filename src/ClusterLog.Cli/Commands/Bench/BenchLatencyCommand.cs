@@ -15,7 +15,7 @@ internal static class BenchLatencyCommand
         new(
             "Under load, with charts",
             "clusterlog bench latency --topic bench --rate 50000 --duration 60s --warm-up 5s --svg latency.svg"),
-        new("To the workers of a queue", "clusterlog bench latency --topic bench --workers 64"),
+        new("Measure delivery to queue workers", "clusterlog bench latency --topic bench --workers 64"),
     ];
 
     /// <summary>Builds the command.</summary>
@@ -27,15 +27,15 @@ internal static class BenchLatencyCommand
             StampedValues.HeaderBytes,
             static (count, duration) => (count, count is null && duration is null ? DefaultDuration : duration));
         var command = new CliCommand(
-            "latency", "Measure how long records take to their acknowledgement and to a consumer", Examples)
+            "latency", "Measure acknowledgement and end-to-end latency", Examples)
         {
             Details =
-                "Produces at an even rate, for 10 seconds unless --count or --duration says otherwise, and reads the records "
-                + "back meanwhile. Both latencies count from the moment at which a record should have been handed over, so that "
-                + "a stall counts for all that it delayed. Creates the topic if it does not exist.",
+                "Produces at a fixed rate and consumes concurrently, for 10 seconds unless --count or --duration "
+                + "is given. Latency is measured from each record's scheduled send time. Creates the topic if "
+                + "necessary.",
         };
         var workers = Options.Integer(
-            "--workers", "So many handlers of a new subscription get the records, not a consumer", 1, BenchWorkCommand.WorkersMax);
+            "--workers", "Receive with N handlers of a new subscription instead of a consumer", 1, BenchWorkCommand.WorkersMax);
         options.AddTo(command);
         command.Options.Add(workers);
         command.SetAction((parse, cancellationToken) =>

@@ -11,23 +11,23 @@ internal sealed class BenchLoadOptions
 
     private readonly Option<string> _topic;
     private readonly Option<int?> _size;
-    private readonly Option<long?> _count = Options.Long("--count", "Stop after so many records", 1);
-    private readonly Option<TimeSpan?> _duration = Options.Duration("--duration", "Stop after so long");
+    private readonly Option<long?> _count = Options.Long("--count", "Stop after N records", 1);
+    private readonly Option<TimeSpan?> _duration = Options.Duration("--duration", "Stop after this time");
     private readonly Option<TimeSpan?> _warmUp = WarmUpOption();
 
     private readonly Option<int?> _partitions = Options.Integer(
-        "--partitions", "Partitions of the topic, if it has to be created", 1, 100_000);
+        "--partitions", "Partition count, if the topic is created", 1, 100_000);
 
     private readonly Option<int?> _replicas = Options.Integer(
-        "--replicas", "Replicas of the topic, if it has to be created", 1, 100);
+        "--replicas", "Replica count, if the topic is created", 1, 100);
 
     private readonly Option<Dictionary<string, string>?> _config = TopicConfigOption.New();
     private readonly Option<int?> _connections = Options.Integer(
-        "--connections", "How many producers, each with connections of its own; 1 when left out", 1, ConnectionsMax);
+        "--connections", "Number of producers, each with its own connections. Default: 1", 1, ConnectionsMax);
 
     private readonly Option<int?> _buffer = Options.Size(
         "--buffer-bytes",
-        "Most bytes of a producer that wait for an acknowledgement; 64MiB when left out",
+        "Maximum unacknowledged bytes per producer. Default: 64MiB",
         1024,
         int.MaxValue);
 
@@ -48,18 +48,18 @@ internal sealed class BenchLoadOptions
     {
         _topic = TopicArgument.Option(host);
         _size = Options.Size(
-            "--record-size", "Bytes of each value; 1024 when left out", recordBytesMin, ProtocolLimits.RecordBytesMax);
+            "--record-size", "Size of each value. Default: 1024", recordBytesMin, ProtocolLimits.RecordBytesMax);
         _settings = settings;
         _amountOf = amountOf;
     }
 
     /// <summary>The option that has charts written.</summary>
     public static Option<string?> SvgOption() => Options.Text(
-        "--svg", "FILE", "Write charts there: latency by percentile, and throughput over time");
+        "--svg", "FILE", "Write latency and throughput charts to this file");
 
     /// <summary>The option that has the load run before it is measured.</summary>
     public static Option<TimeSpan?> WarmUpOption() => Options.Duration(
-        "--warm-up", "Run the same load for so long before, uncounted; not at all when left out");
+        "--warm-up", "Run the load for this time before measuring. Default: no warm-up");
 
     /// <summary>Adds them to the command, in the order of its help.</summary>
     public void AddTo(Command command)

@@ -11,9 +11,9 @@ internal static class BenchProduceCommand
     [
         new("Throughput", "clusterlog bench produce --topic bench --partitions 12 --record-size 1024 --count 500000"),
         new(
-            "Latency under an even load, with charts",
+            "Latency at a fixed rate, with charts",
             "clusterlog bench produce --topic bench --rate 20000 --duration 30s --warm-up 5s --svg latency.svg"),
-        new("A figure for a script", "clusterlog bench produce --topic bench -o json | jq .latencyMs.p99"),
+        new("Extract one figure", "clusterlog bench produce --topic bench -o json | jq .latencyMs.p99"),
     ];
 
     /// <summary>Builds the command.</summary>
@@ -21,15 +21,12 @@ internal static class BenchProduceCommand
     {
         var options = new BenchLoadOptions(host, new ProduceSettings(), 0, static (count, duration) =>
             (count is null && duration is null ? DefaultCount : count, duration));
-        var command = new CliCommand("produce", "Produce generated records and measure their acknowledgement", Examples)
+        var command = new CliCommand("produce", "Measure producer throughput and latency", Examples)
         {
             Details =
-                "Creates the topic if it does not exist, and produces 100,000 records unless --count or --duration says "
-                + "otherwise. Latency counts from handing a record to the producer to "
-                + "its acknowledgement; with --rate from the moment it should have been handed over, so that a "
-                + "stall counts for all that it delayed. Without --rate the producer's buffer is always full, and "
-                + "latency shows mostly how long that queue is: for latency, use --rate. Values are random bytes, or with "
-                + "--compression text of random words and numbers.",
+                "Produces 100,000 records unless --count or --duration is given, and creates the topic if "
+                + "necessary. Use --rate to measure latency: without it the producer's buffer is always full, and "
+                + "latency is mostly queueing time.",
         };
         options.AddTo(command);
         command.SetAction((parse, cancellationToken) =>

@@ -13,7 +13,7 @@ internal static class BenchWorkCommand
 
     private static readonly CommandExample[] Examples =
     [
-        new("All there is, one by one by 64 handlers", "clusterlog bench work --topic bench"),
+        new("Process the whole topic with 64 handlers", "clusterlog bench work --topic bench"),
         new("In batches", "clusterlog bench work --topic bench --workers 6 --batch 1000 --warm-up 5s"),
     ];
 
@@ -21,19 +21,20 @@ internal static class BenchWorkCommand
     public static Command Create(CliHost host)
     {
         var topic = TopicArgument.Option(host);
-        var workers = Options.Integer("--workers", "How many workers; 64 when left out", 1, WorkersMax);
-        var batch = Options.Integer("--batch", "Receive and acknowledge by hand, up to so many records at a time", 1, BatchMax);
-        var prefetch = Options.Integer("--prefetch", "With --batch: receive so many records ahead; none when left out", 0, BatchMax);
-        var duration = Options.Duration("--duration", "Stop after so long, even if records are left");
+        var workers = Options.Integer("--workers", "Number of workers. Default: 64", 1, WorkersMax);
+        var batch = Options.Integer(
+            "--batch", "Receive and acknowledge explicitly, up to N records per call", 1, BatchMax);
+        var prefetch = Options.Integer("--prefetch", "With --batch, prefetch N records. Default: none", 0, BatchMax);
+        var duration = Options.Duration("--duration", "Stop after this time, even if records remain");
         var warmUp = BenchLoadOptions.WarmUpOption();
-        var command = new CliCommand("work", "Receive and acknowledge records as a work queue and measure it", Examples)
+        var command = new CliCommand("work", "Measure work queue throughput", Examples)
         {
             topic, workers, batch, prefetch, duration, warmUp,
         };
         command.Details =
-            "Workers of a new subscription, which is deleted afterwards, do as many records as the topic holds when the command begins. "
-            + "Without --batch they are handlers that get one record at a time, while the client fetches ahead and acknowledges. "
-            + "With it each waits for its records, and then for the answer to its acknowledgement.";
+            "Workers of a temporary subscription process as many records as the topic holds at the start. By "
+            + "default they are handlers, and the client prefetches and acknowledges. With --batch, each worker "
+            + "waits for every receive and acknowledgement.";
         command.SetAction((parse, cancellationToken) => new BenchWorkRun(
             new CommandContext(host, parse),
             new BenchWorkRequest(
