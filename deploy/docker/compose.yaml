@@ -6,7 +6,7 @@
 #   docker compose -f deploy/docker/compose.yaml run --rm client cluster status
 #
 # Clients are told the brokers' names in the network "clusterlog", so they run in containers of that network. For brokers
-# on machines of their own see docs/operations.md.
+# on machines of their own see docs/operations/deployment.md.
 
 name: clusterlog
 

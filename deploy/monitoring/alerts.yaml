@@ -1,5 +1,5 @@
 # Alerts for Prometheus, over brokers that are scraped as the job "clusterlog" (prometheus.yaml). What each means and what to
-# do stands under its name in docs/operations.md. critical: someone should look now; warning: today.
+# do is in docs/operations/alerts.md. critical: act now; warning: today.
 groups:
   - name: clusterlog
     rules:
@@ -9,14 +9,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Broker {{ $labels.instance }} does not answer.
-          runbook: docs/operations.md#clusterlogbrokerdown
+          runbook: docs/operations/alerts.md#clusterlogbrokerdown
 
       - alert: ClusterLogNoLeader
         expr: clusterlog_broker_groups_without_leader_for_seconds > 30
         labels: {severity: critical}
         annotations:
           summary: Partitions on {{ $labels.instance }} have had no leader for {{ $value | humanizeDuration }}.
-          runbook: docs/operations.md#clusterlognoleader
+          runbook: docs/operations/alerts.md#clusterlognoleader
 
       - alert: ClusterLogUnderReplicated
         expr: clusterlog_broker_groups_under_replicated > 0
@@ -24,7 +24,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions led by {{ $labels.instance }} lack a replica."
-          runbook: docs/operations.md#clusterlogunderreplicated
+          runbook: docs/operations/alerts.md#clusterlogunderreplicated
 
       - alert: ClusterLogReplicaFailed
         expr: clusterlog_broker_groups_failed > 0
@@ -32,28 +32,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have stopped."
-          runbook: docs/operations.md#clusterlogreplicafailed
+          runbook: docs/operations/alerts.md#clusterlogreplicafailed
 
       - alert: ClusterLogPartitionLost
         expr: clusterlog_broker_groups_lost > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions had their only replica on {{ $labels.instance }}, and it is lost."
-          runbook: docs/operations.md#clusterlogpartitionlost
+          runbook: docs/operations/alerts.md#clusterlogpartitionlost
 
       - alert: ClusterLogDirectoryFailed
         expr: clusterlog_broker_directory_state >= 2
         labels: {severity: warning}
         annotations:
           summary: The data directory {{ $labels.directory }} of {{ $labels.instance }} has failed.
-          runbook: docs/operations.md#clusterlogdirectoryfailed
+          runbook: docs/operations/alerts.md#clusterlogdirectoryfailed
 
       - alert: ClusterLogDiskFull
         expr: clusterlog_broker_directory_state == 1
         labels: {severity: critical}
         annotations:
           summary: The disk of {{ $labels.directory }} on {{ $labels.instance }} is full, and refuses records.
-          runbook: docs/operations.md#clusterlogdiskfull
+          runbook: docs/operations/alerts.md#clusterlogdiskfull
 
       - alert: ClusterLogDiskFillsUp
         expr: predict_linear(clusterlog_broker_disk_free_bytes[6h], 24 * 3600) < 0
@@ -61,7 +61,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.directory }} on {{ $labels.instance }} will be full within a day.
-          runbook: docs/operations.md#clusterlogdiskfillsup
+          runbook: docs/operations/alerts.md#clusterlogdiskfillsup
 
       # The second half is for what a broker finds before its first scrape.
       - alert: ClusterLogDamageFound
@@ -71,15 +71,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found damaged data on its disk."
-          runbook: docs/operations.md#clusterlogdamagefound
+          runbook: docs/operations/alerts.md#clusterlogdamagefound
 
       - alert: ClusterLogRepairStuck
         expr: clusterlog_broker_groups_damaged > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} damaged replicas on {{ $labels.instance }} have not come back."
-          runbook: docs/operations.md#clusterlogrepairstuck
+          summary: "{{ $value }} damaged replicas on {{ $labels.instance }} have not been repaired."
+          runbook: docs/operations/alerts.md#clusterlogrepairstuck
 
       - alert: ClusterLogPeerDisconnected
         expr: clusterlog_broker_peer_connected == 0
@@ -87,15 +87,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has no connection to broker {{ $labels.peer }}."
-          runbook: docs/operations.md#clusterlogpeerdisconnected
+          runbook: docs/operations/alerts.md#clusterlogpeerdisconnected
 
       - alert: ClusterLogLeadersUnstable
         expr: sum by (job) (increase(clusterlog_broker_leader_changes_total[5m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Partitions have got new leaders again and again for half an hour.
-          runbook: docs/operations.md#clusterlogleadersunstable
+          summary: Partitions have changed leaders repeatedly for half an hour.
+          runbook: docs/operations/alerts.md#clusterlogleadersunstable
 
       - alert: ClusterLogGroupBehind
         expr: max by (job, group, topic) (clusterlog_broker_consumer_group_lag_seconds) > 3600
@@ -103,29 +103,29 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}.
-          runbook: docs/operations.md#clusterloggroupbehind
+          runbook: docs/operations/alerts.md#clusterloggroupbehind
 
       - alert: ClusterLogWorkDeleted
         expr: sum by (job) (increase(clusterlog_broker_queue_trimmed_total[1h])) > 0
         labels: {severity: warning}
         annotations:
           summary: Retention has deleted records of a subscription's topic that no worker had done.
-          runbook: docs/operations.md#clusterlogworkdeleted
+          runbook: docs/operations/alerts.md#clusterlogworkdeleted
 
       - alert: ClusterLogFault
         expr: sum by (job, instance, api) (increase(clusterlog_broker_request_errors_total{error="Internal"}[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has met a fault of its own while serving {{ $labels.api }}."
-          runbook: docs/operations.md#clusterlogfault
+          summary: "{{ $labels.instance }} had an internal error while serving {{ $labels.api }}."
+          runbook: docs/operations/alerts.md#clusterlogfault
 
       - alert: ClusterLogOverloaded
         expr: sum by (job, instance) (rate(clusterlog_broker_request_errors_total{error="TooManyRequests"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has refused requests for ten minutes, since too many wait."
-          runbook: docs/operations.md#clusterlogoverloaded
+          summary: "{{ $labels.instance }} has refused requests for ten minutes, because it is overloaded."
+          runbook: docs/operations/alerts.md#clusterlogoverloaded
 
       - alert: ClusterLogProduceSlow
         expr: |
@@ -135,7 +135,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: One produce request in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
-          runbook: docs/operations.md#clusterlogproduceslow
+          runbook: docs/operations/alerts.md#clusterlogproduceslow
 
       - alert: ClusterLogDiskSlow
         expr: |
@@ -144,5 +144,5 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write lasting.
-          runbook: docs/operations.md#clusterlogdiskslow
+          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to write and fsync.
+          runbook: docs/operations/alerts.md#clusterlogdiskslow

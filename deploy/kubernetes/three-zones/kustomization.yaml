@@ -1,6 +1,6 @@
 # Five brokers in three zones. Brokers 1 to 3 found the cluster, 4 and 5 join it. The loss of a zone stops nothing, where pods
 # know their zone (Kubernetes 1.35). Needs the Secret, the image and the Prometheus operator; see
-# docs/operations.md#on-kubernetes.
+# docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: clusterlog

@@ -10,13 +10,15 @@ internal static class ExportedMetrics
 
     public static IReadOnlyList<ExportedInstrument> OfRuntime { get; } = [.. List(isRuntime: true).Select(static one => one.Exported)];
 
-    /// <summary>The rows of docs/metrics.md, in order.</summary>
-    public static IReadOnlyList<string> Rows { get; } =
+    /// <summary>The rows of docs/reference/metrics.md, in order.</summary>
+    public static IReadOnlyList<string?[]> Rows { get; } =
     [
         .. List(isRuntime: false)
             .OrderBy(static one => one.Exported.Name, StringComparer.Ordinal)
-            .Select(static one => $"| `{one.Exported.Name}` | {one.Exported.Type.ToString().ToLowerInvariant()} "
-                + $"| {UnitOf(one.Source)} | {one.Exported.Description} |"),
+            .Select(static one => new[]
+            {
+                $"`{one.Exported.Name}`", one.Exported.Type.ToString().ToLowerInvariant(), UnitOf(one.Source), one.Exported.Description,
+            }),
     ];
 
     private static string? UnitOf(Instrument instrument) => instrument.Unit switch

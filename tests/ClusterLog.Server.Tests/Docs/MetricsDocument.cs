@@ -2,16 +2,12 @@ using ClusterLog.Testing;
 
 namespace ClusterLog.Server.Tests.Docs;
 
-/// <summary>docs/metrics.md.</summary>
+/// <summary>docs/reference/metrics.md.</summary>
 internal static class MetricsDocument
 {
     private const string Type = "# TYPE clusterlog_";
 
-    private static readonly string[] Lines = File.ReadAllLines(Path.Combine(RepositoryRoot.Path, "docs", "metrics.md"));
-
-    /// <summary>The rows of its table of metrics.</summary>
-    public static IReadOnlyList<string> Rows { get; } =
-        [.. Lines.Where(static line => line.StartsWith("| `clusterlog_broker_", StringComparison.Ordinal))];
+    private static readonly string[] Lines = File.ReadAllLines(Path.Combine(RepositoryRoot.Path, "docs/reference/metrics.md"));
 
     /// <summary>Holds what a broker has served against the document; the runtime's metrics are not ours to describe.</summary>
     /// <param name="scraped">The text of a scrape.</param>

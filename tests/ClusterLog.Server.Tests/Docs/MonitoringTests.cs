@@ -11,7 +11,7 @@ public sealed partial class MonitoringTests
     [InlineData("deploy/monitoring/alerts.yaml", 10)]
     [InlineData("deploy/monitoring/alerts.test.yaml", 10)]
     [InlineData("deploy/monitoring/dashboard.json", 20)]
-    [InlineData("docs/operations.md", 10)]
+    [InlineData("docs/operations/*.md", 10)]
     public void Metrics_ThatAFileNames_AreExported(string file, int atLeast)
     {
         var exported = ExportedMetrics.OfBroker.Concat(ExportedMetrics.OfRuntime).SelectMany(SeriesOf).ToHashSet();
@@ -26,18 +26,19 @@ public sealed partial class MonitoringTests
     public void Alerts_Each_HasItsParagraphAndLeadsThere()
     {
         var alerts = Alert().Matches(Read("deploy/monitoring/alerts.yaml"));
-        var headings = AlertHeading().Matches(Read("docs/operations.md")).Select(match => match.Groups[1].Value);
+        var headings = AlertHeading().Matches(Read("docs/operations/alerts.md")).Select(match => match.Groups[1].Value);
 
         Assert.Equal(alerts.Select(alert => alert.Groups[1].Value), headings);
         Assert.All(alerts, alert =>
-            Assert.Equal("docs/operations.md#" + alert.Groups[1].Value.ToLowerInvariant(), alert.Groups[2].Value));
+            Assert.Equal("docs/operations/alerts.md#" + alert.Groups[1].Value.ToLowerInvariant(), alert.Groups[2].Value));
     }
 
     private static IEnumerable<string> SeriesOf(ExportedInstrument metric) => metric.Type == PrometheusType.Histogram
         ? [$"{metric.Name}_bucket", $"{metric.Name}_sum", $"{metric.Name}_count"]
         : [metric.Name];
 
-    private static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryRoot.Path, path));
+    private static string Read(string pattern) =>
+        string.Join('\n', Directory.GetFiles(RepositoryRoot.Path, pattern).Select(File.ReadAllText));
 
     [GeneratedRegex(@"\b(?:clusterlog|dotnet)_\w+")]
     private static partial Regex MetricName();
@@ -45,6 +46,6 @@ public sealed partial class MonitoringTests
     [GeneratedRegex(@"- alert: (\w+)\n(?:(?!- alert:).|\n)*?runbook: (\S+)")]
     private static partial Regex Alert();
 
-    [GeneratedRegex(@"^### (ClusterLog\w+)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^## (ClusterLog\w+)$", RegexOptions.Multiline)]
     private static partial Regex AlertHeading();
 }
