@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
 using ClusterLog.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,10 +1,9 @@
 using System.Diagnostics.Metrics;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client.Testing.Brokers;
 using Microsoft.Extensions.Logging.Abstractions;
 

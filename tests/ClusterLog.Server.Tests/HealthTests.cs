@@ -1,7 +1,8 @@
 using System.Collections;
 using System.Diagnostics.Metrics;
-using ClusterLog.Broker.Http;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Server.Commands;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Storage;

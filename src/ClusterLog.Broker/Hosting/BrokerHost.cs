@@ -1,9 +1,11 @@
 using System.Net;
-using ClusterLog.Broker.Clients;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
-using ClusterLog.Broker.Sockets;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;

@@ -1,9 +1,11 @@
 using System.Net;
-using ClusterLog.Broker.Clients;
-using ClusterLog.Broker.Http;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Sockets;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Replication.Peers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;

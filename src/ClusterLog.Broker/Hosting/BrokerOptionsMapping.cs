@@ -1,8 +1,9 @@
 using System.Net;
-using ClusterLog.Broker.Compaction.Keys;
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
 

@@ -1,5 +1,7 @@
-using ClusterLog.Broker.Joining;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Hosting;

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Foundation.Options;
+
 namespace ClusterLog.Broker.Hosting;
 
 /// <summary>Checks options whole: every setting against its bounds, and the settings against one another.</summary>

@@ -1,6 +1,7 @@
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.Compaction.Horizons;
-using ClusterLog.Broker.Compaction.Keys;
+using ClusterLog.Broker.Controllers.Compaction;
+using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.State.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;

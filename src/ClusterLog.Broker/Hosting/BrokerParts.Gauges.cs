@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Telemetry;
-using ClusterLog.Broker.Telemetry.GroupLags;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Groups;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 
 namespace ClusterLog.Broker.Hosting;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Joining;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Repair;
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Hosting;

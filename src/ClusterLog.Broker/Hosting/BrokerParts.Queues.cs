@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Clients;
-using ClusterLog.Broker.MessageIds;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Queues.Delays;
-using ClusterLog.Broker.Queues.Sorting;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Native;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,9 @@
-using ClusterLog.Broker.Joining;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Moves;
-using ClusterLog.Broker.Repair;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Watching;
+using ClusterLog.Broker.State.Watching;
 
 namespace ClusterLog.Broker.Hosting;
 

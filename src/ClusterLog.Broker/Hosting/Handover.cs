@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Balancing;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Replication.Shards;
 
 namespace ClusterLog.Broker.Hosting;
 

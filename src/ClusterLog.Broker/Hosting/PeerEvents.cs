@@ -1,8 +1,7 @@
-using ClusterLog.Broker.Balancing;
-using ClusterLog.Broker.Joining;
-using ClusterLog.Broker.Repair;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Hosting;

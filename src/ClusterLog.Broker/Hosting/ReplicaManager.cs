@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Replication.Shards;
+
 namespace ClusterLog.Broker.Hosting;
 
 /// <summary>

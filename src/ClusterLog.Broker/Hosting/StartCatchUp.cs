@@ -1,4 +1,5 @@
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Storage;
 using Microsoft.AspNetCore.Connections;
 

@@ -1,4 +1,5 @@
-using ClusterLog.Broker.Features;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 

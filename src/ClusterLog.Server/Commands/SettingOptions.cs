@@ -1,5 +1,5 @@
 using System.CommandLine;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 
 namespace ClusterLog.Server.Configuration;

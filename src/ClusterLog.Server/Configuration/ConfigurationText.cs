@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;

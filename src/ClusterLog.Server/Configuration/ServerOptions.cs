@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Server.Configuration;

@@ -1,5 +1,6 @@
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;

@@ -1,5 +1,4 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;

@@ -1,5 +1,7 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Sockets;
 using ClusterLog.Server.Logging;
 using Microsoft.Extensions.Logging;
 

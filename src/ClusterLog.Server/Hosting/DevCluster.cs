@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 
 namespace ClusterLog.Server.Hosting;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Server.Configuration;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;

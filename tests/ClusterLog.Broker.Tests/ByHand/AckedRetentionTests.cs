@@ -1,5 +1,6 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Queues.Delays;
-using ClusterLog.Broker.Queues.Sorting;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.Tests.ByHand;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Testing;
 

@@ -1,8 +1,7 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Queues.Delays;
-using ClusterLog.Broker.Queues.Sorting;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 

@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
 using System.Text;
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.Compaction.Keys;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Controllers.Compaction;
+using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -284,7 +285,7 @@ public sealed class HorizonTests : IDisposable
 
     private long UnixNow => _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private Broker.Partitions.Partition Partition(int broker) => _cluster[broker].Partition(_info);
+    private Partition Partition(int broker) => _cluster[broker].Partition(_info);
 
     private void Put(int leader, string key, string? value) =>
         Assert.Equal(ErrorCode.None, _cluster.Produce(leader, _info, BatchOf(key, value)).Code);

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

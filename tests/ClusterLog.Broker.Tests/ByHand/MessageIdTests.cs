@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;

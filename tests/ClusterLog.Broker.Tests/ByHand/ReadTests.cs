@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.ByHand;

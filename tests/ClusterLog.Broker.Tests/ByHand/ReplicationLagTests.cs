@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.ByHand;

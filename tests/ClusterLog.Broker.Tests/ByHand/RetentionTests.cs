@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.ByHand;

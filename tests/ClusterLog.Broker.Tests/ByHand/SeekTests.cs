@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

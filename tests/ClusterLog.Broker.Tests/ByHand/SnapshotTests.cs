@@ -1,6 +1,7 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Tests.Metadata;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -225,7 +226,7 @@ public sealed class SnapshotTests : IDisposable
         _cluster.Heal(behind);
         _cluster.TickUntil(() => groups[behind - 1].Snapshot.Version >= ahead.Version);
         await waiting;
-        Assert.Equal(Metadata.MetadataText.Of(groups[leader - 1].Snapshot), MetadataText.Of(groups[behind - 1].Snapshot));
+        Assert.Equal(MetadataText.Of(groups[leader - 1].Snapshot), MetadataText.Of(groups[behind - 1].Snapshot));
         Assert.Same(groups[behind - 1].Snapshot, _cluster[behind].Metadata);
     }
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Features;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

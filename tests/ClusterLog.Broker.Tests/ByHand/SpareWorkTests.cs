@@ -1,10 +1,10 @@
 using System.Reflection;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.MessageIds;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;

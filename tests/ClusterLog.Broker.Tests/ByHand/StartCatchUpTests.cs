@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 

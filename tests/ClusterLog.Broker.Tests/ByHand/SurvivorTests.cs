@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 

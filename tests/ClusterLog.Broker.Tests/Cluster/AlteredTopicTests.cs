@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Features;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 

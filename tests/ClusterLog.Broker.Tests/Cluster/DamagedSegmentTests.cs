@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;

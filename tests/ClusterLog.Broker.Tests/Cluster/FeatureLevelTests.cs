@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Features;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Tests.Peers;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Replication.Peers;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.Cluster;

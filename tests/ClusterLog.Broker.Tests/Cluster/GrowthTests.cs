@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Moves;
-using ClusterLog.Broker.Tests.Groups;
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.State.Groups;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 

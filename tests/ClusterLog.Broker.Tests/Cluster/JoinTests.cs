@@ -1,6 +1,7 @@
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Joining;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;

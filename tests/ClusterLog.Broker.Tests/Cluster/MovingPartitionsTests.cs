@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 

@@ -1,9 +1,10 @@
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Growth;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

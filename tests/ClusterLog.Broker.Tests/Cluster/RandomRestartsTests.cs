@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Features;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
 

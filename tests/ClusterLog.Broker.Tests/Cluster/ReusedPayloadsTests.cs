@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;

@@ -1,5 +1,6 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Storage.Disk;

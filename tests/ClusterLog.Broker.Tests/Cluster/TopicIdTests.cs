@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Shards;
-using ClusterLog.Broker.Tests.Clients;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

@@ -1,5 +1,6 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Peers;
 
 namespace ClusterLog.Broker.Tests.Hosting;
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.ByHand;
 
 namespace ClusterLog.Broker.Tests.Hosting;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Foundation.Telemetry;
 
 namespace ClusterLog.Server.Tests.Docs;
 

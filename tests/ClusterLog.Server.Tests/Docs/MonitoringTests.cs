@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using ClusterLog.Broker.Telemetry;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Server.Tests.Docs;

@@ -1,5 +1,5 @@
 using System.Collections;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Server.Commands;
 using ClusterLog.Server.Configuration;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

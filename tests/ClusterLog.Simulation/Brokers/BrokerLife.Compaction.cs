@@ -1,5 +1,6 @@
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Compaction;
+using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
 using Microsoft.Extensions.Logging;

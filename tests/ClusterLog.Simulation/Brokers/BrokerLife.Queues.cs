@@ -1,10 +1,9 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Queues.Delays;
-using ClusterLog.Broker.Queues.Sorting;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

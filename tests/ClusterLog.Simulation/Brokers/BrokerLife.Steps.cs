@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 

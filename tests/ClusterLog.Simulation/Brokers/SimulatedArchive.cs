@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.MessageIds;
+using ClusterLog.Broker.State.Keys;
+using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Simulation.Brokers;

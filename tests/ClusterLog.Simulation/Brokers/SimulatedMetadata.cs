@@ -1,5 +1,5 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Simulation.Brokers;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 

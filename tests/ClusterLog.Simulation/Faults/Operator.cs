@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
 

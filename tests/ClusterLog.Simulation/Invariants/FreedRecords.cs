@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Retention;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Workload;

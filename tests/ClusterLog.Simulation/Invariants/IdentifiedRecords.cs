@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Workload;

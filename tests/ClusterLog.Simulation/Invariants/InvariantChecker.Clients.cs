@@ -1,6 +1,7 @@
 using System.Buffers;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Workload;

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 

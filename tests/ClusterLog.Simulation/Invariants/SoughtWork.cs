@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.State.Queues;
 
 namespace ClusterLog.Simulation.Invariants;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Peers;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.Broker.Peers;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Disks;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;

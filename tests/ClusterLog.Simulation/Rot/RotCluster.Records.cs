@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Simulation.Rot;

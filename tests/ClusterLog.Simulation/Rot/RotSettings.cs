@@ -1,5 +1,4 @@
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Rot;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Features;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;

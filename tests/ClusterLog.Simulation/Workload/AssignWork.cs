@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;

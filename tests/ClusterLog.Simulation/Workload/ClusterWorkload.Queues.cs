@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Invariants;

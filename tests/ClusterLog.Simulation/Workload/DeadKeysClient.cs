@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Simulation.Brokers;

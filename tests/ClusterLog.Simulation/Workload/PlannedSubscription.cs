@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Metadata;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;

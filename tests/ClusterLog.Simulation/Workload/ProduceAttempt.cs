@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Clients;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.MessageIds;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Native;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -85,7 +85,7 @@ internal sealed class ProduceAttempt(ProducerClient producer, ProducerBatch batc
         }
     }
 
-    private void Post(BrokerLife life, ClusterLog.Broker.Metadata.PartitionInfo partition)
+    private void Post(BrokerLife life, ClusterLog.Broker.State.Metadata.PartitionInfo partition)
     {
         var copy = life.Payloads.Rent(batch.Bytes.Length);
         batch.Bytes.CopyTo(copy);

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Metadata;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

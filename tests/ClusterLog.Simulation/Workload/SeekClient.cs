@@ -1,7 +1,6 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Partitions;
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
 

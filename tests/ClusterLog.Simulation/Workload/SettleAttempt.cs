@@ -1,5 +1,5 @@
-using ClusterLog.Broker;
-using ClusterLog.Broker.Partitions;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;

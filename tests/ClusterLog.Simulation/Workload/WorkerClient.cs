@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Queues;
+using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

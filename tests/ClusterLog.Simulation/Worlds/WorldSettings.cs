@@ -1,6 +1,5 @@
-using ClusterLog.Broker.Compaction;
-using ClusterLog.Broker.Queues.Sorting;
-using ClusterLog.Broker.Shards;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 

@@ -1,0 +1,183 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>
+/// Brings the dead letters of the partitions that this broker leads to their topics: of each queue one after the other, in the order of
+/// their numbers, each until it is known to be there. Safe to use from any thread.
+/// </summary>
+internal sealed class DeadLetterCourier : IAsyncDisposable
+{
+    /// <summary>The most letters under way at a time. The others wait in their partitions, as they do for the one before them.</summary>
+    private const int LettersMax = 32;
+
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly int _broker;
+    private readonly IShards _shards;
+    private readonly LeaseReader _reader;
+    private readonly LetterBox _box;
+    private readonly IPeerRequests _peers;
+    private readonly ILeaderLookup _leaders;
+    private readonly Func<MetadataSnapshot> _metadata;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly QueueLoops _loops;
+    private readonly SemaphoreSlim _places = new(LettersMax);
+
+    /// <param name="broker">This broker's id.</param>
+    /// <param name="reader">Reads the records that have died.</param>
+    /// <param name="box">Takes letters for partitions that this broker leads.</param>
+    /// <param name="peers">The way to the letter boxes of the others.</param>
+    /// <param name="metadata">Gives the newest metadata.</param>
+    public DeadLetterCourier(
+        int broker,
+        IShards shards,
+        LeaseReader reader,
+        LetterBox box,
+        IPeerRequests peers,
+        ILeaderLookup leaders,
+        Func<MetadataSnapshot> metadata,
+        TimeProvider time,
+        ILogger logger)
+    {
+        (_broker, _shards, _reader, _box, _peers) = (broker, shards, reader, box, peers);
+        (_leaders, _metadata, _time, _logger) = (leaders, metadata, time, logger);
+        _loops = new QueueLoops(DeliverNextAsync, time);
+    }
+
+    /// <summary>A queue of a partition that is led here has dead records. To say so again does no harm.</summary>
+    /// <param name="source">The partition's group.</param>
+    /// <param name="subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
+    public void OnDead(GroupId source, LogIndex subscription) => _loops.Call(source, subscription);
+
+    /// <summary>Ends what is under way: whoever leads the partitions next goes on with it.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _loops.DisposeAsync();
+        _places.Dispose();
+    }
+
+    private async Task<QueueStep> DeliverNextAsync(
+        GroupId source, LogIndex subscription, bool isRetry, CancellationToken cancellationToken)
+    {
+        var dead = await _shards.AskAsync(source, shard => Find(shard, source, subscription));
+        return dead is null ? QueueStep.None
+            : await TryDeliverAsync(dead, isRetry, cancellationToken) ? QueueStep.Done
+            : QueueStep.Failed;
+    }
+
+    /// <summary>The dead record with the lowest number; null where there is none, and where another broker leads.</summary>
+    private static DeadRecord? Find(Shard shard, GroupId source, LogIndex subscription) =>
+        shard.Find(source) is { IsReadyToServe: true, Machine: Partition partition }
+        && partition.Queues.Table.Find(subscription)?.Runs.FirstDead is { } run
+        && partition.Address.FindSubscription(subscription) is { } info
+            ? new DeadRecord(partition.Address, info, run)
+            : null;
+
+    private async Task<bool> TryDeliverAsync(DeadRecord dead, bool isRetry, CancellationToken cancellationToken)
+    {
+        await _places.WaitAsync(cancellationToken);
+        var (reason, cause) = (string.Empty, (Exception?)null);
+        try
+        {
+            (var error, reason) = await SendAsync(dead, cancellationToken);
+            if (error is ErrorCode.None or ErrorCode.ProducerFenced)
+            {
+                return await ConfirmAsync(dead).WaitAsync(cancellationToken);
+            }
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            // Whatever it was: no letter is given up.
+            (reason, cause) = (exception.Message, exception);
+        }
+        finally
+        {
+            _places.Release();
+        }
+
+        if (!isRetry)
+        {
+            _logger.LetterDelayed(
+                dead.Letter, dead.Subscription.Name, dead.Partition, dead.Subscription.Settings.DeadLetterTopic, reason, cause);
+        }
+
+        return false;
+    }
+
+    /// <summary>Sends the letter to who leads its topic. Fenced means that a later one is there, and so this one too.</summary>
+    private async Task<(ErrorCode Error, string Message)> SendAsync(
+        DeadRecord dead, CancellationToken cancellationToken)
+    {
+        if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
+        {
+            return (ErrorCode.UnknownTopic, "there is no such topic");
+        }
+
+        if (await BuildAsync(dead) is not { } letter)
+        {
+            return (ErrorCode.OffsetOutOfRange, "the record is deleted");
+        }
+
+        var leader = _leaders.LeaderOf(target.Group).Leader;
+        return leader.Value == _broker
+            ? await _box.AppendAsync(target.Group, letter).WaitAsync(cancellationToken)
+            : LetterQuestion.DecodeResponse(await _peers.RequestAsync(
+                leader, LetterQuestion.EncodeRequest(target.Group, letter), AnswerTimeout, cancellationToken));
+    }
+
+    private async Task<Memory<byte>?> BuildAsync(DeadRecord dead)
+    {
+        using var memory = _reader.NewBuffers();
+        var offset = dead.Run.First;
+        var read = await _reader.ReadAsync(dead.Partition, [new QueueLease(offset, 1, 0, 0, 0)], 1, memory);
+        if (read.Batches.Count == 0)
+        {
+            return null;
+        }
+
+        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        var (letter, content) = LetterForms.Of(read.Batches[0].First, offset)
+            .Select(form => (
+                Letter: DeadLetter.Build(form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now, form.Compression),
+                form.Record))
+            .First(built => built.Letter.Length <= _box.BytesMax);
+        if (content.Headers is [{ Key: DeadLetter.ContentHeader }])
+        {
+            _logger.LetterSubstituted(offset, dead.Partition, dead.Subscription.Name);
+        }
+
+        return letter;
+    }
+
+    private async Task<bool> ConfirmAsync(DeadRecord dead)
+    {
+        var offset = _metadata().FeatureLevel >= FeatureLevel.QueueControl ? dead.Run.First : -1;
+        var work = new CopiedWork(dead.Partition, dead.Subscription, dead.Letter, offset)
+        {
+            DeadlineMilliseconds = _time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+        };
+        if (!_shards.Post(dead.Partition.Group, work))
+        {
+            work.Abandon();
+        }
+
+        return await work.Answer;
+    }
+
+    /// <summary>The first of a run of dead records.</summary>
+    private sealed record DeadRecord(PartitionInfo Partition, SubscriptionInfo Subscription, QueueRun Run)
+    {
+        public long Letter => Run.At;
+    }
+}

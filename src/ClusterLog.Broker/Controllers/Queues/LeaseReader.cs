@@ -1,0 +1,95 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>Reads the records of leases, as a fetch does: from memory, or from segments off the shard. Safe to use from any thread.</summary>
+/// <param name="shards">The way to the partitions.</param>
+/// <param name="pool">What segments are read into.</param>
+/// <param name="readCold">Runs a read from disk.</param>
+internal sealed class LeaseReader(
+    IShards shards, ReadMemory pool, Func<PartitionInfo, Func<IReadOnlyList<LogEntry>>, Task<IReadOnlyList<LogEntry>>> readCold)
+{
+    /// <summary>
+    /// What is read at a time for each record that follows the one before. Where they are scattered, each read would else bring
+    /// as much as there is room for, and nearly all of it for nothing.
+    /// </summary>
+    private const int BytesPerRecord = 1 << 10;
+
+    /// <summary>To be given to reads, and disposed when what they have brought is not needed any more.</summary>
+    public ReadBuffers NewBuffers() => new(pool);
+
+    /// <summary>Reads as many of the leased records as have room, and at least the first.</summary>
+    /// <param name="partition">It must be led here.</param>
+    /// <param name="leases">By offset.</param>
+    /// <param name="bytesMax">Of batches, about.</param>
+    /// <param name="memory">Gets the memory that the batches lie in.</param>
+    /// <param name="ahead">What was read ahead for the queue, if anything.</param>
+    /// <exception cref="BrokerException">The records cannot be read here: NotLeader, StorageFailed and the like.</exception>
+    public async Task<LeaseRead> ReadAsync(
+        PartitionInfo partition, IReadOnlyList<QueueLease> leases, int bytesMax, ReadBuffers memory, BatchExcerpts? ahead = null)
+    {
+        var cursor = new LeaseCursor(leases, bytesMax);
+        while (cursor.Offset is { } offset)
+        {
+            if (ahead?.Find(offset) is { } excerpt && cursor.TryTake(excerpt))
+            {
+                continue;
+            }
+
+            var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
+            var part = NewBuffers();
+            memory.Keep(part);
+            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part);
+
+            // Retention goes before work.
+            cursor.PassTo(start);
+            if (!cursor.Take(entries))
+            {
+                // A small answer may be cut out of thousands of batches.
+                part.Dispose();
+            }
+        }
+
+        return cursor.ToRead();
+    }
+
+    /// <summary>
+    /// Reads committed entries from the one on that holds an offset; none where that is deleted: the records begin at the higher start
+    /// then.
+    /// </summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    /// <param name="offset">The offset, below the high watermark.</param>
+    public async Task<(long Start, IReadOnlyList<LogEntry> Entries)> ReadFromAsync(
+        PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory)
+    {
+        var work = new FetchWork(partition, offset, bytesMax, isForWork: true);
+        if (!shards.Post(partition.Group, work))
+        {
+            work.Abandon();
+        }
+
+        var read = await work.Read;
+        memory.Keep(read.Held);
+        if (read.Code == ErrorCode.OffsetOutOfRange && read.FirstOffset > offset)
+        {
+            return (read.FirstOffset, []);
+        }
+
+        if (read.Code != ErrorCode.None)
+        {
+            throw new BrokerException(read.Code, read.Message);
+        }
+
+        return (read.FirstOffset, read.Cold is { } cold
+            ? await readCold(partition, () => cold.ReadFromOffset(offset, read.UpTo, bytesMax, memory))
+            : read.Entries);
+    }
+}

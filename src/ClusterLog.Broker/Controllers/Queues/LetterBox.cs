@@ -1,0 +1,79 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>Appends dead letters to partitions that this broker leads, its own and those of its peers. Safe to use from any thread.</summary>
+/// <param name="shards">The way to the partitions.</param>
+/// <param name="metadata">Gives the newest metadata.</param>
+/// <param name="refuse">Why the log of a group takes nothing more; null where it does.</param>
+/// <param name="frameBytesMax">The maximum size of a client's frame.</param>
+/// <param name="time">The broker's clock.</param>
+internal sealed class LetterBox(
+    IShards shards, Func<MetadataSnapshot> metadata, Func<GroupId, BrokerException?> refuse, int frameBytesMax, TimeProvider time)
+{
+    /// <summary>The maximum size of a letter's batch. Record size limits do not apply: the record has already been accepted.</summary>
+    public int BytesMax => frameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+
+    /// <summary>Appends a letter, and waits for its commit.</summary>
+    /// <param name="group">The partition's.</param>
+    /// <param name="letter">One batch, which is the partition's from now on.</param>
+    /// <returns>None and <see cref="ErrorCode.ProducerFenced"/> where the letter is there, else why that is not known.</returns>
+    public async Task<(ErrorCode Error, string Message)> AppendAsync(GroupId group, Memory<byte> letter)
+    {
+        if (!metadata().ByGroup.TryGetValue(group, out var partition))
+        {
+            return (ErrorCode.UnknownPartition, $"There is no partition of group {group}.");
+        }
+
+        if (refuse(group) is { } refusal)
+        {
+            return (refusal.Code, refusal.Message);
+        }
+
+        var validation = RecordBatchValidator.Validate(letter.Span, recordBytesMax: int.MaxValue);
+        if (!validation.IsValid || !RecordBatchHeader.TryRead(letter.Span, out var header))
+        {
+            return (validation.Error, $"{partition}: {validation.Message}");
+        }
+
+        var reply = new LetterReply();
+        var work = new ProduceWork(partition, letter, header, Acks.All, reply)
+        {
+            DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+        };
+        if (!shards.Post(group, work))
+        {
+            work.Abandon();
+        }
+
+        return await reply.Answer;
+    }
+
+    /// <summary>Does so for a peer.</summary>
+    /// <exception cref="InvalidDataException">The question cannot be read.</exception>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    {
+        var (group, letter) = LetterQuestion.DecodeRequest(request)
+            ?? throw new InvalidDataException($"A dead letter of {request.Length} bytes from a peer cannot be read.");
+        var (error, message) = await AppendAsync(group, letter);
+        return LetterQuestion.EncodeResponse(error, message);
+    }
+
+    private sealed class LetterReply : IProduceReply
+    {
+        private readonly TaskCompletionSource<(ErrorCode, string)> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<(ErrorCode Error, string Message)> Answer => _answer.Task;
+
+        public void Succeed(long baseOffset, bool isDuplicate) => _answer.TrySetResult((ErrorCode.None, string.Empty));
+
+        public void Fail(ErrorCode code, string message) => _answer.TrySetResult((code, message));
+    }
+}

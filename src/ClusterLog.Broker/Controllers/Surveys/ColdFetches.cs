@@ -1,0 +1,54 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>Reads of segments for clients, on pool threads, a few at a time; the others wait in line.</summary>
+internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposable
+{
+    /// <summary>Most reads under way at a time: enough to keep a disk busy, too few to occupy the pool.</summary>
+    public const int ReadsMax = 8;
+
+    /// <summary>While answers hold more than this of what was read, further ones are shorter.</summary>
+    public const long CrowdedBytes = 16 << 20;
+
+    private readonly SemaphoreSlim _places = new(ReadsMax);
+
+    /// <summary>Whether answers that are being made or sent hold much of what was read.</summary>
+    public bool IsCrowded => pool.UsedBytes > CrowdedBytes;
+
+    /// <summary>Reads for work queues.</summary>
+    public LeaseReader Leases => field ??= new(shards, pool, ReadAsync);
+
+    /// <inheritdoc cref="LeaseReader.NewBuffers"/>
+    public ReadBuffers NewBuffers() => new(pool);
+
+    /// <summary>Reads, and stops the partition's replica here if what it reads is damaged.</summary>
+    /// <exception cref="BrokerException">StorageFailed: the log here is damaged; another replica will lead.</exception>
+    public async Task<T> ReadAsync<T>(PartitionInfo partition, Func<T> read)
+    {
+        await _places.WaitAsync();
+        try
+        {
+            return await Task.Run(read);
+        }
+        catch (CorruptLogException damage)
+        {
+            shards.Post(partition.Group, new DamageWork(partition.Group, damage));
+            throw new BrokerException(
+                ErrorCode.StorageFailed,
+                $"The log of {partition} is damaged on this broker: {damage.Message}");
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+
+    public void Dispose() => _places.Dispose();
+}

@@ -1,0 +1,111 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>
+/// Finds out how much work subscriptions have left in the partitions that this broker leads. Safe to use from any thread.
+/// </summary>
+internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<MetadataSnapshot> metadata, TimeProvider time)
+{
+    /// <summary>The most queues that are looked at on one shard.</summary>
+    private const int CountMax = 10_000;
+
+    /// <summary>All subscriptions, the one with the oldest record first, and how many queues were left out.</summary>
+    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
+    public async Task<(IReadOnlyList<QueueDepth> Depths, int Hidden)> LookAsync()
+    {
+        var found = await shards.AskAllAsync(Look);
+        Position[] positions = [.. found.SelectMany(static shard => shard.Positions)];
+        var lags = await reader.ReadAsync(Array.ConvertAll(positions, static position => position.Oldest));
+        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var depths = positions
+            .Zip(lags, (position, lag) => position.Depth with { Oldest = AgeOf(lag, now) })
+            .GroupBy(static depth => (depth.Subscription, depth.Topic))
+            .Select(static partitions => partitions.Aggregate(static (one, other) => one + other))
+            .OrderByDescending(static depth => depth.Oldest);
+        return ([.. depths], found.Sum(static shard => shard.Hidden));
+    }
+
+    /// <summary>The subscriptions whose letters go to a partition that is led here, the one with the most first.</summary>
+    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
+    public async Task<IReadOnlyList<LetterDepth>> CountLettersAsync()
+    {
+        var snapshot = metadata();
+        var found = await shards.AskAllAsync(shard => CountLetters(shard, snapshot));
+        return [.. found.SelectMany(static shard => shard).OrderByDescending(static depth => depth.Letters)];
+    }
+
+    private static List<LetterDepth> CountLetters(Shard shard, MetadataSnapshot snapshot)
+    {
+        List<LetterDepth> depths = [];
+        foreach (var subscription in snapshot.Subscriptions.Values)
+        {
+            if (snapshot.FindPartition(subscription.Settings.DeadLetterTopic, 0) is { } target
+                && shard.Find(target.Group) is { IsReadyToServe: true, Machine: Partition letters })
+            {
+                var left = letters.Address.FindServed(RedriveSubscription.NameOf(subscription.Name)) is { } redrive
+                    && Look(letters, redrive).Depth is var depth
+                        ? depth.Ready + depth.Leased + depth.Waiting
+                        : letters.HighWatermark - letters.FirstOffset;
+                depths.Add(new LetterDepth(subscription.Name, subscription.Topic, left));
+            }
+        }
+
+        return depths;
+    }
+
+    // A producer's clock may be ahead of ours: then the record is new.
+    private static TimeSpan AgeOf(OffsetLag lag, long now) =>
+        lag.OldestAt == OffsetLag.Unknown ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(0, now - lag.OldestAt));
+
+    private static (List<Position> Positions, int Hidden) Look(Shard shard)
+    {
+        var (positions, hidden) = (new List<Position>(), 0);
+        foreach (var replica in shard.Replicas)
+        {
+            if (replica is not { IsReadyToServe: true, Machine: Partition partition })
+            {
+                continue;
+            }
+
+            foreach (var subscription in partition.Address.ServedSubscriptions)
+            {
+                if (positions.Count < CountMax)
+                {
+                    positions.Add(Look(partition, subscription));
+                }
+                else
+                {
+                    hidden++;
+                }
+            }
+        }
+
+        return (positions, hidden);
+    }
+
+    private static Position Look(Partition partition, SubscriptionInfo subscription)
+    {
+        var queue = partition.Queues.QueueOf(subscription);
+        var delayed = partition.Queues.DelayedOf(subscription.Id);
+        var depth = new QueueDepth(
+            subscription.Name,
+            subscription.Topic,
+            Math.Max(0, queue.Freed.CountKept(queue.Next, partition.HighWatermark) + queue.Aside.Count - delayed),
+            delayed,
+            queue.Runs.Leased,
+            queue.Runs.Waiting,
+            queue.Runs.Dead,
+            queue.Runs.Parked,
+            TimeSpan.Zero,
+            partition.Queues.LastMinuteOf(queue),
+            partition.ProducedLastMinute);
+        return new Position(new AskedOffset(partition.Address.Group, queue.LowWatermark), depth);
+    }
+
+    private readonly record struct Position(AskedOffset Oldest, QueueDepth Depth);
+}

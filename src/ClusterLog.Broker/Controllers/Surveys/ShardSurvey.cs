@@ -1,0 +1,50 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Partitions;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>What one look at the replicas of a shard finds.</summary>
+/// <param name="TopicBytes">Bytes of segments by topic.</param>
+/// <param name="WithoutLeader">Partitions without a leader, as many as are shown.</param>
+internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<PartitionTrouble> WithoutLeader)
+{
+    /// <summary>Looks at every replica. On the shard's thread; does no I/O.</summary>
+    public static ShardSurvey Of(Shard shard)
+    {
+        var survey = new ShardSurvey(new Dictionary<string, long>(StringComparer.Ordinal), []);
+        foreach (var replica in shard.Replicas)
+        {
+            // The metadata's group is none of a topic; metrics of its own tell whether it has a leader.
+            if (replica is not { HasLeft: false, Machine: IPartitionMachine { Address: { } partition } })
+            {
+                continue;
+            }
+
+            survey.TopicBytes[partition.Topic] =
+                survey.TopicBytes.GetValueOrDefault(partition.Topic) + replica.Log.StoredBytes;
+            if (!replica.IsStopped && replica.Leader.IsNone && survey.WithoutLeader.Count < BrokerMetrics.ShownMax)
+            {
+                survey.WithoutLeader.Add(
+                    new(partition.Topic, partition.Partition, replica.LeaderKnownForMilliseconds / 1000.0));
+            }
+        }
+
+        return survey;
+    }
+
+    /// <summary>What all shards have found, and no more of it than is shown.</summary>
+    public static SurveyFigures Sum(IReadOnlyList<ShardSurvey> shards) => new()
+    {
+        TopicSizes =
+        [
+            .. shards.SelectMany(static shard => shard.TopicBytes)
+                .GroupBy(static topic => topic.Key, static topic => topic.Value, StringComparer.Ordinal)
+                .Select(static topic => new TopicSize(topic.Key, topic.Sum()))
+                .OrderByDescending(static topic => topic.Bytes)
+                .ThenBy(static topic => topic.Topic, StringComparer.Ordinal)
+                .Take(BrokerMetrics.ShownMax),
+        ],
+        WithoutLeader = [.. shards.SelectMany(static shard => shard.WithoutLeader).Take(BrokerMetrics.ShownMax)],
+    };
+}

@@ -1,0 +1,81 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>Tells how far subscriptions are in the partitions that this broker leads. Safe to use from any thread.</summary>
+internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<MetadataSnapshot> metadata)
+{
+    // A producer can send any timestamp, but clients fail on one that is no date.
+    private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>Answers in the order of the subscriptions, with all topics of each by name, and their partitions that are led here by number.</summary>
+    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
+    public async Task<IReadOnlyList<SubscribedTopic>[]> ReadAsync(IReadOnlyList<SubscriptionInfo> subscriptions)
+    {
+        var snapshot = metadata();
+        var topics = subscriptions.Select(subscription => snapshot.TopicsOf(subscription).ToArray()).ToArray();
+        var asked = subscriptions.SelectMany((subscription, position) => topics[position]
+            .SelectMany(static topic => topic.Partitions)
+            .Select(partition => new Asked(position, subscription, partition))).ToArray();
+        var found = (await shards.AskAllAsync(shard => Look(shard, asked))).SelectMany(static shard => shard).ToArray();
+        var oldest = await lags.ReadAsync(
+            [.. found.Select(static one => new AskedOffset(one.Asked.Partition.Group, one.Queue.LowWatermark))]);
+        var byTopic = found
+            .Zip(oldest, static (one, lag) => (one.Asked, Queue: one.Queue with { OldestMs = Math.Clamp(lag.OldestAt, -1, TimestampMax) }))
+            .ToLookup(static one => (one.Asked.Position, one.Asked.Partition.Topic), static one => one.Queue);
+        return
+        [
+            .. topics.Select((ofOne, position) => Array.ConvertAll(ofOne, topic => new SubscribedTopic(
+                topic.Name,
+                topic.Partitions.Length,
+                [.. byTopic[(position, topic.Name)].OrderBy(static partition => partition.Partition)]))),
+        ];
+    }
+
+    private static List<(Asked Asked, SubscriptionPartition Queue)> Look(Shard shard, Asked[] asked)
+    {
+        var found = new List<(Asked, SubscriptionPartition)>();
+        foreach (var one in asked)
+        {
+            if (shard.Find(one.Partition.Group) is { IsReadyToServe: true, Machine: Partition partition })
+            {
+                found.Add((one, Describe(partition, one.Subscription)));
+            }
+        }
+
+        return found;
+    }
+
+    private static SubscriptionPartition Describe(Partition partition, SubscriptionInfo subscription)
+    {
+        var queue = partition.Queues.QueueOf(subscription);
+        var lately = partition.Queues.LastMinuteOf(queue);
+
+        // Clients count every offset from the next one on as a record. So those between freed ones are told as aside.
+        var next = Math.Max(queue.Next, queue.Freed.End);
+        return new SubscriptionPartition(
+            partition.Address.Partition,
+            queue.LowWatermark,
+            next,
+            partition.HighWatermark,
+            queue.Runs.Leased,
+            queue.Runs.Waiting,
+            queue.Runs.Dead,
+            OffsetLag.Unknown)
+        {
+            Aside = queue.Aside.Count + queue.Freed.CountKept(queue.Next, next),
+            Delayed = partition.Queues.DelayedOf(subscription.Id),
+            Parked = queue.Runs.Parked,
+            Delivered = lately.Delivered,
+            Redelivered = lately.Redelivered,
+            Acked = lately.Acked,
+            Failed = lately.Failed + lately.Expired,
+            WorkedMs = lately.WorkedMs,
+        };
+    }
+
+    private sealed record Asked(int Position, SubscriptionInfo Subscription, PartitionInfo Partition);
+}

@@ -1,0 +1,79 @@
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Tracing;
+
+/// <summary>
+/// Finds what a partition's log says of one record as work. It tells what was to become of it: whether a lease was over by then is for
+/// whoever has the whole story to see. One thread at a time.
+/// </summary>
+/// <param name="subscription">Whose work it is.</param>
+/// <param name="offset">The record.</param>
+internal sealed class RecordTrace(LogIndex subscription, long offset)
+{
+    private readonly List<TracedEvent> _events = [];
+
+    /// <summary>What was found, as the log has it.</summary>
+    public IReadOnlyList<TracedEvent> Events => _events;
+
+    /// <summary>Takes the next committed entry.</summary>
+    public void Take(LogEntry entry)
+    {
+        if (entry.Kind == EntryKind.Data && entry.BaseOffset <= offset && offset < entry.NextOffset)
+        {
+            Add(entry.Index, WorkEventKind.Appended, entry.MaxTimestamp);
+        }
+        else if (entry.Kind == EntryKind.Command && PartitionCommandCodec.Decode(entry.Payload, out _) is QueueCommand command)
+        {
+            foreach (var note in command.Notes.Where(note => note.Subscription == subscription))
+            {
+                Take(note);
+            }
+
+            foreach (var change in command.Changes.Where(change => change.Subscription == subscription))
+            {
+                Take(entry.Index, command.Now, change);
+            }
+        }
+    }
+
+    private void Take(LeaseNote note)
+    {
+        foreach (var lease in note.Leases.Where(lease => IsIn(lease.First, lease.First + lease.Count)))
+        {
+            _events.Add(new TracedEvent(
+                lease.Token, WorkEventKind.Leased, note.At, lease.Token, note.At + note.LeaseMs, lease.Deliveries, note.Holder));
+        }
+    }
+
+    private void Take(LogIndex entry, long now, QueueChange change)
+    {
+        switch (change)
+        {
+            case SettleChange { Verb: not SettleVerb.Isolate } settle when IsIn(settle.First, settle.First + settle.Count):
+                _events.Add(new TracedEvent(
+                    entry.Value, (WorkEventKind)settle.Verb, now, settle.Token, settle.At, Deliveries: 0, settle.Reason));
+                break;
+            case CopiedChange copied when copied.Offset == offset:
+                Add(entry, WorkEventKind.DeadLettered, now);
+                break;
+            case SortChange sort when IsIn(sort.First, sort.End) && !sort.Kept.Any(kept => IsIn(kept.First, kept.End)):
+                Add(entry, WorkEventKind.Filtered, now);
+                break;
+            case SeekChange seek when offset >= seek.Offset:
+                Add(entry, WorkEventKind.Sought, now);
+                break;
+            case SeekChange { SkipsEarlier: true }:
+                Add(entry, WorkEventKind.Skipped, now);
+                break;
+        }
+    }
+
+    private bool IsIn(long first, long end) => first <= offset && offset < end;
+
+    private void Add(LogIndex entry, WorkEventKind kind, long at) =>
+        _events.Add(new TracedEvent(entry.Value, kind, at, Token: 0, UntilMs: 0, Deliveries: 0, string.Empty));
+}

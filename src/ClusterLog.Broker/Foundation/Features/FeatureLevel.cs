@@ -1,0 +1,109 @@
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.Foundation.Features;
+
+/// <summary>
+/// What all brokers of a cluster can do together, as a number that only rises: the metadata's leader raises it when every
+/// broker speaks the next one. What a level brings is written, to the metadata's log, to states and to peers, only from that
+/// level on, so that a broker of an earlier version never meets what it cannot read. How versions are compatible beyond that
+/// is in docs/operations.md, under Upgrading.
+/// <code>
+/// level  brings
+/// 1      what brokers can that know no levels: no more than what was there before
+/// 2      brokers join and leave: the cluster has an id (metadata commands 21 to 24, and the cluster in the metadata's state);
+///        the level itself (command 45, and the level in states)
+/// 3      max.record.bytes, and a durability that changes (commands 40 and 41; partition command 4; what they leave in states)
+/// 4      consumer groups: topics of the brokers' own, whose partitions hold commands that only such brokers read
+/// 5      compressed record batches
+/// 6      data directories whose segments name records that stay in files of the write-ahead log
+/// 7      subscriptions (metadata commands 50 to 52; partition command 5; what they leave in states)
+/// 8      record batches with a delivery block, and subscriptions that sort and filter records
+/// 9      message ids; limits of depth; subscriptions on patterns of topics, and ones that are sought
+/// 10     queues remember why records have failed before, for their dead letters
+/// 11     more than 32 subscriptions to a topic; topics with overflow=drop-oldest; tokens by group for all new subscriptions;
+///        cleanup=acked frees records behind those that are not done
+/// 12     records that come again keep their priority (in leases, and in the runs of states)
+/// 13     in.flight.max counts leased records alone (in leases)
+/// 14     topic id checks and resize flags (metadata commands 60 and 66); the file CLUSTER; append times and expiry (partition
+///        commands 11 and 12); isolated leases; added partitions in group plans; partition probes between peers
+/// </code>
+/// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
+/// command that it brings.
+/// </summary>
+internal static class FeatureLevel
+{
+    /// <summary>Where every cluster begins, and what a broker speaks that announces nothing.</summary>
+    public const int First = 1;
+
+    /// <summary>From here on brokers join and leave.</summary>
+    public const int Joining = 2;
+
+    /// <summary>From here on topics have max.record.bytes, and their durability changes.</summary>
+    public const int Settings = 3;
+
+    /// <summary>From here on there are consumer groups.</summary>
+    public const int Groups = 4;
+
+    /// <summary>
+    /// From here on batches may be compressed: an earlier version stores and serves them, but could not compact them, nor find
+    /// their keys.
+    /// </summary>
+    public const int Compression = 5;
+
+    /// <summary>
+    /// From here on records may stay where the write-ahead log put them: a broker that went back to an earlier version could not
+    /// read its own disk.
+    /// </summary>
+    public const int RecordsInWal = 6;
+
+    /// <summary>From here on topics have subscriptions, whose queues are part of the partitions.</summary>
+    public const int Queues = 7;
+
+    /// <summary>From here on records may say when, how urgently and to whom they are to be delivered as work.</summary>
+    public const int Deliveries = 8;
+
+    /// <summary>From here on records have message ids, queues have limits, and a subscription seeks, and takes patterns of topics.</summary>
+    public const int QueueControl = 9;
+
+    /// <summary>From here on queues keep the reasons of earlier failures: a replica that did not would have another state.</summary>
+    public const int Reasons = 10;
+
+    /// <summary>From here on the metadata takes what it has refused before, such as a topic's 33rd subscription.</summary>
+    public const int WideQueues = 11;
+
+    /// <summary>From here on outstanding records have a priority: a replica that forgot it would lease other ones.</summary>
+    public const int KeptPriorities = 12;
+
+    /// <summary>From here on a lease says how many records may be with workers: a replica that skipped that would lease more.</summary>
+    public const int LeasedLimit = 13;
+
+    /// <summary>Enables the replicated state that guards against silent loss: see level 14 in the table above.</summary>
+    public const int Safeguards = 14;
+
+    /// <summary>What this program speaks.</summary>
+    public static FeatureLevels Spoken { get; } = new(First, Safeguards);
+
+    /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
+    public static (int Level, string What) Needed(MetadataCommand command) => command switch
+    {
+        NameClusterCommand => (Joining, "giving the cluster an id"),
+        JoinBrokerCommand => (Joining, "taking a broker in"),
+        RemoveBrokerCommand => (Joining, "removing a broker"),
+        SetMetadataVotersCommand => (Joining, "choosing who votes on the metadata"),
+        CreateTopicCommand { CreationId: InternalTopics.CreationId } => (Groups, "having consumer groups"),
+        CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
+            (WideQueues, "overflow=drop-oldest of a topic"),
+        CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
+            (QueueControl, "limits of depth, cleanup=acked, and deduplication.window"),
+        CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (Settings, "max.record.bytes"),
+        AlterTopicCommand { IsWide: true } => (Settings, "changing durability or max.record.bytes"),
+        ReachDurabilityCommand => (Settings, "changing durability"),
+        CreatePatternSubscriptionCommand => (QueueControl, "a subscription to a pattern of topics"),
+        CreateSubscriptionCommand { Settings.Depth.IsSet: true } or AlterSubscriptionCommand { Change.Depth: not null } =>
+            (QueueControl, "limits of depth"),
+        CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
+            (Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
+        CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (Queues, "having subscriptions"),
+        _ => (First, string.Empty),
+    };
+}

@@ -1,0 +1,165 @@
+using System.Diagnostics.Metrics;
+
+namespace ClusterLog.Broker.Foundation.Telemetry;
+
+/// <summary>
+/// What a broker measures, in seconds and bytes. Thread-safe; no call here throws, blocks or allocates. Tags are bounded: an API,
+/// an error code, a reason, a listener or a peer. What is told by topic, partition or group is read at a scrape, and only the
+/// first of it (BrokerMetrics.Survey.cs).
+/// </summary>
+internal sealed partial class BrokerMetrics : IDisposable
+{
+    /// <summary>The meter's name; every instrument's begins with <see cref="Prefix"/>.</summary>
+    public const string MeterName = "ClusterLog.Broker";
+
+    private const string Prefix = "clusterlog.broker.";
+
+    private readonly Meter _meter;
+    private readonly Counter<long> _produceBatches;
+    private readonly Counter<long> _produceRecords;
+    private readonly Counter<long> _produceBytes;
+    private readonly Counter<long> _produceDuplicates;
+    private readonly Counter<long> _duplicateRecords;
+    private readonly Counter<long> _fetchBatches;
+    private readonly Counter<long> _fetchRecords;
+    private readonly Counter<long> _fetchBytes;
+    private readonly Histogram<double> _requestDuration;
+    private readonly Counter<long> _requestErrors;
+    private readonly Histogram<double> _walSync;
+    private readonly UpDownCounter<long> _connections;
+    private readonly Counter<long> _connectionsAccepted;
+    private readonly Counter<long> _connectionsClosed;
+    private readonly Counter<long> _readsPaused;
+    private readonly Counter<long> _produceWaits;
+    private readonly Counter<long> _elections;
+    private readonly Counter<long> _leaderChanges;
+    private readonly Counter<long> _rebalances;
+    private readonly Counter<long> _offsetsCommitted;
+    private readonly Counter<long> _sessionsExpired;
+
+    /// <param name="meters">Owns the meter: a broker's exporter shows only what came from the same factory.</param>
+    /// <param name="brokerId">Distinguishes the meters of several brokers in one process.</param>
+    public BrokerMetrics(IMeterFactory meters, int brokerId = 0)
+    {
+        _meter = meters.Create(new MeterOptions(MeterName) { Tags = [MeterTag(brokerId)] });
+        _produceBatches = Counter("produce.batches", "{batch}", "Record batches acknowledged.");
+        _produceRecords = Counter("produce.records", "{record}", "Records acknowledged.");
+        _produceBytes = Counter("produce.bytes", "By", "Bytes of record batches acknowledged.");
+        _produceDuplicates = Counter("produce.duplicates", "{batch}", "Batches that were a retry of one already kept.");
+        _duplicateRecords = Counter(
+            "produce.duplicate.records", "{record}", "Records that were not stored, since their message ids were there.");
+        _fetchBatches = Counter("fetch.batches", "{batch}", "Record batches sent to consumers.");
+        _fetchRecords = Counter("fetch.records", "{record}", "Records sent to consumers, those in whole batches before their offsets too.");
+        _fetchBytes = Counter("fetch.bytes", "By", "Bytes of record batches sent to consumers.");
+        _requestDuration = Seconds(
+            "request.duration", "From a request's last byte to its answer, without the time that it waited for news, by API.");
+        _requestErrors = Counter(
+            "request.errors", "{request}", "Requests, and partitions of fetches, answered with an error, by API and error.");
+        _walSync = Seconds("wal.sync.duration", "Time that a sync of the write-ahead log took, with the write before it.");
+        _connections = UpDown("connections", "{connection}", "Open connections, by listener.");
+        _connectionsAccepted = Counter("connections.accepted", "{connection}", "Connections accepted, by listener.");
+        _connectionsClosed = Counter(
+            "connections.closed_by_broker",
+            "{connection}",
+            "Connections that the broker closed for a reason, by reason.");
+        _readsPaused = Counter(
+            "reads.paused", "{read}", "Times that a connection waited before it was read on, since the disks were behind, by listener.");
+        _produceWaits = Counter("produce.waits", "{wait}", "Times that a connection waited for its turn, since the produce window was full.");
+        _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
+        _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
+        _rebalances = Counter(
+            "consumer_groups.rebalances", "{rebalance}", "Plans by which members of consumer groups get or lose partitions.");
+        _offsetsCommitted = Counter("consumer_groups.commits", "{offset}", "Offsets committed by consumer groups.");
+        _sessionsExpired = Counter(
+            "consumer_groups.expired", "{member}", "Members taken for gone, since their sessions had ended.");
+        CreateQueueCounters();
+    }
+
+    /// <summary>The tag that a broker's meter carries.</summary>
+    public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);
+
+    /// <summary>A batch was acknowledged.</summary>
+    public void Produced(int records, int bytes)
+    {
+        _produceBatches.Add(1);
+        _produceRecords.Add(records);
+        _produceBytes.Add(bytes);
+    }
+
+    /// <summary>It was recognised as already kept.</summary>
+    public void ProduceDuplicate() => _produceDuplicates.Add(1);
+
+    public void DuplicateRecords(int count) => _duplicateRecords.Add(count);
+
+    /// <summary>Batches of one partition go to a consumer.</summary>
+    public void Fetched(int batches, long records, long bytes)
+    {
+        _fetchBatches.Add(batches);
+        _fetchRecords.Add(records);
+        _fetchBytes.Add(bytes);
+    }
+
+    /// <summary>A request, or one partition of it, was answered with an error.</summary>
+    /// <param name="api">The API's name, of the fixed list of APIs; "unknown" for a number that is none.</param>
+    /// <param name="error">The error code's name.</param>
+    public void RequestFailed(string api, string error) =>
+        _requestErrors.Add(
+            1, new KeyValuePair<string, object?>("api", api), new KeyValuePair<string, object?>("error", error));
+
+    /// <summary>A request was answered, with an error or without.</summary>
+    /// <param name="api">As for <see cref="RequestFailed"/>.</param>
+    public void RequestEnded(string api, TimeSpan elapsed) =>
+        _requestDuration.Record(elapsed.TotalSeconds, new KeyValuePair<string, object?>("api", api));
+
+    public void WalSynced(TimeSpan elapsed) => _walSync.Record(elapsed.TotalSeconds);
+
+    /// <param name="listener">"client" or "peer".</param>
+    public void ConnectionOpened(string listener)
+    {
+        var tag = new KeyValuePair<string, object?>("listener", listener);
+        _connectionsAccepted.Add(1, tag);
+        _connections.Add(1, tag);
+    }
+
+    /// <param name="listener">"client" or "peer".</param>
+    public void ConnectionClosed(string listener) =>
+        _connections.Add(-1, new KeyValuePair<string, object?>("listener", listener));
+
+    /// <summary>The broker closed or refused a connection.</summary>
+    /// <param name="reason">One of a fixed list, such as "too_many", "idle", "frame_timeout", "malformed".</param>
+    public void ConnectionClosedByBroker(string reason) =>
+        _connectionsClosed.Add(1, new KeyValuePair<string, object?>("reason", reason));
+
+    /// <param name="listener">"client" or "peer".</param>
+    public void ReadPaused(string listener) => _readsPaused.Add(1, new KeyValuePair<string, object?>("listener", listener));
+
+    /// <summary>A connection has more than its share of a full produce window.</summary>
+    public void ProducerWaits() => _produceWaits.Add(1);
+
+    /// <summary>A replica asks for votes, in one term after another.</summary>
+    public void Campaigned() => _elections.Add(1);
+
+    public void BecameLeader() => _leaderChanges.Add(1);
+
+    /// <summary>A consumer group's partitions are shared out otherwise.</summary>
+    public void GroupRebalanced() => _rebalances.Add(1);
+
+    public void OffsetsCommitted(int offsets) => _offsetsCommitted.Add(offsets);
+
+    public void SessionsExpired(int members) => _sessionsExpired.Add(members);
+
+    public void Dispose() => _meter.Dispose();
+
+    private Counter<long> Counter(string name, string unit, string description) =>
+        _meter.CreateCounter<long>(Prefix + name, unit, description);
+
+    private UpDownCounter<long> UpDown(string name, string unit, string description) =>
+        _meter.CreateUpDownCounter<long>(Prefix + name, unit, description);
+
+    private Histogram<double> Seconds(string name, string description) => _meter.CreateHistogram(
+        Prefix + name,
+        "s",
+        description,
+        tags: null,
+        new InstrumentAdvice<double> { HistogramBucketBoundaries = ExportedInstrument.SecondsBounds });
+}

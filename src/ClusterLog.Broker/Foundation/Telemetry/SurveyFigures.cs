@@ -1,0 +1,87 @@
+using ClusterLog.Broker.Controllers.Surveys;
+
+namespace ClusterLog.Broker.Foundation.Telemetry;
+
+/// <summary>What a scrape shows and nobody counts all the time; see <see cref="MetricsSurvey"/>.</summary>
+internal sealed record SurveyFigures
+{
+    public static SurveyFigures None { get; } = new();
+
+    /// <summary>The topics that take the most room here, the largest first.</summary>
+    public IReadOnlyList<TopicSize> TopicSizes { get; init; } = [];
+
+    /// <summary>Partitions here that have no leader that is known; how long for, in seconds.</summary>
+    public IReadOnlyList<PartitionTrouble> WithoutLeader { get; init; } = [];
+
+    /// <summary>How far the groups are behind that this broker coordinates, those first whose oldest record is the oldest.</summary>
+    public IReadOnlyList<GroupLag> GroupLags { get; init; } = [];
+
+    /// <summary>Pairs of group and topic that are left out of these.</summary>
+    public int GroupLagsHidden { get; init; }
+
+    /// <summary>What subscriptions have left to do in the partitions led here, those first whose oldest record is the oldest.</summary>
+    public IReadOnlyList<QueueDepth> QueueDepths { get; init; } = [];
+
+    /// <summary>Subscriptions, or queues where there are too many, that are left out of these.</summary>
+    public int QueueDepthsHidden { get; init; }
+
+    /// <summary>The dead letters that wait in topics led here, the subscriptions with the most first.</summary>
+    public IReadOnlyList<LetterDepth> LetterDepths { get; init; } = [];
+}
+
+/// <summary>How many dead letters of a subscription to a topic were neither redriven nor purged.</summary>
+internal readonly record struct LetterDepth(string Subscription, string Topic, long Letters);
+
+/// <summary>Bytes of a topic's segments on this broker.</summary>
+internal readonly record struct TopicSize(string Topic, long Bytes);
+
+/// <summary>A partition that something is wrong with, and how much.</summary>
+internal readonly record struct PartitionTrouble(string Topic, int Partition, double Value);
+
+/// <summary>How far a consumer group is behind in a topic.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Records">Offsets behind those that were committed.</param>
+/// <param name="Age">How old the first of them is.</param>
+/// <param name="NotBegun">Partitions with records in which it has committed nothing: these are in neither of the two.</param>
+internal readonly record struct GroupLag(string Group, string Topic, long Records, TimeSpan Age, int NotBegun);
+
+/// <summary>What a subscription has left to do.</summary>
+/// <param name="Subscription">The subscription's name.</param>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Ready">Records that were never delivered, and may be.</param>
+/// <param name="Delayed">About how many records are not due yet.</param>
+/// <param name="Leased">Records that workers have.</param>
+/// <param name="Waiting">Records that come again.</param>
+/// <param name="Dead">Records on their way to the dead letters.</param>
+/// <param name="Parked">Dead letters that hold back the later records of their keys.</param>
+/// <param name="Oldest">How old the first record is that is not done.</param>
+/// <param name="LastMinute">What has become of its records in the last minute.</param>
+/// <param name="Produced">How many records have come in that time, also those that a filter leaves out.</param>
+internal readonly record struct QueueDepth(
+    string Subscription,
+    string Topic,
+    long Ready,
+    long Delayed,
+    long Leased,
+    long Waiting,
+    long Dead,
+    long Parked,
+    TimeSpan Oldest,
+    QueueCounts LastMinute,
+    long Produced)
+{
+    /// <summary>The same of more partitions.</summary>
+    public static QueueDepth operator +(QueueDepth one, QueueDepth other) => one with
+    {
+        Ready = one.Ready + other.Ready,
+        Delayed = one.Delayed + other.Delayed,
+        Leased = one.Leased + other.Leased,
+        Waiting = one.Waiting + other.Waiting,
+        Dead = one.Dead + other.Dead,
+        Parked = one.Parked + other.Parked,
+        Oldest = one.Oldest > other.Oldest ? one.Oldest : other.Oldest,
+        LastMinute = one.LastMinute + other.LastMinute,
+        Produced = one.Produced + other.Produced,
+    };
+}

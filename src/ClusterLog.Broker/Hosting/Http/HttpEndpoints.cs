@@ -1,0 +1,82 @@
+using System.Text.Json;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Telemetry;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterLog.Broker.Hosting.Http;
+
+/// <summary>What a broker serves over HTTP: its health and its metrics.</summary>
+internal static class HttpEndpoints
+{
+    private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
+
+    public static void Map(IEndpointRouteBuilder routes, IBrokerHealth health, PrometheusExporter metrics)
+    {
+        routes.MapMethods("/health/live", ReadMethods, context => WriteHealthAsync(
+            context, health, health.IsLive, health.IsLive ? "live" : "failed"));
+        routes.MapMethods("/health/ready", ReadMethods, context => WriteHealthAsync(
+            context, health, health.IsReady, health.IsReady ? "ready" : "not ready"));
+        routes.MapMethods("/metrics", ReadMethods, async context => await WriteTextAsync(
+            context, await metrics.ScrapeAsync(context.RequestAborted), PrometheusText.ContentType));
+        routes.MapMethods("/", ReadMethods, context => WriteTextAsync(
+            context, "ClusterLog broker: /health/live /health/ready /metrics\n", "text/plain; charset=utf-8"));
+    }
+
+    private static async Task WriteHealthAsync(HttpContext context, IBrokerHealth health, bool isGood, string status)
+    {
+        var reasons = isGood ? health.Warnings : health.Reasons;
+        context.Response.StatusCode = isGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+        context.Response.ContentType = "application/json; charset=utf-8";
+        context.Response.Headers.CacheControl = "no-store";
+        if (HttpMethods.IsHead(context.Request.Method))
+        {
+            return;
+        }
+
+        await using var json = new Utf8JsonWriter(context.Response.BodyWriter);
+        json.WriteStartObject();
+        json.WriteString("status", status);
+        json.WriteStartArray("reasons");
+        foreach (var reason in reasons)
+        {
+            json.WriteStringValue(reason);
+        }
+
+        json.WriteEndArray();
+        Write(json, health.Figures);
+        json.WriteEndObject();
+        await json.FlushAsync(context.RequestAborted);
+    }
+
+    private static void Write(Utf8JsonWriter json, HealthFigures? figures)
+    {
+        if (figures is null)
+        {
+            return;
+        }
+
+        json.WriteStartObject("partitions");
+        json.WriteNumber("groups", figures.Groups);
+        json.WriteNumber("led", figures.Led);
+        json.WriteNumber("withoutLeader", figures.WithoutLeader);
+        json.WriteNumber("withoutLeaderSeconds", figures.WithoutLeaderSeconds);
+        json.WriteNumber("underReplicated", figures.UnderReplicated);
+        json.WriteNumber("catchingUp", figures.CatchingUp);
+        json.WriteNumber("failed", figures.Failed);
+        json.WriteNumber("lost", figures.Lost);
+        json.WriteNumber("followerEntriesBehind", figures.FollowerEntriesBehind);
+        json.WriteNumber("followerBytesBehind", figures.FollowerBytesBehind);
+        json.WriteEndObject();
+    }
+
+    private static Task WriteTextAsync(HttpContext context, string text, string contentType)
+    {
+        context.Response.ContentType = contentType;
+        context.Response.Headers.CacheControl = "no-store";
+        return HttpMethods.IsHead(context.Request.Method)
+            ? Task.CompletedTask
+            : context.Response.WriteAsync(text, context.RequestAborted);
+    }
+}

@@ -1,0 +1,52 @@
+using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Gives each request of a peer to the part that answers its kind. Safe for use by many threads.</summary>
+/// <param name="horizons">Answers how far replicas are clean; where there is none, nobody learns that.</param>
+/// <param name="leaders">Hears of peers that are about to stop.</param>
+/// <param name="lags">Says what lies behind offsets; where there is none, nobody learns that.</param>
+/// <param name="letters">Takes dead letters in; where there is none, they wait.</param>
+/// <param name="members">Says who belongs to the cluster; where there is none, nobody learns that.</param>
+/// <param name="shards">Answer a <see cref="PartitionProbe"/>.</param>
+internal sealed class PeerQuestions(
+    MetadataService metadata,
+    MetadataAdmission admission,
+    HorizonKeeper? horizons = null,
+    LeaderBalancer? leaders = null,
+    IMetadataGroup? members = null,
+    LagReader? lags = null,
+    LetterBox? letters = null,
+    IShards? shards = null)
+{
+    /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
+    public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
+        ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        var reader = new WireReader(request);
+        reader.ReadArrayHeader();
+        var kind = reader.ReadInt32();
+        return kind switch
+        {
+            FoundingQuestion.Kind when reader.Ok => ValueTask.FromResult(admission.Answer(peer, request)),
+            LeavingNotice.Kind when reader.Ok && leaders is not null => ValueTask.FromResult(leaders.OnLeaving(peer)),
+            CleanQuestion.Kind when reader.Ok && horizons is not null => horizons.AnswerAsync(peer, request),
+            MembersQuestion.Kind when reader.Ok && members is not null => ValueTask.FromResult(
+                MembersQuestion.EncodeResponse(KnownMembers.Of(members.Snapshot))),
+            LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
+            LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
+            PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
+            _ => metadata.OnRequestAsync(peer, request, cancellationToken),
+        };
+    }
+}

@@ -1,0 +1,49 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
+using MessagePack;
+
+namespace ClusterLog.Broker.Native;
+
+/// <summary>What a client is told when its request cannot be read, or its handler throws.</summary>
+internal static class RequestFailures
+{
+    /// <summary>Answers a request whose body cannot be read.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="error">What its reader has said.</param>
+    public static void FailMalformed(this ClientRequest request, string? error) =>
+        request.Fail(ErrorCode.MalformedRequest, $"{request.Header.Api} request: {error ?? "it ends too early"}");
+
+    /// <summary>Says which value of a request is too long, and what its limit is.</summary>
+    public static string Describe(OversizedValue value) => PrintableText.Escape(value switch
+    {
+        { Type: MessagePackType.Array or MessagePackType.Map } => $"a list has {value.Length} entries; the limit is {value.Limit}.",
+        { Key.Length: > 0 } => $"the setting {value.Key} is {value.Length} bytes long; the limit is {value.Limit} bytes.",
+        { Type: MessagePackType.String } =>
+            $"the text '{value.Start}...' is {value.Length} bytes long; no text may exceed {value.Limit} bytes, "
+            + $"and no topic, group or subscription name {ProtocolLimits.TopicNameLengthMax}.",
+        _ => $"a value is {value.Length} bytes long; the limit is {value.Limit} bytes.",
+    });
+
+    /// <summary>Answers the request with the error that an exception stands for.</summary>
+    public static void FailWith(this ClientRequest request, Exception exception)
+    {
+        var services = request.Connection.Services;
+        switch (exception)
+        {
+            case BrokerException refusal:
+                request.Fail(
+                    refusal.Code, refusal.Message, refusal.RetryAfterMs, services.HintOf(refusal.Leader.Replica, refusal.Leader.Term));
+                break;
+            case OperationCanceledException:
+                request.Fail(ErrorCode.ShuttingDown, "The broker or the connection is closing.");
+                break;
+            default:
+                // A fault of ours: the client hears that there was one, the log says which.
+                services.Logger.RequestFaulted(request.ApiName, request.CorrelationId, request.Connection.Name, exception);
+                request.Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {request.ApiName}.");
+                break;
+        }
+    }
+}

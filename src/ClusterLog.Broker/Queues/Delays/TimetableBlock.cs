@@ -1,7 +1,0 @@
-namespace ClusterLog.Broker.Queues.Delays;
-
-/// <summary>What was written to one block of a <see cref="Timetable"/>.</summary>
-/// <param name="Number">Where it is in the file, from 0.</param>
-/// <param name="Count">How many records.</param>
-/// <param name="Crc">Of their bytes. It stays in memory, so that a write that was lost shows too.</param>
-internal readonly record struct TimetableBlock(int Number, int Count, uint Crc);

@@ -1,8 +1,0 @@
-using ClusterLog.Protocol;
-
-namespace ClusterLog.Broker.Queues;
-
-/// <summary>What one <see cref="QueueChange"/> came to.</summary>
-/// <param name="Error">Why it changed nothing; else none.</param>
-/// <param name="Leases">What a <see cref="LeaseChange"/> gave, by offset; else empty.</param>
-internal readonly record struct QueueOutcome(ErrorCode Error, IReadOnlyList<QueueLease> Leases);

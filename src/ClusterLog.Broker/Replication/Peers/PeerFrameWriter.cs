@@ -1,0 +1,259 @@
+using System.Buffers;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+using ClusterLog.Raft.Membership;
+
+namespace ClusterLog.Broker.Replication.Peers;
+
+/// <summary>
+/// Encodes frames, one at a time, into a reused buffer and from there to the output; payloads go straight from the
+/// entry to the output, and stay as they are until that is flushed. Layouts: <see cref="PeerFrameType"/>. Not thread safe.
+/// </summary>
+internal sealed class PeerFrameWriter : IDisposable
+{
+    /// <summary>What a frame takes at most beside payloads, texts and lists.</summary>
+    public const int FixedBytesMax = 96;
+
+    private const int LeaderBytesMax = 24;
+
+    // To note a payload's place costs more than to copy so few bytes twice.
+    private const int InlinePayloadBytesMax = 512;
+
+    private readonly FrameBuffer _frame = new();
+    private readonly bool _addsChecksums;
+
+    /// <param name="addsChecksums">Frames have the checksums of <see cref="PeerFrameChecksum"/>.</param>
+    public PeerFrameWriter(bool addsChecksums = false) => _addsChecksums = addsChecksums;
+
+    /// <summary>An upper bound of what a frame takes on the wire, cheap to tell: budgets are kept by it.</summary>
+    public static long SizeBound(object content) => content switch
+    {
+        AppendRequest append => SizeBound(append),
+        InstallSnapshotRequest install => SizeBound(install.Snapshot),
+        PeerLeaders leaders => FixedBytesMax + ((long)LeaderBytesMax * leaders.Leaders.Count),
+        PeerRequest request => FixedBytesMax + (long)request.Body.Length,
+        PeerResponse response => FixedBytesMax + (long)response.Body.Length + (3L * (response.Error?.Length ?? 0)),
+        _ => FixedBytesMax,
+    };
+
+    /// <summary>Writes one frame with its length; returns the bytes written.</summary>
+    public long Write(IBufferWriter<byte> output, GroupId group, object content)
+    {
+        _frame.Reset();
+        var writer = new WireWriter(_frame);
+        switch (content)
+        {
+            case AppendRequest append:
+                WriteAppend(ref writer, group, append);
+                break;
+            case InstallSnapshotRequest install:
+                WriteInstallSnapshot(ref writer, group, install);
+                break;
+            case RaftMessage message:
+                RaftMessageWriter.Write(ref writer, group, message);
+                break;
+            default:
+                WriteControl(ref writer, content);
+                break;
+        }
+
+        writer.Flush();
+        if (!_addsChecksums)
+        {
+            FrameWriter.Write(output, _frame);
+            return FrameReader.PrefixBytes + _frame.Length;
+        }
+
+        _frame.AppendChecksum();
+        PeerFrameChecksum.WritePrefix(output, _frame.Length);
+        _frame.CopyTo(output);
+        return PeerFrameChecksum.PrefixBytes + _frame.Length;
+    }
+
+    public void Dispose() => _frame.Dispose();
+
+    private static long SizeBound(AppendRequest append)
+    {
+        long size = FixedBytesMax;
+        for (var i = 0; i < append.Entries.Count; i++)
+        {
+            size += LogEntry.OverheadBytes + append.Entries[i].Payload.Length;
+        }
+
+        return size;
+    }
+
+    private static long SizeBound(RaftSnapshot snapshot) =>
+        FixedBytesMax + (long)snapshot.State.Length
+        + (snapshot.Configuration is { } logged ? ConfigurationCodec.Write(logged.Value).Length : 0);
+
+    private void WriteAppend(ref WireWriter writer, GroupId group, AppendRequest append)
+    {
+        RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.AppendRequest, group, append);
+        writer.Write(append.PreviousIndex.Value);
+        writer.Write(append.PreviousTerm.Value);
+        writer.Write(append.Commit.Value);
+        writer.WriteArrayHeader(append.Entries.Count);
+        for (var i = 0; i < append.Entries.Count; i++)
+        {
+            var entry = append.Entries[i];
+            RaftMessageWriter.WriteEntryHeader(ref writer, entry);
+            WriteBody(ref writer, entry.Payload);
+        }
+    }
+
+    private void WriteInstallSnapshot(ref WireWriter writer, GroupId group, InstallSnapshotRequest install)
+    {
+        var snapshot = install.Snapshot;
+        RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.InstallSnapshot, group, install);
+        writer.Write(snapshot.Index.Value);
+        writer.Write(snapshot.Term.Value);
+        writer.Write(snapshot.NextOffset);
+        if (snapshot.Configuration is { } logged)
+        {
+            writer.WriteArrayHeader(2);
+            writer.Write(logged.Index.Value);
+            writer.WriteBinary(ConfigurationCodec.Write(logged.Value));
+        }
+        else
+        {
+            writer.WriteNil();
+        }
+
+        WriteBody(ref writer, snapshot.State);
+    }
+
+    private void WriteControl(ref WireWriter writer, object content)
+    {
+        switch (content)
+        {
+            case PeerPing:
+                WriteHeader(ref writer, 1, PeerFrameType.Ping);
+                break;
+            case PeerLeaders leaders:
+                WriteLeaders(ref writer, leaders.Leaders);
+                break;
+            case PeerRequest request:
+                WriteHeader(ref writer, 3, PeerFrameType.Request);
+                writer.Write(request.CorrelationId);
+                WriteBody(ref writer, request.Body);
+                break;
+            case PeerResponse response:
+                WriteHeader(ref writer, 4, PeerFrameType.Response);
+                writer.Write(response.CorrelationId);
+                writer.Write(response.Error);
+                WriteBody(ref writer, response.Body);
+                break;
+            case PeerHello hello:
+                WriteHello(ref writer, hello);
+                break;
+            case PeerRefused refused:
+                WriteHeader(ref writer, refused.IsFinal ? 3 : 2, PeerFrameType.Refused);
+                writer.Write(refused.Reason);
+                if (refused.IsFinal)
+                {
+                    writer.Write(true);
+                }
+
+                break;
+            case PeerJoin join:
+                WriteJoin(ref writer, join);
+                break;
+            case PeerJoined joined:
+                WriteHeader(ref writer, 5, PeerFrameType.Joined);
+                writer.Write(joined.ClusterId);
+                writer.Write(joined.Incarnation);
+                writer.Write(joined.Founders);
+                writer.Write(joined.Members);
+                break;
+            default:
+                throw new ArgumentException($"No frame carries {content.GetType().Name}.", nameof(content));
+        }
+    }
+
+    private static void WriteLeaders(ref WireWriter writer, IReadOnlyList<LeaderAnnouncement> leaders)
+    {
+        WriteHeader(ref writer, 2, PeerFrameType.Leaders);
+        writer.WriteArrayHeader(leaders.Count);
+        foreach (var leader in leaders)
+        {
+            writer.WriteArrayHeader(3);
+            writer.Write(leader.Group.Value);
+            writer.Write(leader.Term.Value);
+            writer.Write(leader.Leader.Value);
+        }
+    }
+
+    private static void WriteHello(ref WireWriter writer, PeerHello hello)
+    {
+        var hasProof = !hello.Proof.IsEmpty;
+        var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums || hasProof;
+        var isNamed = hasLevels || hello.ClusterId != 0 || hello.DirectoryId != 0;
+        WriteHeader(ref writer, hasProof ? 14 : hello.HasChecksums ? 13 : hasLevels ? 12 : isNamed ? 8 : 6, PeerFrameType.Hello);
+        writer.Write(hello.ProtocolVersion);
+        writer.Write(hello.ClusterName);
+        writer.Write(hello.FounderIds);
+        writer.Write(hello.BrokerId);
+        writer.Write(hello.Incarnation);
+        if (isNamed)
+        {
+            writer.Write(hello.ClusterId);
+            writer.Write(hello.DirectoryId);
+        }
+
+        if (hasLevels)
+        {
+            writer.Write(hello.Levels.Lowest);
+            writer.Write(hello.Levels.Highest);
+            writer.Write(hello.ClusterLevel);
+            writer.Write(hello.ClusterLevelSince.Value);
+        }
+
+        if (hello.HasChecksums || hasProof)
+        {
+            writer.Write(hello.HasChecksums);
+        }
+
+        if (hasProof)
+        {
+            writer.WriteBinary(hello.Proof.Span);
+        }
+    }
+
+    private static void WriteJoin(ref WireWriter writer, PeerJoin join)
+    {
+        WriteHeader(ref writer, 12, PeerFrameType.Join);
+        writer.Write(join.ProtocolVersion);
+        writer.Write(join.ClusterName);
+        writer.WriteBinary(join.Proof.Span);
+        writer.Write(join.Broker.BrokerId);
+        writer.Write(join.Broker.ClientHost);
+        writer.Write(join.Broker.ClientPort);
+        writer.Write(join.Broker.PeerAddress);
+        writer.Write(join.Broker.HttpAddress);
+        writer.Write(join.Broker.Version);
+        writer.Write(join.Broker.DirectoryId);
+        writer.Write(join.Broker.Rack);
+    }
+
+    private static void WriteHeader(ref WireWriter writer, int count, PeerFrameType type)
+    {
+        writer.WriteArrayHeader(count);
+        writer.Write((byte)type);
+    }
+
+    private void WriteBody(ref WireWriter writer, ReadOnlyMemory<byte> body)
+    {
+        if (body.Length <= InlinePayloadBytesMax)
+        {
+            writer.WriteBinary(body.Span);
+            return;
+        }
+
+        writer.WriteBinaryHeader(body.Length);
+        writer.Flush();
+        _frame.AppendBulk(new ReadOnlySequence<byte>(body));
+    }
+}

@@ -1,0 +1,62 @@
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Protocol.Frames;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace ClusterLog.Broker.Replication.Peers;
+
+/// <summary>
+/// A connection between brokers, dialed or accepted: whoever reads or writes calls the socket, with large blocks. Kestrel's own are made
+/// for many that are idle: they ask the socket once more for each read, and have a loop and a pipe in between each way.
+/// </summary>
+internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFeature
+{
+    /// <summary>What one call to the socket reads: many short frames, and little of a long one, which is then copied.</summary>
+    private const int BlockBytes = 32 << 10;
+
+    /// <summary>Memory of connections that is kept for reuse.</summary>
+    private const long FreeBytesMax = 4 << 20;
+
+    // A read takes what is left of a block where that is as much as this, so that small frames share one.
+    private const int ReadBytesMin = 4096;
+
+    private readonly NetworkStream _stream;
+
+    /// <param name="socket">Connected; this connection's from now on.</param>
+    /// <param name="memory">What is read goes through it.</param>
+    public PeerSocket(Socket socket, SocketMemory memory)
+    {
+        _stream = new NetworkStream(socket, ownsSocket: true);
+        Features.Set<IConnectionSocketFeature>(this);
+        LocalEndPoint = socket.LocalEndPoint;
+        RemoteEndPoint = socket.RemoteEndPoint;
+        Transport = new Pipes(
+            PipeReader.Create(
+                _stream, new StreamPipeReaderOptions(memory, memory.BlockBytes, ReadBytesMin, leaveOpen: true)),
+            new SocketWriter(socket));
+    }
+
+    /// <inheritdoc/>
+    public Socket Socket => _stream.Socket;
+
+    /// <summary>Memory for some of them to share.</summary>
+    public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);
+
+    /// <summary>Reads past the input, all of which has been taken. Returns how many bytes; 0 at the end.</summary>
+    public ValueTask<int> ReadAsync(Memory<byte> target) => _stream.ReadAsync(target);
+
+    /// <summary>Ends both directions: whoever reads comes to the end, whoever writes fails. Does not wait.</summary>
+    public override void Abort(ConnectionAbortedException abortReason) => Transport.Output.CancelPendingFlush();
+
+    /// <summary>Closes the socket and gives the memory back; nobody reads or writes any more.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        await Transport.Input.CompleteAsync();
+        await _stream.DisposeAsync();
+        await base.DisposeAsync();
+    }
+
+    private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+}

@@ -1,0 +1,34 @@
+using System.Globalization;
+
+namespace ClusterLog.Broker.State.Filters;
+
+/// <summary>What a filter compares a header with: a text, or a number of up to 28 digits. Immutable.</summary>
+internal readonly struct FilterValue
+{
+    private const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+
+    private readonly byte[]? _text;
+    private readonly decimal _number;
+
+    /// <summary>A text in UTF-8.</summary>
+    public FilterValue(byte[] text) => _text = text;
+
+    private FilterValue(decimal number) => _number = number;
+
+    /// <summary>Reads a number, such as 7, -0.5 or 1e3.</summary>
+    public static bool TryParse(ReadOnlySpan<char> text, out FilterValue value)
+    {
+        var isNumber = decimal.TryParse(text, Style, CultureInfo.InvariantCulture, out var number);
+        value = new FilterValue(number);
+        return isNumber;
+    }
+
+    /// <summary>
+    /// Less than 0 where the header comes before this value, 0 where they are equal, more where it comes after; null where this is a
+    /// number and the header is none. Texts compare by their bytes, which is by the characters' code points.
+    /// </summary>
+    public int? CompareWith(ReadOnlySpan<byte> header) =>
+        _text is not null ? header.SequenceCompareTo(_text)
+        : decimal.TryParse(header, Style, CultureInfo.InvariantCulture, out var number) ? number.CompareTo(_number)
+        : null;
+}

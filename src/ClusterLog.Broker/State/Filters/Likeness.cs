@@ -1,0 +1,55 @@
+using System.Text;
+
+namespace ClusterLog.Broker.State.Filters;
+
+/// <summary><c>name LIKE 'pattern'</c>, where <c>%</c> stands for any number of characters and <c>_</c> for one.</summary>
+internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : HeaderCondition(name)
+{
+    /// <summary>Reads a pattern; null where it ends with the character that is to take a meaning from the next.</summary>
+    /// <param name="text">The pattern.</param>
+    /// <param name="escape">The character after which the next one stands for itself; null for none.</param>
+    public static WildcardPart<Rune>[]? ReadPattern(string text, Rune? escape)
+    {
+        var parts = new List<WildcardPart<Rune>>(text.Length);
+        var isEscaped = false;
+        foreach (var character in text.EnumerateRunes())
+        {
+            if (!isEscaped && character == escape)
+            {
+                isEscaped = true;
+                continue;
+            }
+
+            parts.Add(character.Value switch
+            {
+                '%' when !isEscaped => new(WildcardKind.Many, default),
+                '_' when !isEscaped => new(WildcardKind.One, default),
+                _ => new(WildcardKind.Literal, character),
+            });
+            isEscaped = false;
+        }
+
+        return isEscaped ? null : [.. parts];
+    }
+
+    protected override bool? Evaluate(ReadOnlySpan<byte> value) => Wildcards.IsMatch(pattern, new Utf8Text(value));
+
+    private readonly ref struct Utf8Text(ReadOnlySpan<byte> utf8) : IWildcardText<Rune>
+    {
+        private readonly ReadOnlySpan<byte> _utf8 = utf8;
+
+        public int End => _utf8.Length;
+
+        public int Next(int at)
+        {
+            Rune.DecodeFromUtf8(_utf8[at..], out _, out var bytes);
+            return at + bytes;
+        }
+
+        public bool Is(int at, Rune unit)
+        {
+            Rune.DecodeFromUtf8(_utf8[at..], out var found, out _);
+            return found == unit;
+        }
+    }
+}

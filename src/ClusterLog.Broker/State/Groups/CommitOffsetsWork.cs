@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>Keeps how far a group has come.</summary>
+internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsetsRequest request)
+    : GroupWork<CommitOffsetsResponse>(coordinator)
+{
+    private ErrorCode[] _outcomes = [];
+
+    public override void ServeBy(GroupCoordinator machine)
+    {
+        var group = machine.Find(request.Group);
+        _outcomes = new ErrorCode[request.Offsets.Count];
+        var offsets = ImmutableArray.CreateBuilder<CommittedOffset>(_outcomes.Length);
+        for (var i = 0; i < _outcomes.Length; i++)
+        {
+            var asked = request.Offsets[i];
+            (_outcomes[i], var createdAt) = Find(asked, group, machine.Metadata);
+            if (_outcomes[i] == ErrorCode.None)
+            {
+                offsets.Add(new CommittedOffset(
+                    asked.Topic, createdAt, asked.Partition, asked.Epoch, asked.Offset, asked.Metadata));
+            }
+        }
+
+        machine.Propose(
+            this, new CommitCommand(request.Group, request.MemberId, machine.UnixNow, machine.Limits, offsets.ToImmutable()));
+    }
+
+    /// <summary>
+    /// Which topic is meant. What a member consumes the group knows; the metadata here may be a moment behind that.
+    /// </summary>
+    private (ErrorCode Error, long CreatedAt) Find(OffsetToCommit asked, ConsumerGroup? group, MetadataSnapshot snapshot)
+    {
+        if (request.MemberId.Length > 0 && group?.FindPartition(asked.Topic, asked.Partition) is { } known)
+        {
+            return (ErrorCode.None, known.Topic.CreatedAt);
+        }
+
+        return !snapshot.Topics.TryGetValue(asked.Topic, out var topic) || topic.IsInternal ? (ErrorCode.UnknownTopic, 0)
+            : !topic.Matches(asked.TopicId) ? (ErrorCode.TopicIdMismatch, 0)
+            : (uint)asked.Partition >= (uint)topic.Partitions.Length ? (ErrorCode.UnknownPartition, 0)
+            : (ErrorCode.None, (long)topic.CreatedAt.Value);
+    }
+
+    protected override CommitOffsetsResponse ToAnswer(GroupResult result)
+    {
+        var next = 0;
+        return new CommitOffsetsResponse([.. request.Offsets.Select((asked, i) => new OffsetOutcome(
+            asked.Topic,
+            asked.Partition,
+            _outcomes[i] == ErrorCode.None ? result.Partitions[next++] : _outcomes[i]))]);
+    }
+}

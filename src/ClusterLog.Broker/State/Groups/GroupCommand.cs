@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>
+/// What an entry of a coordinator's log says. What it does is a function of the state and the command alone: times, limits and what
+/// the metadata says are put in by the leader.
+/// </summary>
+internal abstract record GroupCommand;
+
+/// <summary>A member joins its group, which is made where there is none, or says something else of itself. Twice changes nothing.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Member">What the member says of itself.</param>
+/// <param name="At">Now, in Unix milliseconds.</param>
+/// <param name="Limits">What there may be.</param>
+internal sealed record JoinCommand(string Group, MemberInfo Member, long At, GroupLimits Limits) : GroupCommand;
+
+/// <summary>A member reports to be without partitions that were revoked.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Partitions">Each with the epoch of the grant that has ended.</param>
+internal sealed record ReleaseCommand(
+    string Group, ImmutableArray<(string Topic, int Partition, long GrantedAt)> Partitions) : GroupCommand;
+
+/// <summary>Members leave, or are taken for gone.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Members">Their ids; those that are not there stay out.</param>
+/// <param name="IsExpired">Whether their sessions have ended.</param>
+/// <param name="At">Now, in Unix milliseconds.</param>
+internal sealed record LeaveCommand(string Group, ImmutableArray<string> Members, bool IsExpired, long At) : GroupCommand;
+
+/// <summary>Keeps how far a group has come.</summary>
+/// <param name="Group">The group's name; it is made where there is none, and nobody is to be its member.</param>
+/// <param name="Member">The id of the member that commits; empty for somebody outside.</param>
+/// <param name="At">Now, in Unix milliseconds.</param>
+/// <param name="Limits">What there may be.</param>
+/// <param name="Offsets">How far, each partition once.</param>
+internal sealed record CommitCommand(
+    string Group, string Member, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Offsets) : GroupCommand;
+
+/// <summary>Says who is to have which partition.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="ChangedAt">The <see cref="ConsumerGroup.ChangedAt"/> that it was made on.</param>
+/// <param name="MetadataAt">The metadata entry as of which it was made.</param>
+/// <param name="Members">The numbers of the members that get something.</param>
+/// <param name="Topics">All topics that the group consumes.</param>
+/// <param name="Deleted">Topics that are gone, with the metadata entry that had created each: their offsets go.</param>
+internal sealed record PlanCommand(
+    string Group,
+    long ChangedAt,
+    long MetadataAt,
+    ImmutableArray<long> Members,
+    ImmutableArray<PlannedTopic> Topics,
+    ImmutableArray<(string Topic, long CreatedAt)> Deleted) : GroupCommand;
+
+/// <summary>Deletes a group without members.</summary>
+/// <param name="Group">The group's name.</param>
+internal sealed record DeleteCommand(string Group) : GroupCommand;
+
+/// <summary>Drops a group that nobody has used for long. Of no effect where it was used since.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="UsedAt">Its <see cref="ConsumerGroup.UsedAt"/> as the leader has seen it.</param>
+internal sealed record ForgetCommand(string Group, long UsedAt) : GroupCommand;
+
+/// <summary>Notes which assignment the replicas of the coordinator follow from now on, as partitions of records do.</summary>
+/// <param name="At">The metadata entry that made it.</param>
+internal sealed record NoteAssignmentCommand(LogIndex At) : GroupCommand;

@@ -1,0 +1,194 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <content>
+/// What the leader does by itself: it takes members for gone that are silent, has plans made, and forgets groups that nobody uses. All
+/// of that becomes true only as an entry of the log. It is called when something is due, so that quiet groups cost nothing.
+/// </content>
+internal sealed partial class GroupCoordinator
+{
+    /// <summary>How long a command of its own waits for its commit before another may follow.</summary>
+    private const long ProposalTimeoutMilliseconds = 10_000;
+
+    /// <summary>The most members that a line of the log names.</summary>
+    private const int NamedMax = 10;
+
+    /// <summary>The most groups that are forgotten at a time, and the time until the next ones are.</summary>
+    private const int ForgottenMax = 1_000;
+    private const long ForgetAgainMilliseconds = 10_000;
+
+    private long _forgetAt = long.MaxValue;
+
+    /// <summary>The newest metadata that this broker knows.</summary>
+    public MetadataSnapshot Metadata => _services.Metadata();
+
+    /// <summary>What the coordinator may hold.</summary>
+    public GroupLimits Limits => _services.Limits;
+
+    /// <summary>Now, as commands have it.</summary>
+    public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public ConsumerGroup? Find(string group) => _table.Groups.GetValueOrDefault(group);
+
+    /// <summary>Proposes a command; the proposal hears of its end, and finds the result in <see cref="LastResult"/>.</summary>
+    public void Propose(Proposal proposal, GroupCommand command)
+    {
+        var payload = GroupCommandCodec.Encode(command);
+        if (payload.Length > _services.CommandBytesMax)
+        {
+            proposal.Fail(
+                ErrorCode.InvalidArgument,
+                $"What is asked of group '{GroupTable.NameOf(command)}' takes {payload.Length} bytes in the log: at most "
+                + $"{_services.CommandBytesMax} are taken at a time.");
+            return;
+        }
+
+        Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, payload);
+    }
+
+    /// <summary>Proposes a command for which nobody waits.</summary>
+    public UnattendedProposal Propose(GroupCommand command)
+    {
+        var proposal = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + ProposalTimeoutMilliseconds };
+        Propose(proposal, command);
+        return proposal;
+    }
+
+    /// <summary>The metadata has changed.</summary>
+    public void OnMetadata()
+    {
+        if (_serves)
+        {
+            _planner.OnMetadata();
+            CallIfDue();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnDue(long nowMilliseconds)
+    {
+        if (!_serves)
+        {
+            return;
+        }
+
+        foreach (var ended in _sessions.TakeEnded(nowMilliseconds))
+        {
+            string[] members = [.. ended];
+            Replica.Services.Logger.SessionsEnded(ended.Key, members.Length, string.Join(", ", members.Take(NamedMax)));
+            Propose(new LeaveCommand(ended.Key, [.. members], IsExpired: true, UnixNow));
+        }
+
+        if (_forgetAt <= nowMilliseconds)
+        {
+            Forget(nowMilliseconds);
+        }
+
+        _planner.Run(nowMilliseconds);
+        CallIfDue();
+    }
+
+    /// <summary>This replica leads and has applied all that came before: every member gets a whole session.</summary>
+    private void BeginToServe()
+    {
+        _serves = true;
+        var now = Replica.NowMilliseconds;
+        foreach (var group in _table.Groups.Values)
+        {
+            _sessions.Follow(group.Name, group, now);
+        }
+
+        _planner.Begin();
+        _forgetAt = now;
+        CallIfDue();
+    }
+
+    private void EndToServe()
+    {
+        _serves = false;
+        _sessions.Clear();
+        _planner.Clear();
+    }
+
+    /// <summary>A command was applied: whoever waits for what it has changed is told.</summary>
+    private void Observe(GroupCommand command, GroupResult result)
+    {
+        var name = GroupTable.NameOf(command);
+        var group = Find(name);
+        var metrics = Replica.Services.Metrics;
+        switch (command)
+        {
+            case CommitCommand commit:
+                metrics.OffsetsCommitted(result.Partitions.Count(static outcome => outcome == ErrorCode.None));
+                if (commit.Member.Length > 0)
+                {
+                    // Nobody waits for that.
+                    return;
+                }
+
+                break;
+            case LeaveCommand { IsExpired: true } leave when result.HasChanged:
+                metrics.SessionsExpired(leave.Members.Length);
+                break;
+            case PlanCommand when result.HasChanged:
+                metrics.GroupRebalanced();
+                break;
+            case ForgetCommand when result.HasChanged:
+                Replica.Services.Logger.GroupForgotten(name, _services.Options.OffsetsRetention);
+                break;
+            default:
+                break;
+        }
+
+        var now = Replica.NowMilliseconds;
+        _sessions.Follow(name, group, now);
+        if (command is not ReleaseCommand)
+        {
+            _planner.Add(name);
+        }
+
+        if (group?.Members.Count == 0)
+        {
+            _forgetAt = Math.Min(_forgetAt, now + (long)_services.Options.OffsetsRetention.TotalMilliseconds);
+        }
+
+        CallIfDue();
+    }
+
+    private void Forget(long nowMilliseconds)
+    {
+        var (unixNow, left) = (UnixNow, ForgottenMax);
+        var retention = (long)_services.Options.OffsetsRetention.TotalMilliseconds;
+        _forgetAt = long.MaxValue;
+        foreach (var group in _table.Groups.Values.Where(static group => group.Members.Count == 0))
+        {
+            var wait = group.UsedAt + retention - unixNow;
+            if (wait <= 0 && left-- > 0)
+            {
+                Propose(new ForgetCommand(group.Name, group.UsedAt));
+            }
+
+            _forgetAt = Math.Min(_forgetAt, nowMilliseconds + Math.Max(wait, ForgetAgainMilliseconds));
+        }
+    }
+
+    /// <summary>Has this replica called when there is something to do next.</summary>
+    private void CallIfDue()
+    {
+        if (_planner.IsDue)
+        {
+            _planner.IsDue = false;
+            Replica.CallSoon();
+        }
+
+        var next = Math.Min(Math.Min(_sessions.LookAt, _forgetAt), _planner.LookAt);
+        if (next < long.MaxValue)
+        {
+            Replica.CallAt(next);
+        }
+    }
+}

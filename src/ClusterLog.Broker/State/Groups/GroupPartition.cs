@@ -1,0 +1,80 @@
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>
+/// One partition as a consumer group sees it: who has it, who is to have it, how far the group has come. It passes from one member
+/// to the next in steps that never overlap: revoked, released, granted.
+/// </summary>
+internal sealed class GroupPartition(GroupTopic topic, int number)
+{
+    /// <summary>No offset was ever committed.</summary>
+    public const long NoOffset = -1;
+
+    public GroupTopic Topic { get; } = topic;
+
+    public int Number { get; } = number;
+
+    /// <summary>Who may consume it, or has not reported yet to have stopped.</summary>
+    public Member? Owner { get; private set; }
+
+    /// <summary>Who is to have it, by the last plan.</summary>
+    public Member? Target { get; set; }
+
+    /// <summary>The entry that granted it to its owner: the epoch of the grant, higher than any before it. 0 without an owner.</summary>
+    public long GrantedAt { get; private set; }
+
+    /// <summary>The entry from which on its owner is to let go of it; 0 while it is not. It is never taken back.</summary>
+    public long RevokedAt { get; private set; }
+
+    /// <summary>The first offset that is not processed, or <see cref="NoOffset"/>.</summary>
+    public long Offset { get; private set; } = NoOffset;
+
+    /// <summary>The client's own note with that.</summary>
+    public string Note { get; private set; } = string.Empty;
+
+    /// <summary>When it was committed, in Unix milliseconds by the clock of the coordinator's leader.</summary>
+    public long CommittedAt { get; private set; }
+
+    /// <summary>Whether it is where the plan wants it.</summary>
+    public bool IsInPlace => RevokedAt == 0 && Owner == Target;
+
+    /// <summary>Whether nothing is known of it.</summary>
+    public bool IsBlank => Owner is null && Target is null && Offset == NoOffset;
+
+    /// <summary>Takes the next step towards the plan; false where there is none, or its owner has to let go first.</summary>
+    public bool Advance(long index)
+    {
+        if (IsInPlace || RevokedAt > 0)
+        {
+            return false;
+        }
+
+        if (Owner is null)
+        {
+            (Owner, GrantedAt) = (Target, index);
+            Owner!.Held.Add(this);
+        }
+        else
+        {
+            RevokedAt = index;
+        }
+
+        Owner.Epoch = index;
+        return true;
+    }
+
+    /// <summary>Nobody has it any more.</summary>
+    public void Release()
+    {
+        Owner?.Held.Remove(this);
+        (Owner, GrantedAt, RevokedAt) = (null, 0, 0);
+    }
+
+    public void Commit(long offset, string note, long at) => (Offset, Note, CommittedAt) = (offset, note, at);
+
+    /// <summary>Takes over what was captured.</summary>
+    public void Restore(Member? owner, Member? target, long grantedAt, long revokedAt)
+    {
+        (Owner, Target, GrantedAt, RevokedAt) = (owner, target, grantedAt, revokedAt);
+        owner?.Held.Add(this);
+    }
+}

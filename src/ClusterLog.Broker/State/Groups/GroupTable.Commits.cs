@@ -1,0 +1,104 @@
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <content>Offsets that members, or others, commit.</content>
+internal sealed partial class GroupTable
+{
+    private GroupResult Commit(CommitCommand command)
+    {
+        var group = _groups.GetValueOrDefault(command.Group);
+        Member? member = null;
+        if (command.Member.Length > 0 && group?.Members.TryGetValue(command.Member, out member) is not true)
+        {
+            return new(
+                ErrorCode.UnknownMember,
+                $"Member '{command.Member}' is not in group '{command.Group}': it has left, or its session has ended.");
+        }
+
+        if (member is null && group?.Members.Count > 0)
+        {
+            return new(
+                ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has {group.Members.Count} members: only they commit its offsets.");
+        }
+
+        var outcomes = command.Offsets.Select(offset => Judge(group, member, offset)).ToArray();
+        if (RefuseMore(command, group, outcomes) is { } refusal)
+        {
+            return refusal;
+        }
+
+        group ??= Add(command.Group);
+        group.UsedAt = command.At;
+        for (var i = 0; i < outcomes.Length; i++)
+        {
+            if (outcomes[i] == ErrorCode.None)
+            {
+                Keep(group, command.Offsets[i], command.At);
+            }
+        }
+
+        return new(ErrorCode.None, string.Empty) { Partitions = [.. outcomes] };
+    }
+
+    private static ErrorCode Judge(ConsumerGroup? group, Member? member, CommittedOffset offset)
+    {
+        var topic = group?.Topics.GetValueOrDefault(offset.Topic);
+        return member is null
+            ? topic?.CreatedAt > offset.CreatedAt ? ErrorCode.UnknownTopic : ErrorCode.None
+            : topic?.CreatedAt == offset.CreatedAt
+                && topic.Find(offset.Partition) is { } partition
+                && partition.Owner == member
+                && partition.GrantedAt == offset.Epoch
+                    ? ErrorCode.None
+                    : ErrorCode.StaleEpoch;
+    }
+
+    private GroupResult? RefuseMore(CommitCommand command, ConsumerGroup? group, ErrorCode[] outcomes)
+    {
+        var (added, bytes) = Growth(command, group, outcomes);
+        var count = group?.OffsetCount ?? 0;
+        return group is null && _groups.Count >= command.Limits.GroupsMax
+                ? new(ErrorCode.TooManyGroups, $"The coordinator of group '{command.Group}' has {_groups.Count} groups, which is as many as it may.")
+            : added > 0 && count + added > command.Limits.OffsetsMax
+                ? new(ErrorCode.TooManyGroups, $"Group '{command.Group}' has {count} offsets, and may have {command.Limits.OffsetsMax}.")
+            : bytes > 0 && SizeBytes + bytes > command.Limits.BytesMax ? TooManyBytes(command.Group)
+            : null;
+    }
+
+    /// <summary>How many offsets, and about how many bytes, a commit adds.</summary>
+    private static (int Offsets, long Bytes) Growth(CommitCommand command, ConsumerGroup? group, ErrorCode[] outcomes)
+    {
+        var (added, bytes) = (0, 0L);
+        var reached = new Dictionary<string, int>(StringComparer.Ordinal);
+        for (var i = 0; i < outcomes.Length; i++)
+        {
+            if (outcomes[i] != ErrorCode.None)
+            {
+                continue;
+            }
+
+            var offset = command.Offsets[i];
+            var known = group?.FindPartition(offset.Topic, offset.Partition);
+            added += known is null || known.Offset == GroupPartition.NoOffset ? 1 : 0;
+            bytes += GroupSizes.Of(offset.Note) - GroupSizes.Of(known?.Note ?? string.Empty);
+            if (known is null)
+            {
+                // All before it are made with it.
+                var there = reached.GetValueOrDefault(offset.Topic, group?.Topics.GetValueOrDefault(offset.Topic)?.Partitions.Count ?? 0);
+                bytes += (long)Math.Max(0, offset.Partition + 1 - there) * GroupSizes.Partition;
+                reached[offset.Topic] = Math.Max(there, offset.Partition + 1);
+            }
+        }
+
+        return (added, bytes);
+    }
+
+    private static void Keep(ConsumerGroup group, CommittedOffset offset, long at)
+    {
+        // A member's partition is there; from outside, one of a topic that was made anew takes the place of the earlier one.
+        var topic = group.AddTopic(offset.Topic, offset.CreatedAt);
+        group.Grow(topic, offset.Partition + 1);
+        group.Commit(topic.Partitions[offset.Partition], offset.Offset, offset.Note, at);
+    }
+}

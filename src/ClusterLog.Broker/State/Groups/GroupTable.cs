@@ -1,0 +1,193 @@
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>
+/// The consumer groups of one coordinator: what the commands of its log amount to. A pure function of them, so replicas that applied
+/// the same entries hold the same. No command throws: one that cannot be done has its error as its result. Owned by the shard.
+/// </summary>
+internal sealed partial class GroupTable
+{
+    private readonly Dictionary<string, ConsumerGroup> _groups = new(StringComparer.Ordinal);
+
+    public IReadOnlyDictionary<string, ConsumerGroup> Groups => _groups;
+
+    /// <summary>The last assignment of the coordinator's own replicas that was noted.</summary>
+    public LogIndex NotedAssignment { get; set; }
+
+    /// <summary>What all groups take of the state, at most.</summary>
+    public long SizeBytes { get; private set; }
+
+    /// <summary>Members of all groups.</summary>
+    public int MemberCount { get; private set; }
+
+    /// <summary>Applies the command of the entry at an index, which rises from call to call.</summary>
+    public GroupResult Apply(long index, GroupCommand command)
+    {
+        if (command is NoteAssignmentCommand note)
+        {
+            NotedAssignment = LogIndex.Max(NotedAssignment, note.At);
+            return GroupResult.Done;
+        }
+
+        var name = NameOf(command);
+        var before = Measure(name);
+        var result = command switch
+        {
+            JoinCommand join => Join(join, index),
+            ReleaseCommand release => Release(release, index),
+            LeaveCommand leave => Leave(leave, index),
+            CommitCommand commit => Commit(commit),
+            PlanCommand plan => Plan(plan, index),
+            DeleteCommand delete => Delete(delete),
+            ForgetCommand forget => Forget(forget),
+            _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
+        };
+        var after = Measure(name);
+        SizeBytes += after.Bytes - before.Bytes;
+        MemberCount += after.Members - before.Members;
+        return result;
+    }
+
+    /// <summary>The group that a command is about; empty where it is about none.</summary>
+    public static string NameOf(GroupCommand command) => command switch
+    {
+        JoinCommand join => join.Group,
+        ReleaseCommand release => release.Group,
+        LeaveCommand leave => leave.Group,
+        CommitCommand commit => commit.Group,
+        PlanCommand plan => plan.Group,
+        DeleteCommand delete => delete.Group,
+        ForgetCommand forget => forget.Group,
+        _ => string.Empty,
+    };
+
+    /// <summary>Takes in a group that was captured.</summary>
+    public void Restore(ConsumerGroup group)
+    {
+        _groups.Add(group.Name, group);
+        SizeBytes += group.SizeBytes;
+        MemberCount += group.Members.Count;
+    }
+
+    private (long Bytes, int Members) Measure(string name) =>
+        _groups.TryGetValue(name, out var group) ? (group.SizeBytes, group.Members.Count) : default;
+
+    private GroupResult Join(JoinCommand command, long index)
+    {
+        var info = command.Member;
+        if (_groups.TryGetValue(command.Group, out var group) && group.Members.TryGetValue(info.Id, out var known))
+        {
+            if (GroupSizes.Of(info) > GroupSizes.Of(known.Info) && SizeBytes + GroupSizes.Of(info) > command.Limits.BytesMax)
+            {
+                return TooManyBytes(command.Group);
+            }
+
+            group.Update(known, info, index);
+            return GroupResult.Done;
+        }
+
+        var earlier = group?.FindInstance(info.InstanceId);
+        if (group is not null && group.HasDeparted(info.Id))
+        {
+            return Gone(group, info.Id, info.InstanceId);
+        }
+
+        if (earlier is null && RefuseMore(command, group) is { } refusal)
+        {
+            return refusal;
+        }
+
+        group ??= Add(command.Group);
+        group.UsedAt = command.At;
+        if (earlier is not null)
+        {
+            group.Replace(earlier, info, index);
+        }
+        else
+        {
+            group.Join(info, index);
+        }
+
+        return GroupResult.Done;
+    }
+
+    /// <summary>Why a member that is not there is to end: another life of it has begun, or its session has ended.</summary>
+    public static GroupResult Gone(ConsumerGroup? group, string memberId, string instanceId) =>
+        group?.FindInstance(instanceId) is { } later
+            ? new(
+                ErrorCode.InstanceReplaced,
+                $"Member '{memberId}' of group '{group.Name}' has been replaced: instance '{instanceId}' runs as '{later.Info.Id}' "
+                + $"on {later.Info.Host} now.")
+            : new(ErrorCode.UnknownMember, $"Member '{memberId}' is not in its group: it has left, or its session has ended.");
+
+    private GroupResult? RefuseMore(JoinCommand command, ConsumerGroup? group) =>
+        group is null && _groups.Count >= command.Limits.GroupsMax
+            ? new(ErrorCode.TooManyGroups, $"The coordinator of group '{command.Group}' has {_groups.Count} groups, which is as many as it may.")
+        : group?.Members.Count >= command.Limits.MembersMax
+            ? new(ErrorCode.TooManyGroups, $"Group '{command.Group}' has {group.Members.Count} members, which is as many as it may.")
+        : SizeBytes + GroupSizes.Of(command.Member) > command.Limits.BytesMax ? TooManyBytes(command.Group)
+        : null;
+
+    private GroupResult TooManyBytes(string group) => new(
+        ErrorCode.TooManyGroups, $"The coordinator of group '{group}' holds some {SizeBytes} bytes, which is as many as it may.");
+
+    private ConsumerGroup Add(string name)
+    {
+        var group = new ConsumerGroup(name);
+        _groups.Add(name, group);
+        return group;
+    }
+
+    private GroupResult Release(ReleaseCommand command, long index)
+    {
+        _groups.GetValueOrDefault(command.Group)?.Release(command, index);
+        return GroupResult.Done;
+    }
+
+    private GroupResult Leave(LeaveCommand command, long index)
+    {
+        if (!_groups.TryGetValue(command.Group, out var group) || !group.Leave(command.Members, index))
+        {
+            return GroupResult.Done;
+        }
+
+        group.UsedAt = command.At;
+        return new(ErrorCode.None, string.Empty) { HasChanged = true };
+    }
+
+    private GroupResult Plan(PlanCommand command, long index) => new(ErrorCode.None, string.Empty)
+    {
+        HasChanged = _groups.TryGetValue(command.Group, out var group) && group.Follow(command, index),
+    };
+
+    private GroupResult Delete(DeleteCommand command)
+    {
+        if (!_groups.TryGetValue(command.Group, out var group))
+        {
+            return Unknown(command.Group);
+        }
+
+        if (group.Members.Count > 0)
+        {
+            return new(ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has {group.Members.Count} members.");
+        }
+
+        _groups.Remove(command.Group);
+        return GroupResult.Done;
+    }
+
+    public static GroupResult Unknown(string group) => new(ErrorCode.UnknownGroup, $"There is no group '{group}'.");
+
+    private GroupResult Forget(ForgetCommand command)
+    {
+        if (_groups.TryGetValue(command.Group, out var group) && group.Members.Count == 0 && group.UsedAt == command.UsedAt)
+        {
+            _groups.Remove(command.Group);
+            return new(ErrorCode.None, string.Empty) { HasChanged = true };
+        }
+
+        return GroupResult.Done;
+    }
+}

@@ -1,0 +1,138 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>
+/// A coordinator's state in checkpoints and snapshots: a <see cref="StateEnvelope"/> around one MessagePack array. Groups and topics
+/// are in the order of their names, members in that of their ids, so that equal states have equal bytes. Fields are appended at the
+/// end; a reader skips those that it does not know.
+/// <code>
+/// [assignedAt, [group ...]]
+/// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...]]
+/// member     [number, epoch, subscribedAt, member of <see cref="GroupFields"/>]
+/// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
+/// partition  nil where nothing is known of it, else
+///            [owner, target, grantedAt, revokedAt, offset, note, committedAt]    members by their places, from 1; 0 = none
+/// </code>
+/// </summary>
+internal static partial class GroupTableCodec
+{
+    /// <summary>The version of the layout; raised when old fields change their meaning.</summary>
+    public const byte Version = 1;
+
+    private const int FieldCount = 2;
+    private const int GroupFieldCount = 9;
+    private const int MemberFieldCount = 4;
+    private const int TopicFieldCount = 4;
+    private const int PartitionFieldCount = 7;
+
+    public static ReadOnlyMemory<byte> Encode(GroupTable table)
+    {
+        var output = new StateWriter();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(FieldCount);
+        writer.Write(table.NotedAssignment.Value);
+        writer.WriteArrayHeader(table.Groups.Count);
+        foreach (var group in table.Groups.Values.OrderBy(static group => group.Name, StringComparer.Ordinal))
+        {
+            Write(ref writer, group);
+        }
+
+        writer.Flush();
+        return output.Seal(StateEnvelope.Groups, Version);
+    }
+
+    /// <exception cref="InvalidDataException">The bytes are no state of a coordinator, or are damaged.</exception>
+    public static GroupTable Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Groups, Version));
+        var count = reader.ReadArrayHeader();
+        StateFields.Require(ref reader, count, FieldCount, "the state of a coordinator");
+        var table = new GroupTable { NotedAssignment = new LogIndex(reader.ReadUInt64()) };
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
+        {
+            var group = ReadGroup(ref reader);
+            if (reader.Ok && table.Groups.ContainsKey(group.Name))
+            {
+                reader.Fail("each group once", $"'{group.Name}' twice");
+            }
+
+            if (reader.Ok)
+            {
+                table.Restore(group);
+            }
+        }
+
+        StateFields.SkipRest(ref reader, count, FieldCount);
+        if (reader.Ok && !reader.End)
+        {
+            reader.Fail("the end of the state", $"{reader.Remaining} more bytes");
+        }
+
+        return reader.Ok
+            ? table
+            : throw new InvalidDataException($"The captured state of a coordinator cannot be read. {reader.Error}");
+    }
+
+    private static void Write(ref WireWriter writer, ConsumerGroup group)
+    {
+        writer.WriteArrayHeader(GroupFieldCount);
+        writer.Write(group.Name);
+        writer.Write(group.Epoch);
+        writer.Write(group.ChangedAt);
+        writer.Write(group.PlannedAt);
+        writer.Write(group.MetadataAt);
+        writer.Write(group.UsedAt);
+        GroupFields.WriteTexts(ref writer, group.Departed);
+        var places = new Dictionary<Member, int>();
+        writer.WriteArrayHeader(group.Members.Count);
+        foreach (var member in group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal))
+        {
+            places.Add(member, places.Count + 1);
+            writer.WriteArrayHeader(MemberFieldCount);
+            writer.Write(member.Number);
+            writer.Write(member.Epoch);
+            writer.Write(member.SubscribedAt);
+            GroupFields.Write(ref writer, member.Info);
+        }
+
+        writer.WriteArrayHeader(group.Topics.Count);
+        foreach (var topic in group.Topics.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        {
+            Write(ref writer, topic, places);
+        }
+    }
+
+    private static void Write(ref WireWriter writer, GroupTopic topic, Dictionary<Member, int> places)
+    {
+        writer.WriteArrayHeader(TopicFieldCount + (topic.FirstAdded is null ? 0 : 1));
+        writer.Write(topic.Name);
+        writer.Write(topic.CreatedAt);
+        writer.Write(topic.PlannedCount);
+        writer.WriteArrayHeader(topic.Partitions.Count);
+        foreach (var partition in topic.Partitions)
+        {
+            if (partition.IsBlank)
+            {
+                writer.WriteNil();
+                continue;
+            }
+
+            writer.WriteArrayHeader(PartitionFieldCount);
+            writer.Write(partition.Owner is { } owner ? places[owner] : 0);
+            writer.Write(partition.Target is { } target ? places[target] : 0);
+            writer.Write(partition.GrantedAt);
+            writer.Write(partition.RevokedAt);
+            writer.Write(partition.Offset);
+            writer.Write(partition.Note);
+            writer.Write(partition.CommittedAt);
+        }
+
+        if (topic.FirstAdded is { } firstAdded)
+        {
+            writer.Write(firstAdded);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>What a member says of itself.</summary>
+/// <param name="Id">Drawn for one life of the member, and never used twice.</param>
+/// <param name="InstanceId">The same in every life of a static member; empty for others.</param>
+/// <param name="ClientName">What its client calls itself.</param>
+/// <param name="Host">Where it connected from when it joined.</param>
+/// <param name="Rack">Where it runs; may be empty.</param>
+/// <param name="SessionMs">After how long without a heartbeat it is taken for gone.</param>
+/// <param name="Subscription">What it wants to consume.</param>
+internal sealed record MemberInfo(
+    string Id, string InstanceId, string ClientName, string Host, string Rack, int SessionMs, Subscription Subscription)
+{
+    /// <summary>Whether a member that says this now has to be written down anew. Where it connects from may change.</summary>
+    public bool DiffersFrom(MemberInfo known) =>
+        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription);
+}

@@ -1,0 +1,48 @@
+using ClusterLog.Broker.Replication.Shards;
+
+namespace ClusterLog.Broker.State.Groups;
+
+/// <summary>What the leader of a coordinator knows of a member beside the log: when it was heard, and who waits. Owned by the shard.</summary>
+internal sealed class Session(string group, Member member)
+{
+    public string Group { get; } = group;
+
+    public Member Member { get; } = member;
+
+    /// <summary>When the member is taken for gone, unless it is heard before.</summary>
+    public long EndsAt { get; private set; }
+
+    /// <summary>
+    /// Whether the session had ended at the last look. The member goes if it has at the next one too: where this broker itself stood
+    /// still, what its members have sent is only now read.
+    /// </summary>
+    public bool IsMissed { get; set; }
+
+    /// <summary>For the table: when the session is looked at next.</summary>
+    public long LookAt { get; set; }
+
+    /// <summary>The highest epoch that the member has said to have seen: a heartbeat with a lower one was sent before.</summary>
+    public long SeenEpoch { get; set; }
+
+    /// <summary>What it was last reported to have let go of, until that is in the log.</summary>
+    public UnattendedProposal? Releasing { get; set; }
+
+    /// <summary>The member's last heartbeat, if its answer is held back.</summary>
+    public HeldHeartbeat? Held { get; private set; }
+
+    /// <summary>The member lives: it has a whole session from now on.</summary>
+    public void Renew(long nowMilliseconds) => (EndsAt, IsMissed) = (nowMilliseconds + Member.Info.SessionMs, false);
+
+    public void Hold(HeldHeartbeat? heartbeat)
+    {
+        Held?.Overtake();
+        Held = heartbeat;
+    }
+
+    /// <summary>Answers whoever waits: there is news, or this replica is not to tell it.</summary>
+    public void Wake()
+    {
+        Held?.End();
+        Held = null;
+    }
+}

@@ -1,0 +1,56 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Keeps out of the metadata's log what not every broker can read yet. Pure.</summary>
+internal static class FeatureGate
+{
+    /// <summary>
+    /// Why a command must not be proposed, or asked of the leader, at the cluster's level; null where it may be. A level
+    /// never falls, so what may be proposed now may be applied whenever it comes to that.
+    /// </summary>
+    public static MetadataResult? Refuse(MetadataCommand command, MetadataSnapshot snapshot)
+    {
+        var (needed, what) = FeatureLevel.Needed(command);
+        return needed <= snapshot.FeatureLevel
+            ? null
+            : new MetadataResult(ErrorCode.FeatureLevelTooLow, Explain(needed, what, snapshot), snapshot.Version);
+    }
+
+    /// <summary>Refuses what is no command of the metadata, and needs a level all the same.</summary>
+    /// <param name="needed">The level.</param>
+    /// <param name="what">What it is for, in words.</param>
+    /// <param name="snapshot">What is known of the cluster.</param>
+    /// <exception cref="BrokerException">FeatureLevelTooLow.</exception>
+    public static void Require(int needed, string what, MetadataSnapshot snapshot)
+    {
+        if (snapshot.FeatureLevel < needed)
+        {
+            throw new BrokerException(ErrorCode.FeatureLevelTooLow, Explain(needed, what, snapshot));
+        }
+    }
+
+    /// <summary>Whether every broker speaks the level that a command needs, so that the cluster comes to it by itself.</summary>
+    public static bool IsAboutToRise(MetadataCommand command, MetadataSnapshot snapshot) =>
+        WhoDoesNotSpeak(snapshot, FeatureLevel.Needed(command).Level).Length == 0;
+
+    /// <summary>Why the cluster has not come to a level yet, in words.</summary>
+    public static string WhoHoldsBack(MetadataSnapshot snapshot, int level) =>
+        WhoDoesNotSpeak(snapshot, level) is { Length: > 0 } who ? who : "it is about to rise";
+
+    /// <summary>The brokers that do not speak a level, in words; empty where all do.</summary>
+    public static string WhoDoesNotSpeak(MetadataSnapshot snapshot, int level)
+    {
+        var others = snapshot.Brokers.Values.Where(broker => !broker.Levels.Contains(level)).ToArray();
+        return others.Length > 0
+                ? string.Join(", ", others.Select(static broker =>
+                    $"broker {broker.BrokerId} runs version {broker.Program}, which speaks {broker.Levels}"))
+            : snapshot.Brokers.IsEmpty ? "no broker is registered"
+            : string.Empty;
+    }
+
+    private static string Explain(int needed, string what, MetadataSnapshot snapshot) =>
+        $"The cluster's feature level is {snapshot.FeatureLevel}, and {what} needs {needed}: {WhoHoldsBack(snapshot, needed)}.";
+}

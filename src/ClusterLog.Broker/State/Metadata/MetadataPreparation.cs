@@ -1,0 +1,226 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// What the leader does to a command before it proposes it: fills in what needs a choice, and refuses what is bound to
+/// fail or beyond the operator's limits. Pure.
+/// </summary>
+internal static class MetadataPreparation
+{
+    /// <summary>The command to propose, or the result with which it is refused.</summary>
+    public static (MetadataCommand? Command, MetadataResult? Refusal) Prepare(
+        MetadataCommand command, MetadataSnapshot snapshot, MetadataOptions options) =>
+        command switch
+        {
+            CreateTopicCommand { CreationId: InternalTopics.CreationId } create => PrepareInternal(create, snapshot, options),
+            CreateTopicCommand create => PrepareCreate(create, snapshot, options),
+            DeleteTopicCommand delete when CheckOwner(delete.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
+            AlterTopicCommand alter when CheckOwner(alter.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
+            AddPartitionsCommand add when CheckOwner(add.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
+            AddPartitionsCommand add => PrepareMore(add, snapshot, options),
+            SetReplicaCountCommand set => Checked(command, CheckReplicas(set.Name, set.ReplicaCount, snapshot), snapshot),
+            AssignReplicasCommand assign => Checked(command, CheckMove(assign, snapshot), snapshot),
+            _ => (command, null),
+        };
+
+    /// <summary>
+    /// The same for a broker that comes or goes, which hangs on who is there: one that is connected is not replaced, and
+    /// one that still votes is not removed, since it may be needed for that.
+    /// </summary>
+    public static (MetadataCommand? Command, MetadataResult? Refusal) PrepareBroker(
+        MetadataCommand command, MetadataSnapshot snapshot, Func<int, bool> isConnected, Func<int, bool> votes)
+    {
+        switch (command)
+        {
+            case JoinBrokerCommand join
+                when snapshot.Brokers.TryGetValue(join.Broker.BrokerId, out var known)
+                    && known.DirectoryId != join.Broker.DirectoryId:
+                return isConnected(known.BrokerId)
+                    ? (null, new MetadataResult(
+                        ErrorCode.BrokerIdInUse,
+                        $"Broker {known.BrokerId} at {join.Broker.PeerAddress} cannot join: the id is that of the broker at "
+                        + $"{known.PeerAddress}, which is connected.",
+                        snapshot.Version))
+                    : (join with { ReplacedDirectoryId = known.DirectoryId }, null);
+            case RemoveBrokerCommand remove when snapshot.Brokers.ContainsKey(remove.BrokerId)
+                && !snapshot.MetadataVoters.Contains(remove.BrokerId) && votes(remove.BrokerId):
+                return (null, new MetadataResult(
+                    ErrorCode.MetadataNotAvailable,
+                    $"Broker {remove.BrokerId} is not removed yet: it is about to lose its vote on the metadata.",
+                    snapshot.Version));
+            default:
+                return (command, null);
+        }
+    }
+
+    /// <summary>Until all first members have been there, as many as there will be.</summary>
+    private static int BrokersOf(MetadataSnapshot snapshot, MetadataOptions options) =>
+        snapshot.ClusterId == 0 ? options.BrokerCount : snapshot.Brokers.Count;
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareCreate(
+        CreateTopicCommand create, MetadataSnapshot snapshot, MetadataOptions options)
+    {
+        var partitions = create.PartitionCount == 0 ? options.PartitionsDefault : create.PartitionCount;
+        var replicas = create.ReplicaCount == 0
+            ? Math.Min(options.ReplicasDefault, BrokersOf(snapshot, options))
+            : create.ReplicaCount;
+        var refusal = CheckCounts(create.Name, partitions, replicas, BrokersOf(snapshot, options), options)
+            ?? CheckState(create, snapshot, options);
+        return refusal is { } found
+            ? (null, new MetadataResult(found.Error, found.Message, snapshot.Version))
+            : Placed(create, partitions, replicas, snapshot);
+    }
+
+    /// <summary>
+    /// A topic of the brokers' own is made as well as it can be now, and an operator's limits on topics are not meant for it.
+    /// </summary>
+    private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareInternal(
+        CreateTopicCommand create, MetadataSnapshot snapshot, MetadataOptions options)
+    {
+        if (snapshot.Topics.ContainsKey(create.Name))
+        {
+            // Applying it finds that it is done, or that a client had the name before.
+            return (create with { Placement = [] }, null);
+        }
+
+        var brokers = snapshot.ClusterId == 0 ? options.BrokerCount : ActiveOf(snapshot).Length;
+        var replicas = Math.Clamp(brokers, 1, Math.Min(options.ReplicasDefault, InternalTopics.ReplicasMax));
+        return Placed(create, create.PartitionCount, replicas, snapshot);
+    }
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) Placed(
+        CreateTopicCommand create, int partitions, int replicas, MetadataSnapshot snapshot)
+    {
+        var brokers = ActiveOf(snapshot);
+        if (brokers.Length < replicas)
+        {
+            return (null, new MetadataResult(
+                ErrorCode.MetadataNotAvailable,
+                $"Topic '{create.Name}' needs {replicas} brokers: only {brokers.Length} are registered and not being drained.",
+                snapshot.Version));
+        }
+
+        var placement = Place(snapshot, brokers, partitions, replicas);
+        return (create with { PartitionCount = partitions, ReplicaCount = replicas, Placement = placement }, null);
+    }
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) Checked(
+        MetadataCommand command, (ErrorCode Error, string Message)? refusal, MetadataSnapshot snapshot) =>
+        refusal is { } found ? (null, new MetadataResult(found.Error, found.Message, snapshot.Version)) : (command, null);
+
+    /// <summary>The brokers that new replicas are put on.</summary>
+    private static int[] ActiveOf(MetadataSnapshot snapshot) =>
+        [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active).Select(static broker => broker.BrokerId)];
+
+    private static ImmutableArray<ImmutableArray<int>> Place(MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas) =>
+        Placement.Spread(
+            brokers, partitions, replicas, Placement.LoadOf(snapshot), broker => snapshot.Brokers[broker].Rack);
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareMore(
+        AddPartitionsCommand add, MetadataSnapshot snapshot, MetadataOptions options)
+    {
+        if (!snapshot.Topics.TryGetValue(add.Name, out var topic) || add.PartitionCount <= topic.Partitions.Length)
+        {
+            // Applying it says why not, or finds it done.
+            return (add with { Placement = [] }, null);
+        }
+
+        var brokers = ActiveOf(snapshot);
+        var refusal = CheckCounts(add.Name, add.PartitionCount, topic.ReplicaCount, brokers.Length, options)
+            ?? CheckReplicas(add.Name, topic.ReplicaCount, snapshot);
+        return refusal is not null
+            ? Checked(add, refusal, snapshot)
+            : (add with { Placement = Place(snapshot, brokers, add.PartitionCount - topic.Partitions.Length, topic.ReplicaCount) }, null);
+    }
+
+    private static (ErrorCode Error, string Message)? CheckReplicas(string name, int replicas, MetadataSnapshot snapshot)
+    {
+        var max = Math.Min(ActiveOf(snapshot).Length, MetadataLimits.ReplicasMax);
+        return replicas >= 1 && replicas <= max
+            ? null
+            : (ErrorCode.InvalidReplicaCount, $"Topic '{name}' cannot have {replicas} replicas: expected 1 to {max}.");
+    }
+
+    /// <summary>What an operator must not ask for, though it could be done.</summary>
+    private static (ErrorCode Error, string Message)? CheckMove(AssignReplicasCommand assign, MetadataSnapshot snapshot)
+    {
+        if (assign.Expected != LogIndex.Zero
+            || !snapshot.ByGroup.TryGetValue(assign.Group, out var partition)
+            || !snapshot.Topics.TryGetValue(partition.Topic, out var topic))
+        {
+            return null;
+        }
+
+        foreach (var broker in assign.Brokers)
+        {
+            if (!snapshot.Brokers.TryGetValue(broker, out var info))
+            {
+                return (ErrorCode.UnknownBroker, $"{partition} cannot move to broker {broker}: the cluster has brokers [{string.Join(", ", snapshot.Brokers.Keys)}].");
+            }
+
+            if (info.State == BrokerState.Draining && partition.ReplicaOn(broker).IsNone)
+            {
+                return (ErrorCode.InvalidArgument, $"{partition} cannot move to broker {broker}, which is being drained.");
+            }
+        }
+
+        return assign.Brokers.Length == topic.ReplicaCount
+            ? null
+            : (ErrorCode.InvalidReplicaCount,
+                $"{partition} cannot move to {assign.Brokers.Length} brokers: its topic has {topic.ReplicaCount} replicas of each partition.");
+    }
+
+    private static (ErrorCode Error, string Message)? CheckCounts(
+        string name, int partitions, int replicas, int brokers, MetadataOptions options)
+    {
+        if (!TopicName.IsValid(name))
+        {
+            return (ErrorCode.InvalidTopicName, $"'{name}' is not a name that a topic may have.");
+        }
+
+        var partitionsMax = Math.Min(options.PartitionsPerTopicMax, MetadataLimits.PartitionsPerTopicMax);
+        if (partitions < 1 || partitions > partitionsMax)
+        {
+            return (
+                ErrorCode.InvalidPartitionCount,
+                $"Topic '{name}' cannot have {partitions} partitions: expected 1 to {partitionsMax}.");
+        }
+
+        var replicasMax = Math.Min(brokers, MetadataLimits.ReplicasMax);
+        return replicas < 1 || replicas > replicasMax
+            ? (ErrorCode.InvalidReplicaCount,
+                $"Topic '{name}' cannot have {replicas} replicas: expected 1 to {replicasMax}.")
+            : null;
+    }
+
+    /// <summary>What the brokers keep for themselves no client changes. More replicas do no harm.</summary>
+    private static (ErrorCode Error, string Message)? CheckOwner(string name, MetadataSnapshot snapshot) =>
+        snapshot.Topics.TryGetValue(name, out var topic) && topic.IsInternal
+            ? (ErrorCode.InvalidTopicName, $"Topic '{name}' is the brokers' own: only its replicas can be changed.")
+            : null;
+
+    private static (ErrorCode Error, string Message)? CheckState(
+        CreateTopicCommand create, MetadataSnapshot snapshot, MetadataOptions options)
+    {
+        if (snapshot.Topics.TryGetValue(create.Name, out var existing))
+        {
+            // The same request again goes on: applying it finds what it has done.
+            return create.CreationId != 0 && existing.CreationId == create.CreationId
+                ? null
+                : (ErrorCode.TopicAlreadyExists, $"Topic '{create.Name}' exists already.");
+        }
+
+        if (InternalTopics.IsReserved(create.Name))
+        {
+            return (ErrorCode.InvalidTopicName, $"'{create.Name}' is not a name for a client's topic: two underscores begin the brokers' own.");
+        }
+
+        return snapshot.Topics.Count >= options.TopicsMax
+            ? (ErrorCode.TooManyTopics, $"The cluster has {snapshot.Topics.Count} topics, and may have {options.TopicsMax}.")
+            : null;
+    }
+}

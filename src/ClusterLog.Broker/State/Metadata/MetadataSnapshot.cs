@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// The cluster's metadata after one entry of its log. Immutable: readers on any thread take the newest and keep it as
+/// long as they like. Two snapshots share what has not changed, so <see cref="ByGroup"/> of the one before tells cheaply
+/// which groups have come and gone.
+/// </summary>
+internal sealed record MetadataSnapshot
+{
+    /// <summary>Before the first entry.</summary>
+    public static MetadataSnapshot Empty { get; } = new();
+
+    /// <summary>The index of the last entry applied.</summary>
+    public LogIndex Version { get; init; }
+
+    /// <summary>The registered brokers by id, in order.</summary>
+    public ImmutableSortedDictionary<int, BrokerInfo> Brokers { get; init; } =
+        ImmutableSortedDictionary<int, BrokerInfo>.Empty;
+
+    /// <summary>The topics by name; names differ by case.</summary>
+    public ImmutableDictionary<string, TopicInfo> Topics { get; init; } =
+        ImmutableDictionary.Create<string, TopicInfo>(StringComparer.Ordinal);
+
+    /// <summary>Every partition of every topic by its group; the metadata group itself is not among them.</summary>
+    public ImmutableDictionary<GroupId, PartitionInfo> ByGroup { get; init; } =
+        ImmutableDictionary<GroupId, PartitionInfo>.Empty;
+
+    /// <summary>The subscriptions by name, in order; names differ by case.</summary>
+    public ImmutableSortedDictionary<string, SubscriptionInfo> Subscriptions { get; init; } =
+        ImmutableSortedDictionary.Create<string, SubscriptionInfo>(StringComparer.Ordinal);
+
+    /// <summary>The id that the next partition's group gets. It only rises; 0 is the metadata group.</summary>
+    public GroupId NextGroupId { get; init; } = new(1);
+
+    /// <summary>The first producer id that nobody has got yet.</summary>
+    public long NextProducerId { get; init; } = 1;
+
+    /// <summary>The replicas of the metadata group itself that have taken a founding one's place, by broker.</summary>
+    public ImmutableSortedDictionary<int, MetadataReplica> MetadataReplicas { get; init; } =
+        ImmutableSortedDictionary<int, MetadataReplica>.Empty;
+
+    /// <summary>Whether brokers are to be levelled: an operator has asked for that, and it is not done yet.</summary>
+    public bool IsRebalancing { get; init; }
+
+    /// <summary>The cluster's id, given once; 0 before that.</summary>
+    public long ClusterId { get; init; }
+
+    /// <summary>The brokers that the cluster began with; empty while it has no id.</summary>
+    public ImmutableSortedSet<int> Founders { get; init; } = [];
+
+    /// <summary>The brokers that are to vote on the metadata; empty while the cluster has no id: then it is its founders.</summary>
+    public ImmutableSortedSet<int> MetadataVoters { get; init; } = [];
+
+    /// <summary>The brokers that were removed, each with the data directory that it had.</summary>
+    public ImmutableSortedDictionary<int, long> Removed { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
+
+    /// <summary>What the cluster may make use of; never falls.</summary>
+    public int FeatureLevel { get; init; } = Foundation.Features.FeatureLevel.First;
+
+    /// <summary>The entry that raised it so far; zero while it never was.</summary>
+    public LogIndex FeatureLevelSince { get; init; }
+
+    /// <summary>
+    /// The brokers that are to hold the metadata, and so all of the cluster: its founders, and those that have joined;
+    /// without those that were removed. Empty while the cluster has no id.
+    /// </summary>
+    public IEnumerable<int> MetadataMembers => ClusterId == 0
+        ? []
+        : Founders.Where(founder => !Removed.ContainsKey(founder)).Union(MetadataReplicas.Keys).Order();
+
+    /// <summary>Whether a broker was removed with this data directory; with another it may join again.</summary>
+    public bool IsRemoved(int broker, long directoryId) =>
+        Removed.TryGetValue(broker, out var removed) && removed == directoryId;
+
+    /// <summary>A broker's replica of the metadata group.</summary>
+    public ReplicaId MetadataReplicaOn(int broker) => new(broker, MetadataReplicas.GetValueOrDefault(broker).Incarnation);
+
+    /// <summary>The same with other subscriptions; the partitions of topics that get others by that know them as of <see cref="Version"/>.</summary>
+    public MetadataSnapshot With(ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
+    {
+        if (subscriptions == Subscriptions)
+        {
+            return this;
+        }
+
+        var map = new SubscriptionMap(subscriptions.Values);
+        var topics = Topics.ToBuilder();
+        var byGroup = ByGroup.ToBuilder();
+        foreach (var topic in Topics.Values)
+        {
+            var ofTopic = map.Of(topic.Name, topic.IsInternal);
+            if (ofTopic.SequenceEqual(topic.Subscriptions, ReferenceEquals))
+            {
+                continue;
+            }
+
+            var partitions = ImmutableArray.CreateRange(
+                topic.Partitions,
+                partition => partition with { Subscriptions = ofTopic, SubscriptionsAt = Version });
+            topics[topic.Name] = topic with { Partitions = partitions };
+            foreach (var partition in partitions)
+            {
+                byGroup[partition.Group] = partition;
+            }
+        }
+
+        return this with { Subscriptions = subscriptions, Topics = topics.ToImmutable(), ByGroup = byGroup.ToImmutable() };
+    }
+
+    /// <summary>The topics of which a subscription's workers get records now, by name.</summary>
+    public IEnumerable<TopicInfo> TopicsOf(SubscriptionInfo subscription) => subscription.Patterns is null
+        ? Topics.TryGetValue(subscription.Topic, out var topic) ? [topic] : []
+        : Topics.Values
+            .Where(topic => topic.Partitions.All(partition => partition.FindServed(subscription.Name) == subscription))
+            .OrderBy(static topic => topic.Name, StringComparer.Ordinal);
+
+    /// <summary>The partition of records; null where topic or partition are unknown, or the topic is one of the brokers' own.</summary>
+    public PartitionInfo? FindPartition(string topic, int partition, Guid topicId = default) =>
+        FindPlaced(topic, partition, topicId) is { IsInternal: false } found ? found : null;
+
+    /// <summary>The partition, whatever it holds; null where topic or partition are unknown.</summary>
+    public PartitionInfo? FindPlaced(string topic, int partition, Guid topicId = default) =>
+        Topics.TryGetValue(topic, out var info) && info.Matches(topicId) && (uint)partition < (uint)info.Partitions.Length
+            ? info.Partitions[partition]
+            : null;
+
+    /// <summary>Whether the name belongs to a topic with another id. False for an empty id.</summary>
+    public bool HasOtherTopic(string name, Guid id) => Topics.TryGetValue(name, out var topic) && !topic.Matches(id);
+}

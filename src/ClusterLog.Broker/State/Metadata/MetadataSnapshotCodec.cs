@@ -1,0 +1,298 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// The metadata in checkpoints and snapshots: a <see cref="StateEnvelope"/> around one MessagePack array. Brokers are in
+/// the order of their ids, topics in that of their names, so that equal states have equal bytes. Fields are appended at
+/// the end; a reader skips those that it does not know. The envelope's version is the cluster's feature level: a program
+/// that does not speak that does not read the rest, and at the first level nothing is written that its programs do not know.
+/// <code>
+/// [version, nextGroupId, nextProducerId,
+///  [[brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, directorySince, state?, rack?] ...],
+///  [[name, replicaCount, createdAt, creationId, [partition ...], config?, wasReplicaCountLowered?, wasEmptyAtResize?] ...],
+///  [[brokerId, incarnation, directoryId] ...]?,   the metadata group's own replicas that are no founding ones
+///  isRebalancing?,                                absent where it is false and nothing follows; the replicas come first
+///  cluster?,                                      in MetadataSnapshotCodec.Members.cs; absent in a cluster without an id
+///  featureLevelSince?,                            absent at the first level
+///  [subscription ...]?]                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
+///  config: <see cref="TopicConfigCodec"/>; absent where it is the default; partition: <see cref="PartitionInfoCodec"/>
+/// </code>
+/// </summary>
+internal static partial class MetadataSnapshotCodec
+{
+    /// <summary>The envelope's version at the first feature level.</summary>
+    public const byte Version = FeatureLevel.First;
+
+    private const int FieldCount = 5;
+    private const int FieldCountWithReplicas = 6;
+    private const int FieldCountWithRebalancing = 7;
+    private const int FieldCountWithCluster = 8;
+    private const int FieldCountWithLevel = 9;
+    private const int FieldCountWithSubscriptions = 10;
+    private const int BrokerFieldCount = 8;
+    private const int BrokerFieldCountWithRack = 10;
+    private const int TopicFieldCount = 5;
+
+    public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
+    {
+        var output = new StateWriter();
+        var writer = new WireWriter(output);
+        var fields = !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
+            : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel
+            : HasCluster(snapshot) ? FieldCountWithCluster
+            : snapshot.IsRebalancing ? FieldCountWithRebalancing
+            : snapshot.MetadataReplicas.IsEmpty ? FieldCount
+            : FieldCountWithReplicas;
+        writer.WriteArrayHeader(fields);
+        writer.Write(snapshot.Version.Value);
+        writer.Write(snapshot.NextGroupId.Value);
+        writer.Write(snapshot.NextProducerId);
+        writer.WriteArrayHeader(snapshot.Brokers.Count);
+        foreach (var broker in snapshot.Brokers.Values)
+        {
+            WriteBroker(ref writer, broker);
+        }
+
+        writer.WriteArrayHeader(snapshot.Topics.Count);
+        foreach (var topic in snapshot.Topics.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
+        {
+            WriteTopic(ref writer, topic);
+        }
+
+        if (fields >= FieldCountWithReplicas)
+        {
+            WriteMetadataReplicas(ref writer, snapshot.MetadataReplicas);
+        }
+
+        if (fields >= FieldCountWithRebalancing)
+        {
+            writer.Write(snapshot.IsRebalancing);
+        }
+
+        if (fields >= FieldCountWithCluster)
+        {
+            WriteCluster(ref writer, snapshot);
+        }
+
+        if (fields >= FieldCountWithLevel)
+        {
+            writer.Write(snapshot.FeatureLevelSince.Value);
+        }
+
+        if (fields >= FieldCountWithSubscriptions)
+        {
+            SubscriptionCodec.Write(ref writer, snapshot.Subscriptions);
+        }
+
+        writer.Flush();
+        return output.Seal(StateEnvelope.Metadata, checked((byte)snapshot.FeatureLevel));
+    }
+
+    /// <exception cref="InvalidDataException">The bytes are no metadata, or are damaged.</exception>
+    /// <exception cref="FeatureLevelException">They are of a level that this version does not speak.</exception>
+    public static MetadataSnapshot Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var body = StateEnvelope.Open(bytes, StateEnvelope.Metadata, out var level);
+        if (!FeatureLevel.Spoken.Contains(level))
+        {
+            throw NotSpoken(level);
+        }
+
+        var reader = new WireReader(body);
+        var count = reader.ReadArrayHeader();
+        StateFields.Require(ref reader, count, FieldCount, "the metadata");
+        var snapshot = new MetadataSnapshot
+        {
+            Version = new LogIndex(reader.ReadUInt64()),
+            NextGroupId = new GroupId(reader.ReadUInt64()),
+            NextProducerId = reader.ReadInt64(),
+            Brokers = ReadBrokers(ref reader),
+            FeatureLevel = level,
+        };
+        snapshot = ReadTopics(ref reader, snapshot);
+        if (count >= FieldCountWithReplicas)
+        {
+            snapshot = snapshot with { MetadataReplicas = ReadMetadataReplicas(ref reader) };
+        }
+
+        if (count >= FieldCountWithRebalancing)
+        {
+            snapshot = snapshot with { IsRebalancing = reader.ReadBoolean() };
+        }
+
+        if (count >= FieldCountWithCluster)
+        {
+            snapshot = ReadCluster(ref reader, snapshot);
+        }
+
+        if (count >= FieldCountWithLevel)
+        {
+            snapshot = snapshot with { FeatureLevelSince = new LogIndex(reader.ReadUInt64()) };
+        }
+
+        var subscriptions = count >= FieldCountWithSubscriptions
+            ? SubscriptionCodec.Read(ref reader, snapshot)
+            : snapshot.Subscriptions;
+        StateFields.SkipRest(ref reader, count, FieldCountWithSubscriptions);
+        if (reader.Ok && !reader.End)
+        {
+            reader.Fail("the end of the metadata", $"{reader.Remaining} more bytes");
+        }
+
+        return reader.Ok
+            ? snapshot.With(subscriptions)
+            : throw new InvalidDataException($"The captured metadata cannot be read. {reader.Error}");
+    }
+
+    /// <summary>The cluster has come to a level with which this version cannot go on.</summary>
+    public static FeatureLevelException NotSpoken(int level) => new(
+        $"The cluster is at feature level {level}, and does not go back; this version speaks {FeatureLevel.Spoken}: a "
+        + $"version that speaks level {level} is needed");
+
+    private static void WriteBroker(ref WireWriter writer, BrokerInfo broker)
+    {
+        var isPlain = broker.State == BrokerState.Active && broker.Rack.Length == 0;
+        writer.WriteArrayHeader(isPlain ? BrokerFieldCount : BrokerFieldCountWithRack);
+        writer.Write(broker.BrokerId);
+        writer.Write(broker.ClientHost);
+        writer.Write(broker.ClientPort);
+        writer.Write(broker.PeerAddress);
+        writer.Write(broker.HttpAddress);
+        writer.Write(broker.Version);
+        writer.Write(broker.DirectoryId);
+        writer.Write(broker.DirectorySince.Value);
+        if (!isPlain)
+        {
+            writer.Write((int)broker.State);
+            writer.Write(broker.Rack);
+        }
+    }
+
+    private static void WriteTopic(ref WireWriter writer, TopicInfo topic)
+    {
+        var hasFlags = topic.WasReplicaCountLowered || topic.WasEmptyAtResize;
+        var hasConfig = topic.Config != TopicConfig.Default || hasFlags;
+        writer.WriteArrayHeader(TopicFieldCount + (hasConfig ? 1 : 0) + (hasFlags ? 2 : 0));
+        writer.Write(topic.Name);
+        writer.Write(topic.ReplicaCount);
+        writer.Write(topic.CreatedAt.Value);
+        writer.Write(topic.CreationId);
+        writer.WriteArrayHeader(topic.Partitions.Length);
+        foreach (var partition in topic.Partitions)
+        {
+            PartitionInfoCodec.Write(ref writer, partition);
+        }
+
+        if (hasConfig)
+        {
+            TopicConfigCodec.Write(ref writer, topic.Config);
+        }
+
+        if (hasFlags)
+        {
+            writer.Write(topic.WasReplicaCountLowered);
+            writer.Write(topic.WasEmptyAtResize);
+        }
+    }
+
+    private static ImmutableSortedDictionary<int, BrokerInfo> ReadBrokers(ref WireReader reader)
+    {
+        var brokers = ImmutableSortedDictionary.CreateBuilder<int, BrokerInfo>();
+        var left = reader.ReadArrayHeader();
+        for (; left > 0 && reader.Ok; left--)
+        {
+            var count = reader.ReadArrayHeader();
+            StateFields.Require(ref reader, count, BrokerFieldCount, "a broker");
+            var broker = new BrokerInfo(
+                reader.ReadInt32(),
+                reader.ReadString(),
+                reader.ReadInt32(),
+                reader.ReadString(),
+                reader.ReadString(),
+                reader.ReadString(),
+                reader.ReadInt64())
+            {
+                DirectorySince = new LogIndex(reader.ReadUInt64()),
+            };
+            if (count >= BrokerFieldCountWithRack)
+            {
+                broker = broker with { State = (BrokerState)reader.ReadInt32(), Rack = reader.ReadString() };
+            }
+
+            StateFields.SkipRest(ref reader, count, count >= BrokerFieldCountWithRack ? BrokerFieldCountWithRack : BrokerFieldCount);
+            if (reader.Ok && !brokers.TryAdd(broker.BrokerId, broker))
+            {
+                reader.Fail("each broker once", $"broker {broker.BrokerId} twice");
+            }
+        }
+
+        return brokers.ToImmutable();
+    }
+
+    private static MetadataSnapshot ReadTopics(ref WireReader reader, MetadataSnapshot snapshot)
+    {
+        var topics = snapshot.Topics.ToBuilder();
+        var byGroup = snapshot.ByGroup.ToBuilder();
+        var left = reader.ReadArrayHeader();
+        for (; left > 0 && reader.Ok; left--)
+        {
+            var topic = ReadTopic(ref reader, snapshot.Version);
+            if (reader.Ok && !topics.TryAdd(topic.Name, topic))
+            {
+                reader.Fail("each topic once", $"'{topic.Name}' twice");
+            }
+
+            foreach (var partition in topic.Partitions)
+            {
+                // Ids below the next were given out, each to one partition.
+                if (reader.Ok && (partition.Group.CompareTo(snapshot.NextGroupId) >= 0
+                    || !byGroup.TryAdd(partition.Group, partition)))
+                {
+                    reader.Fail($"each group once, below {snapshot.NextGroupId}", $"group {partition.Group} of {partition}");
+                }
+            }
+        }
+
+        return snapshot with { Topics = topics.ToImmutable(), ByGroup = byGroup.ToImmutable() };
+    }
+
+    private static TopicInfo ReadTopic(ref WireReader reader, LogIndex version)
+    {
+        var count = reader.ReadArrayHeader();
+        StateFields.Require(ref reader, count, TopicFieldCount, "a topic");
+        var (name, replicas) = (reader.ReadString(), reader.ReadInt32());
+        var (createdAt, creationId) = (new LogIndex(reader.ReadUInt64()), reader.ReadInt64());
+
+        // A header that announces more elements than bytes are left has failed the reader: the counts are safe to size by.
+        var partitions = ImmutableArray.CreateBuilder<PartitionInfo>(reader.ReadArrayHeader());
+        while (partitions.Count < partitions.Capacity && reader.Ok)
+        {
+            partitions.Add(PartitionInfoCodec.Read(ref reader, name, partitions.Count));
+        }
+
+        var config = count > TopicFieldCount ? TopicConfigCodec.Read(ref reader) : TopicConfig.Default;
+        var wasLowered = count > TopicFieldCount + 1 && reader.ReadBoolean();
+        var wasEmpty = count > TopicFieldCount + 2 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, TopicFieldCount + 3);
+        return new TopicInfo(
+            name,
+            replicas,
+            [.. partitions.Select(partition => partition with
+            {
+                Config = config, IsInternal = creationId == InternalTopics.CreationId, SubscriptionsAt = version,
+            })],
+            createdAt,
+            creationId)
+        {
+            Config = config,
+            WasReplicaCountLowered = wasLowered,
+            WasEmptyAtResize = wasEmpty,
+        };
+    }
+}

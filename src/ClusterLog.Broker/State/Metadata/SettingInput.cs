@@ -1,0 +1,47 @@
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// Rewrites a topic or subscription setting as a user typed it into its canonical name and value. This happens before a
+/// command is proposed, so the metadata log holds only canonical forms.
+/// </summary>
+internal static class SettingInput
+{
+    /// <summary>Normalizes case and whitespace, and translates Kafka's topic setting names.</summary>
+    public static (string Name, string Value) ForTopic(KeyValuePair<string, string> setting) => Normalize(setting) switch
+    {
+        ("cleanup.policy", ['[', .. var list, ']']) => (TopicSetting.Cleanup, list),
+        ("cleanup.policy", var value) => (TopicSetting.Cleanup, value),
+
+        // Java's Long.MAX_VALUE is a common way to write "forever".
+        ("retention.ms", "9223372036854775807") => (TopicSetting.RetentionTime, "-1"),
+        ("retention.ms", var value) => (TopicSetting.RetentionTime, InMilliseconds(value)),
+        ("delete.retention.ms", var value) => (TopicSetting.TombstoneGrace, InMilliseconds(value)),
+        ("max.message.bytes", var value) => (TopicSetting.MaxRecordBytes, value),
+        var other => other,
+    };
+
+    /// <summary>Normalizes case and whitespace, and translates Kafka's share group setting names.</summary>
+    public static (string Name, string Value) ForSubscription(KeyValuePair<string, string> setting) => Normalize(setting) switch
+    {
+        ("share.record.lock.duration.ms" or "group.share.record.lock.duration.ms", var value) =>
+            (SubscriptionSetting.Lease, InMilliseconds(value)),
+        ("share.delivery.count.limit" or "group.share.delivery.count.limit", var value) => (SubscriptionSetting.FailuresMax, value),
+        ("share.partition.max.record.locks" or "group.share.partition.max.record.locks", var value) =>
+            (SubscriptionSetting.InFlightMax, value),
+        var other => other,
+    };
+
+    private static (string Name, string Value) Normalize(KeyValuePair<string, string> setting)
+    {
+        var (name, value) = (setting.Key.Trim().ToLowerInvariant(), setting.Value.Trim());
+
+        // Only keywords are folded: "None" is a valid topic name and routing key, and "1M" must not become "1m".
+        var keepsCase = name is SubscriptionSetting.DeadLetterTopic or SubscriptionSetting.RoutingKeys or SubscriptionSetting.Filter
+            || value.Any(char.IsAsciiDigit);
+        return (name, keepsCase ? value : value.ToLowerInvariant());
+    }
+
+    private static string InMilliseconds(string value) => value.Length > 0 && value.All(char.IsAsciiDigit) ? value + "ms" : value;
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Filters;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>A subscription's settings as clients write and read them: texts by name. Pure.</summary>
+internal static class SubscriptionSettingsText
+{
+    private const string None = "none";
+    private const string Proportional = "proportional";
+    private const string ByKey = "key";
+    private const string Strict = "strict";
+    private const string Weighted = "weighted";
+    private const string Skip = "skip";
+    private const string Park = "park";
+
+    /// <summary>Reads a new subscription's settings; what is not named has its default.</summary>
+    /// <exception cref="BrokerException">InvalidArgument: a name is unknown or comes twice, or a value is not allowed.</exception>
+    public static SubscriptionSettings Parse(string subscription, IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        var parsed = ParseChange(subscription, settings).ApplyTo(DefaultOf(subscription));
+        return parsed.Refuse() is { } problem ? throw Refusal($"A subscription's setting {problem}.") : parsed;
+    }
+
+    /// <summary>Reads the settings that are to change; <c>default</c> stands for each one's default.</summary>
+    /// <inheritdoc cref="Parse" path="/exception"/>
+    public static SubscriptionSettingsChange ParseChange(string subscription, IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        var change = new SubscriptionSettingsChange();
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (name, given) in settings.Select(SettingInput.ForSubscription))
+        {
+            if (!seen.Add(name))
+            {
+                throw Refusal($"Each setting of a subscription is named once; found '{name}' more often.");
+            }
+
+            change = With(change, name, given == SettingText.Default ? DefaultOf(subscription, name) : given);
+        }
+
+        return change;
+    }
+
+    /// <summary>All settings, in the largest units that divide their values.</summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> Format(SubscriptionSettings settings) =>
+    [
+        new(SubscriptionSetting.Lease, SettingText.FormatTime(settings.LeaseMs)),
+        new(SubscriptionSetting.FailuresMax, Format(settings.FailuresMax)),
+        new(SubscriptionSetting.Backoff, SettingText.FormatTime(settings.BackoffMs)),
+        new(SubscriptionSetting.BackoffMax, SettingText.FormatTime(settings.BackoffMaxMs)),
+        new(
+            SubscriptionSetting.BackoffJitter,
+            settings.JitterMs == SubscriptionSettings.Proportional ? Proportional : SettingText.FormatTime(settings.JitterMs)),
+        new(SubscriptionSetting.DeadLetterTopic, OrNone(settings.DeadLetterTopic)),
+        new(SubscriptionSetting.InFlightMax, Format(settings.InFlightMax)),
+        new(SubscriptionSetting.Order, settings.IsByKey ? ByKey : None),
+        new(SubscriptionSetting.Priority, settings.IsWeighted ? Weighted : Strict),
+        new(SubscriptionSetting.RoutingKeys, OrNone(settings.RoutingKeys)),
+        new(SubscriptionSetting.Filter, OrNone(settings.Filter)),
+        new(SubscriptionSetting.DeadKeys, settings.IsParking ? Park : Skip),
+        .. DepthLimitsText.Format(settings.Depth),
+    ];
+
+    private static SubscriptionSettings DefaultOf(string subscription) => new() { DeadLetterTopic = subscription + SubscriptionInfo.DeadLetterSuffix };
+
+    // Of a name that is unknown nothing: it is refused as that.
+    private static string DefaultOf(string subscription, string name) =>
+        Format(DefaultOf(subscription)).FirstOrDefault(setting => setting.Key == name).Value ?? "";
+
+    private static SubscriptionSettingsChange With(SubscriptionSettingsChange change, string name, string value) => name switch
+    {
+        SubscriptionSetting.Lease => change with { LeaseMs = ParseTime(name, value) },
+        SubscriptionSetting.FailuresMax => change with { FailuresMax = ParseCount(name, value) },
+        SubscriptionSetting.Backoff => change with { BackoffMs = ParseTime(name, value) },
+        SubscriptionSetting.BackoffMax => change with { BackoffMaxMs = ParseTime(name, value) },
+        SubscriptionSetting.BackoffJitter => change with
+        {
+            JitterMs = value == Proportional ? SubscriptionSettings.Proportional : ParseTime(name, value, $"{Proportional} or "),
+        },
+        SubscriptionSetting.DeadLetterTopic => change with { DeadLetterTopic = OrEmpty(value) },
+        SubscriptionSetting.InFlightMax => change with { InFlightMax = ParseCount(name, value) },
+        SubscriptionSetting.Order => change with { IsByKey = ParseChoice(name, value, None, ByKey) },
+        SubscriptionSetting.Priority => change with { IsWeighted = ParseChoice(name, value, Strict, Weighted) },
+        SubscriptionSetting.RoutingKeys => change with { RoutingKeys = ParseRoutingKeys(value) },
+        SubscriptionSetting.Filter => change with { Filter = ForeignSyntax.ToSqlOperators(OrEmpty(value)) },
+        SubscriptionSetting.DeadKeys => change with { IsParking = ParseChoice(name, value, Skip, Park) },
+        _ => DepthLimitsText.With(change.Depth, name, value, expected => Refused(name, expected, value)) is { } depth
+            ? change with { Depth = depth }
+            : throw Refusal($"A subscription has the settings {string.Join(", ", SubscriptionSetting.All)}; found '{name}'."),
+    };
+
+    private static long ParseTime(string name, string value, string besides = "") =>
+        SettingText.TryParseTime(value, out var milliseconds)
+            ? milliseconds
+            : throw Refused(name, $"{besides}a time, such as 500ms, 30s, 5m or 2h{DurationParser.NoteFor(value)}", value);
+
+    private static string ParseRoutingKeys(string value) => ForeignSyntax.FindWildcard(value) is { } wildcard
+        ? throw Refusal(
+            $"'{wildcard}' is not a wildcard in {SubscriptionSetting.RoutingKeys}. Use * for one word, # for any number of words "
+            + $"and commas between patterns, as in orders.#; found '{value}'.")
+        : OrEmpty(value);
+
+    private static int ParseCount(string name, string value) =>
+        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            ? count
+            : throw Refused(name, "a number of at least 0", value);
+
+    /// <summary>Whether the value is the second of the two that there are.</summary>
+    private static bool ParseChoice(string name, string value, string first, string second) =>
+        value == second || (value == first ? false : throw Refused(name, $"{first} or {second}", value));
+
+    private static string OrNone(string text) => text.Length == 0 ? None : text;
+
+    private static string OrEmpty(string value) => value == None ? string.Empty : value;
+
+    private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static BrokerException Refused(string name, string expected, string found) =>
+        Refusal($"A subscription's setting {name} must be {expected}; found '{found}'.");
+
+    private static BrokerException Refusal(string message) => new(ErrorCode.InvalidArgument, message);
+}

@@ -1,0 +1,113 @@
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// What an operator has decided about a topic. Immutable; part of the replicated metadata. Users read it where they need
+/// it, from the newest snapshot, and keep none for ever: it may change while the topic lives.
+/// </summary>
+internal sealed record TopicConfig
+{
+    /// <summary>What stands for "no limit".</summary>
+    public const long Unlimited = -1;
+
+    /// <summary>The default of <see cref="TombstoneGraceMs"/>: one day.</summary>
+    public const long TombstoneGraceMsDefault = 86_400_000;
+
+    /// <summary>The default of <see cref="DeduplicationMs"/>: five minutes.</summary>
+    public const long DeduplicationMsDefault = 300_000;
+
+    /// <summary>The most of <see cref="DeduplicationMs"/>: seven days.</summary>
+    public const long DeduplicationMsMax = 7 * 86_400_000L;
+
+    /// <summary>
+    /// What a topic has whose creator says nothing. Never change it: an entry of the log, or a snapshot, that says
+    /// nothing means this.
+    /// </summary>
+    public static TopicConfig Default { get; } = new();
+
+    /// <summary>What becomes of old records; default delete.</summary>
+    public CleanupPolicy Cleanup { get; init; } = CleanupPolicy.Delete;
+
+    /// <summary>Bytes that each replica of a partition keeps; -1, the default, for all of them. At least 1.</summary>
+    public long RetentionBytes { get; init; } = Unlimited;
+
+    /// <summary>Milliseconds that a record is kept; -1, the default, for ever. At least 1.</summary>
+    public long RetentionMs { get; init; } = Unlimited;
+
+    /// <summary>When a record counts as stored; default on disk.</summary>
+    public Durability Durability { get; init; } = Durability.Disk;
+
+    /// <summary>Milliseconds that compaction keeps the mark of a deleted key; default one day. At least 0.</summary>
+    public long TombstoneGraceMs { get; init; } = TombstoneGraceMsDefault;
+
+    /// <summary>
+    /// The most bytes of one encoded record; -1, the default, for as many as the broker takes (Limits.RecordBytesMax), which
+    /// holds in any case. At least 1.
+    /// </summary>
+    public long MaxRecordBytes { get; init; } = Unlimited;
+
+    /// <summary>
+    /// Milliseconds for which a message id is remembered; default five minutes, at most seven days. 0 for not at all.
+    /// </summary>
+    public long DeduplicationMs { get; init; } = DeduplicationMsDefault;
+
+    /// <summary>How much a partition may hold, and whether beyond that producers are refused, or wait, or its oldest records go.</summary>
+    public DepthLimits Depth { get; init; } = DepthLimits.None;
+
+    /// <summary>
+    /// Whether it gave up <c>cleanup=acked</c> when records could be freed: some replicas may hold records that others do not. No setting.
+    /// </summary>
+    public bool WasAcked { get; init; }
+
+    /// <summary>Whether records go once all subscriptions are done with them.</summary>
+    public bool DeletesAcked => Cleanup.Has(CleanupPolicy.Acked);
+
+    /// <summary>Whether old records go at all: by number, size or age, or once they are done.</summary>
+    public bool HasRetention =>
+        Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
+
+    /// <summary>Whether it has settings that only brokers of <see cref="Foundation.Features.FeatureLevel.QueueControl"/> know.</summary>
+    public bool IsOfQueueControl => DeletesAcked || Depth.IsSet || DeduplicationMs != DeduplicationMsDefault;
+
+    /// <summary>
+    /// Why no new topic is to have it, in words; null where one may. Asked before anything is replicated: topics that were
+    /// created by an earlier version have it nevertheless.
+    /// </summary>
+    public string? RefuseNew() => Cleanup.Has(CleanupPolicy.Compact) && Durability == Durability.Memory
+        ? "cleanup=compact does not go with durability=memory: a record that is superseded goes for good, and what is "
+            + "committed in memory only, in whose favour it went, may be lost"
+        : null;
+
+    /// <summary>
+    /// Why a topic that has it can have no subscriptions, nor take their dead letters, in words; null where it can. Part of the
+    /// replicated state machine.
+    /// </summary>
+    /// <remarks>
+    /// What is committed in memory only may be lost, and its indexes given to other entries: a lease would then be taken for a
+    /// later one, and a dead letter for one that is there already.
+    /// </remarks>
+    public string? RefuseQueues() =>
+        Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact deletes records that are superseded, whether they are done or not"
+        : Durability == Durability.Memory ? "with durability=memory it could be forgotten what is done"
+        : null;
+
+    /// <summary>What is wrong with it, in words; null when it can be used. Part of the replicated state machine.</summary>
+    public string? Refuse() => this switch
+    {
+        { Cleanup: CleanupPolicy.None or > (CleanupPolicy.Delete | CleanupPolicy.Acked) or < 0 or CleanupPolicy.Acked } =>
+            $"cleanup must be delete, compact or both, or acked; found number {(int)Cleanup}",
+        { RetentionBytes: 0 or < Unlimited } =>
+            $"retention.bytes must be -1 or at least 1; found {RetentionBytes}",
+        { RetentionMs: 0 or < Unlimited } =>
+            $"retention.time must be -1 or at least 1 ms; found {RetentionMs} ms",
+        { Durability: not (Durability.Disk or Durability.Memory) } =>
+            $"durability must be disk or memory; found number {(int)Durability}",
+        { MaxRecordBytes: 0 or < Unlimited or > int.MaxValue } =>
+            $"max.record.bytes must be -1 or 1 to {int.MaxValue}; found {MaxRecordBytes}",
+        { DeduplicationMs: < 0 or > DeduplicationMsMax } =>
+            $"deduplication.window must be 0 to 7d; found {DeduplicationMs} ms",
+        { TombstoneGraceMs: < 0 } => $"tombstone.grace must be at least 0; found {TombstoneGraceMs} ms",
+        { Depth.IsLimited: true } when Cleanup.Has(CleanupPolicy.Compact) =>
+            "depth.records, depth.bytes and depth.age do not go with cleanup=compact, which decides by keys what stays",
+        _ => Depth.Refuse(),
+    };
+}

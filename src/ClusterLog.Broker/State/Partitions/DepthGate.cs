@@ -1,0 +1,198 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// Lets batches into a partition as long as what waits there is within its limits: refuses others, or has them wait in the order in
+/// which they came. What waits so is bounded by <see cref="ShardServices.BytesHeld"/>. Owned by the group's shard.
+/// </summary>
+internal sealed class DepthGate(Partition partition)
+{
+    /// <summary>What a batch that is held takes beside its own bytes, about.</summary>
+    private const int OverheadBytes = 1024;
+
+    private readonly Queue<ProduceWork> _held = new();
+    private Limited[] _limited = [];
+    private long _nextDeadline = long.MaxValue;
+    private bool _isServing;
+
+    /// <summary>Whether batches wait.</summary>
+    public bool IsHolding => _held.Count > 0;
+
+    /// <summary>The partition has its replica, or other settings.</summary>
+    public void Configure()
+    {
+        var (topic, subscriptions) = (partition.Address.Config.Depth, partition.Address.ServedSubscriptions);
+        _limited =
+        [
+            .. subscriptions.Where(static known => known.Settings.Depth.Guards).Select(known => Limit(known.Settings.Depth, known)),
+            .. topic.Guards ? [Limit(topic, null)] : Array.Empty<Limited>(),
+        ];
+        if (subscriptions.Any(static known => known.Settings.Depth.Sheds))
+        {
+            // Also where no worker has ever come.
+            partition.Queues.LookForExcess();
+        }
+    }
+
+    /// <summary>Whether a batch may be appended now. Where not, it has been refused, or is held.</summary>
+    public bool TryPass(ProduceWork work)
+    {
+        if (_isServing)
+        {
+            // There was room for it a moment ago. Not held once more, which would put it behind the others.
+            return true;
+        }
+
+        if (IsHolding)
+        {
+            // Behind those that came before, or not at all, be there room by now or not.
+            if (!TryHold(work))
+            {
+                work.Fail(ErrorCode.QueueFull, $"{partition.Address} has batches that wait for room, and no memory for another one.");
+            }
+
+            return false;
+        }
+
+        if (_limited.Length == 0 || FindFull(UnixNow) is not { } full)
+        {
+            return true;
+        }
+
+        if (full.Limits.Overflow != Overflow.Hold || !TryHold(work))
+        {
+            work.Fail(ErrorCode.QueueFull, Describe(full));
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Refuses a batch that cannot be appended; save that one which is not the next of its producer may follow one that is held, and
+    /// is held behind it.
+    /// </summary>
+    public void Refuse(ProduceWork work, in SequenceCheck check)
+    {
+        var mayFollow = IsHolding && !_isServing && check.Code is ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer;
+        if (!mayFollow || !TryHold(work))
+        {
+            work.Fail(check.Code, check.Message);
+        }
+    }
+
+    /// <summary>Lets in what waits, as far as there is room, and gives up what has waited for too long.</summary>
+    public void Serve(long nowMilliseconds)
+    {
+        ExpireOverdue(nowMilliseconds);
+        if (!IsHolding)
+        {
+            return;
+        }
+
+        // One whose predecessor is gone is refused now, and not held once more.
+        _isServing = true;
+        var unixNow = UnixNow;
+        while (IsHolding && (!partition.IsServing || FindFull(unixNow) is null))
+        {
+            partition.Produce(Take());
+        }
+
+        _isServing = false;
+    }
+
+    private static long WeightOf(ProduceWork work) => work.Batch.Length + OverheadBytes;
+
+    private Limited Limit(DepthLimits limits, SubscriptionInfo? subscription) =>
+        new(limits, subscription, limits.AgeMs == DepthLimits.Unlimited ? null : new AgeLimit(partition, subscription, limits.AgeMs));
+
+    private bool TryHold(ProduceWork work)
+    {
+        if (!partition.Replica.Services.BytesHeld.TryTake(WeightOf(work)))
+        {
+            return false;
+        }
+
+        _held.Enqueue(work);
+        _nextDeadline = Math.Min(_nextDeadline, work.DeadlineMilliseconds);
+        work.OnHeld();
+        return true;
+    }
+
+    private ProduceWork Take()
+    {
+        var work = _held.Dequeue();
+        partition.Replica.Services.BytesHeld.Give(WeightOf(work));
+        return work;
+    }
+
+    private void ExpireOverdue(long nowMilliseconds)
+    {
+        if (nowMilliseconds < _nextDeadline)
+        {
+            return;
+        }
+
+        _nextDeadline = long.MaxValue;
+        for (var left = _held.Count; left > 0; left--)
+        {
+            if (_held.Peek().DeadlineMilliseconds <= nowMilliseconds)
+            {
+                Take().Fail(ErrorCode.QueueFull, $"{partition.Address} has had no room for the batch in its time.");
+            }
+            else
+            {
+                // Once around, so that all keep their order.
+                var work = _held.Dequeue();
+                _held.Enqueue(work);
+                _nextDeadline = Math.Min(_nextDeadline, work.DeadlineMilliseconds);
+            }
+        }
+    }
+
+    private Limited? FindFull(long unixNow)
+    {
+        foreach (var limited in _limited)
+        {
+            if (IsFull(limited.Limits, limited.Age, WaitingOf(limited), unixNow))
+            {
+                return limited;
+            }
+        }
+
+        return null;
+    }
+
+    // What is on its way counts too: else a leader would take in as much as comes until the next commit.
+    private WaitingRecords WaitingOf(Limited limited)
+    {
+        var end = partition.Replica.Log.NextOffset;
+        return limited.Subscription is { } subscription
+            ? partition.Queues.WaitingOf(subscription, end)
+            : new WaitingRecords(partition.Freed.CountKept(partition.StartOffset, end), partition.StartOffset);
+    }
+
+    private bool IsFull(DepthLimits limits, AgeLimit? age, WaitingRecords waiting, long unixNow) => waiting.Count > 0
+        && ((limits.Records != DepthLimits.Unlimited && waiting.Count >= limits.Records)
+            || (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) >= limits.Bytes)
+            || (age is not null && age.IsExceeded(waiting.First, unixNow)));
+
+    private long UnixNow => partition.UnixNow;
+
+    private string Describe(Limited full)
+    {
+        var (count, first) = WaitingOf(full);
+        var who = full.Subscription is { } subscription ? $"subscription '{subscription.Name}' has" : "the topic has";
+        return $"{partition.Address} holds {count} records from offset {first} on that wait, and {who} "
+            + string.Join(", ", DepthLimitsText.Format(full.Limits).Select(static setting => $"{setting.Key}={setting.Value}")) + ".";
+    }
+
+    /// <param name="Limits">Which hold.</param>
+    /// <param name="Subscription">Whose queue they are of; null for all that the partition holds.</param>
+    /// <param name="Age">Checks the age limit; null without one.</param>
+    private sealed record Limited(DepthLimits Limits, SubscriptionInfo? Subscription, AgeLimit? Age);
+}

@@ -1,0 +1,14 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// Says which durability the records behind it have: the payload of an entry of kind Command. See
+/// <see cref="PartitionDurability"/>.
+/// </summary>
+/// <param name="At">
+/// The <see cref="PartitionInfo.DurabilityAt"/> that it follows from; one that is not beyond an earlier command's changes nothing.
+/// </param>
+/// <param name="Durability">The durability.</param>
+internal readonly record struct DurabilityCommand(LogIndex At, Durability Durability) : IPartitionCommand;

@@ -1,0 +1,32 @@
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>Reads committed entries of one partition, from an offset on: once, and without waiting for more.</summary>
+internal sealed class FetchWork(PartitionInfo address, long offset, int bytesMax, bool isForWork = false) : IShardWork
+{
+    private readonly Promise<PartitionRead> _read = new();
+
+    public Task<PartitionRead> Read => _read.Task;
+
+    private PartitionQuestion Question => new(address, offset, bytesMax) { IsForWork = isForWork };
+
+    public void Run(Shard shard)
+    {
+        try
+        {
+            _read.TryGive(Question.ReadOn(shard, [], new PayloadHold()));
+        }
+        catch (Exception exception)
+        {
+            // Who has asked hears of it; a failed read changes nothing in the partition.
+            _read.TryFail(exception);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Abandon() => _read.TryGive(Question.Abandoned());
+}

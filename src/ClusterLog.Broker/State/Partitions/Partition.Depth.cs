@@ -1,0 +1,86 @@
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <content>
+/// How large and how old records are, for those who bound what waits. Looked up without reading from disk, and so about: what is not in
+/// memory is known by its segment's index.
+/// </content>
+internal sealed partial class Partition
+{
+    /// <summary>The most ranges of records that are weighed at one look, which comes with each commit. Others count for nothing.</summary>
+    public const int RangesWeighedMax = 256;
+
+    private readonly DepthGate _gate;
+    private readonly List<LogEntry> _found = [];
+
+    /// <summary>The bytes of records that wait, as large as those from the first of them on are on average.</summary>
+    public long BytesOf(WaitingRecords waiting)
+    {
+        var records = Freed.CountKept(waiting.First, Replica.Log.NextOffset);
+        return records <= 0 ? 0 : (long)((double)BytesFrom(waiting.First) * waiting.Count / records);
+    }
+
+    /// <summary>
+    /// The offset below which records are surely beyond a limit of bytes; 0 for none. For those who delete: no average enters it.
+    /// </summary>
+    /// <param name="ranges">The records that count, all committed, the last ones first.</param>
+    /// <param name="bytesMax">The limit.</param>
+    public long PassExcess(IEnumerable<(long First, long End)> ranges, long bytesMax)
+    {
+        foreach (var (first, end) in ranges.Take(RangesWeighedMax))
+        {
+            var bytes = Replica.Log.BytesWithin(first, end);
+            if (bytes > bytesMax)
+            {
+                var (low, high) = (first + 1, end);
+                while (low < high)
+                {
+                    var middle = low + ((high - low) / 2);
+                    (low, high) = Replica.Log.BytesWithin(middle, end) <= bytesMax ? (low, middle) : (middle + 1, high);
+                }
+
+                return low;
+            }
+
+            bytesMax -= bytes;
+        }
+
+        return 0;
+    }
+
+    /// <summary>The offsets of the committed batch that has one; that one alone where the batch is not in memory.</summary>
+    public (long First, long End) BatchAt(long offset) =>
+        TryFind(offset, out var entry) && entry is not null ? (entry.BaseOffset, entry.NextOffset) : (offset, offset + 1);
+
+    /// <summary>When the batch with an offset was produced, in Unix milliseconds; null where it is not committed, or not known.</summary>
+    public long? TimeAt(long offset) => TryFind(offset, out var entry) ? entry?.MaxTimestamp : Replica.Log.TimeOfNextOffset(offset);
+
+    /// <summary>One past the committed records from an offset on that are all older than a time; the offset where there are none.</summary>
+    public long PassOlder(long offset, long unixMilliseconds)
+    {
+        var end = !TryFind(offset, out var entry) ? Replica.Log.OffsetOfOlderThan(unixMilliseconds, offset)
+            : entry is null || entry.MaxTimestamp >= unixMilliseconds ? offset
+            : Replica.Log.FindInMemoryByTimestamp(unixMilliseconds, offset, Replica.Applied)?.BaseOffset ?? HighWatermark;
+        return Math.Max(offset, Math.Min(end, HighWatermark));
+    }
+
+    /// <summary>
+    /// About the bytes of the log from an offset on. Between records that are freed the others count as average ones, since the files may
+    /// have all of them still; but for no more than the files have.
+    /// </summary>
+    private long BytesFrom(long offset) => offset < Freed.End
+        ? Math.Min((Freed.CountKept(offset, Freed.End) * Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End), Replica.Log.BytesFrom(offset))
+        : Replica.Log.BytesFrom(offset);
+
+    /// <summary>Finds the batch with an offset, null where none is committed; false where it is not in memory.</summary>
+    private bool TryFind(long offset, out LogEntry? entry)
+    {
+        _found.Clear();
+        var isInMemory = Replica.Log.TryReadFrom(offset, Replica.Applied, bytesMax: 1, _found);
+        entry = _found.Count > 0 ? _found[0] : null;
+        _found.Clear();
+        return isInMemory;
+    }
+}

@@ -1,0 +1,79 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// Asks for committed entries of one partition, from an offset on; where there are fewer bytes than are worth an answer,
+/// leaves a wait behind.
+/// </summary>
+internal readonly struct PartitionQuestion(PartitionInfo address, long offset, int bytesMax, int minBytes = 0, FetchWait? wait = null)
+{
+    /// <summary>Whether it may read the records below <see cref="Partition.ExpiredTo"/> that are kept for workers.</summary>
+    public bool IsForWork { get; init; }
+
+    /// <summary>The answer where the shard has stopped.</summary>
+    public PartitionRead Abandoned() => PartitionRead.Failed(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
+
+    /// <summary>Answers it, in a turn of the partition's shard. A read that throws has changed nothing in the partition.</summary>
+    /// <param name="entries">Empty; room for the entries of the answer.</param>
+    /// <param name="held">Gets their payloads.</param>
+    public PartitionRead ReadOn(Shard shard, List<LogEntry> entries, PayloadHold held)
+    {
+        if (shard.Find(address.Group) is not { } replica)
+        {
+            return PartitionRead.Failed(ErrorCode.NotLeader, $"This broker holds no replica of {address}.");
+        }
+
+        var partition = (Partition)replica.Machine;
+        if (!replica.IsReadyToServe)
+        {
+            return PartitionRead.Failed(
+                replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
+                $"{address} is led by broker {replica.Leader} in term {replica.Term}.");
+        }
+
+        var (first, end) = (IsForWork ? partition.FirstWorkOffset : partition.FirstOffset, partition.HighWatermark);
+        if (offset < first || offset > end)
+        {
+            return PartitionRead.Failed(
+                ErrorCode.OffsetOutOfRange, $"{address} holds offsets {first} to {end - 1}; asked for {offset}.", end, first);
+        }
+
+        if (offset == end)
+        {
+            Wait(partition);
+            return new PartitionRead(ErrorCode.None, "", end, first, [], null, LogIndex.Zero);
+        }
+
+        var cold = replica.Log.TryReadFrom(offset, replica.Applied, bytesMax, entries) ? null : replica.Log.ColdView();
+        if (cold is not null || SizeBytes(entries) < minBytes)
+        {
+            Wait(partition);
+        }
+
+        return new PartitionRead(ErrorCode.None, "", end, first, held.AddForLong(entries), cold, replica.Applied, held);
+    }
+
+    private void Wait(Partition partition)
+    {
+        if (wait is { } begun)
+        {
+            partition.AddWait(begun);
+        }
+    }
+
+    private static long SizeBytes(List<LogEntry> entries)
+    {
+        var bytes = 0L;
+        foreach (var entry in entries)
+        {
+            bytes += entry.Payload.Length;
+        }
+
+        return bytes;
+    }
+}

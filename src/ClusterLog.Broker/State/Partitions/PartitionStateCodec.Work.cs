@@ -1,0 +1,87 @@
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <content>The fields from the queues on.</content>
+internal static partial class PartitionStateCodec
+{
+    private static void WriteWhatIsWork(ref WireWriter writer, int count, in PartitionState state)
+    {
+        if (count >= FieldCountWithQueues)
+        {
+            QueueTableCodec.Write(ref writer, state.Queues ?? new QueueTable());
+        }
+
+        if (count >= FieldCountWithDeliveries)
+        {
+            writer.Write(state.DeliveriesFrom);
+        }
+
+        if (state.MessageIds is { IsEmpty: false } ids)
+        {
+            MessageIdSpanCodec.Write(ref writer, ids);
+        }
+        else if (count > FieldCountWithMessageIds)
+        {
+            writer.WriteNil();
+        }
+
+        if (count >= FieldCountWithFreed)
+        {
+            QueueRangesCodec.Write(ref writer, state.Queues?.Freed.Ranges ?? [], state.StartOffset);
+        }
+
+        if (count >= FieldCountWithRetention)
+        {
+            RetentionCodec.WriteState(ref writer, state);
+        }
+    }
+
+    private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
+    {
+        if (count >= FieldCountWithQueues)
+        {
+            var queues = QueueTableCodec.Read(ref reader, state.StartOffset);
+            state = state with { Queues = queues.Count > 0 ? queues : null };
+            known = FieldCountWithQueues;
+        }
+
+        if (count >= FieldCountWithDeliveries)
+        {
+            state = state with { DeliveriesFrom = ReadDeliveriesFrom(ref reader, state.HighWatermark) };
+            known = FieldCountWithDeliveries;
+        }
+
+        if (count >= FieldCountWithMessageIds)
+        {
+            var isNone = count > FieldCountWithMessageIds && reader.TryReadNil();
+            state = state with { MessageIds = isNone ? null : MessageIdSpanCodec.Read(ref reader, state.HighWatermark) };
+            known = FieldCountWithMessageIds;
+        }
+
+        if (count >= FieldCountWithFreed)
+        {
+            var ranges = QueueRangesCodec.ReadKept(ref reader, state.StartOffset, state.HighWatermark);
+            if (reader.Ok && ranges.Count > 0)
+            {
+                // They stay freed when the last queue is closed.
+                var queues = state.Queues ?? new QueueTable();
+                queues.Freed = new FreedOffsets(ranges);
+                state = state with { Queues = queues };
+            }
+
+            known = FieldCountWithFreed;
+        }
+
+        if (count >= FieldCountWithRetention)
+        {
+            state = RetentionCodec.ReadState(ref reader, state);
+            known = FieldCountWithRetention;
+        }
+
+        return state;
+    }
+}

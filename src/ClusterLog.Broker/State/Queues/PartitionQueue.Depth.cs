@@ -1,0 +1,83 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <content>
+/// Records that no worker has: new ones, those aside, and those that come again. Leased and dead ones do not count, which are bounded
+/// as outstanding.
+/// </content>
+internal sealed partial class PartitionQueue
+{
+    /// <summary>Those of them that lie below an offset, which is <see cref="Next"/> or higher.</summary>
+    public WaitingRecords WaitingBelow(long end) => new(
+        Freed.CountKept(Next, end) + Aside.Count + Runs.Waiting,
+        Math.Min(Next, Math.Min(Runs.FirstWaiting?.First ?? Next, Aside.First ?? Next)));
+
+    /// <summary>The same as ranges, the last one first. Of the runs, and of the ranges aside, only so many are looked at.</summary>
+    public IEnumerable<(long First, long End)> WaitingBackwards(long end, int rangesMax) => Freed.KeptBackwards(Next, end).Concat(
+        Runs.InOrder
+            .Take(rangesMax)
+            .Where(static run => run.State == RunState.Waiting)
+            .Select(static run => (run.First, run.End))
+            .Concat(Aside.Ranges.Take(rangesMax))
+            .OrderDescending());
+
+    /// <summary>Those of them below both <see cref="Next"/> and an offset, as ascending ranges.</summary>
+    public IEnumerable<(long First, long End)> PassedAndWaiting(long end)
+    {
+        var retries = Runs.InOrder.Where(static run => run.State == RunState.Waiting).Select(static run => (run.First, run.End));
+        var others = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Aside.Ranges), Runs.Waiting > 0 ? retries : []);
+        return OffsetRanges.Except([(0, end)], others);
+    }
+
+    /// <summary>Drops the waiting records of a range. New ones are dropped only if the range includes <see cref="Next"/>.</summary>
+    public void Shed(long first, long end)
+    {
+        var before = WaitingBelow(end).Count;
+        List<QueueRun> runs = [];
+        Runs.Peek(first, end, runs);
+        foreach (var run in runs.Where(static run => run.State == RunState.Waiting))
+        {
+            Runs.Remove(run.First, run.End);
+        }
+
+        Aside.Remove(first, end);
+        Next = first <= Next ? Math.Max(Next, end) : Next;
+        _counts += new QueueCounts(Shed: before - WaitingBelow(end).Count);
+    }
+
+    /// <summary>Forgets a range of records in any state. The caller adds it to <see cref="Freed"/>.</summary>
+    public void Expire(long first, long end)
+    {
+        var before = Runs.Records + Aside.Count;
+        Runs.Remove(first, end);
+        Aside.Remove(first, end);
+        _counts += new QueueCounts(Trimmed: before - Runs.Records - Aside.Count + Freed.CountKept(Math.Max(first, Next), end));
+    }
+
+    /// <summary>Gives up the oldest of them, as far as they are committed.</summary>
+    public void Shed(ShedChange change, long highWatermark)
+    {
+        var before = WaitingBelow(highWatermark).Count;
+        var excess = Math.Max(0, before - change.WaitingMax);
+        while (FirstDelivered() is (var first, var end) && (excess > 0 || first < change.Below))
+        {
+            end = Math.Min(end, first + Math.Max(excess, change.Below - first));
+            excess -= end - first;
+            Runs.Remove(first, end);
+            Aside.Remove(first, end);
+        }
+
+        Next = Math.Max(Next, Math.Min(highWatermark, Math.Max(change.Below, Freed.Pass(Next, Math.Max(0, excess)))));
+        _counts += new QueueCounts(Shed: before - WaitingBelow(highWatermark).Count);
+    }
+
+    /// <summary>The first of them below <see cref="Next"/>, with those behind it that wait in the same way; null for none.</summary>
+    private (long First, long End)? FirstDelivered()
+    {
+        var (run, aside) = (Runs.FirstWaiting, Aside.First ?? long.MaxValue);
+        return run is not null && run.First < aside ? (run.First, run.End)
+            : aside < long.MaxValue ? Aside.RangesIn(aside, Next).First()
+            : null;
+    }
+}

@@ -1,0 +1,170 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <content>What becomes of records that were delivered.</content>
+internal sealed partial class PartitionQueue
+{
+    // Those of the last call to settle.
+    private readonly List<QueueRun> _settled = [];
+
+    /// <summary>
+    /// Settles records from the partition's start on, all of them or none. How many may be outstanding is no matter of this: the
+    /// leader refuses a <see cref="SettleVerb.Redeliver"/> that is one too many, and one of records whose letters are on their way.
+    /// </summary>
+    /// <returns>
+    /// None; <see cref="ErrorCode.LeaseLost"/> where any has another lease or none; <see cref="ErrorCode.OffsetOutOfRange"/> where
+    /// any to be delivered again is gone or never was; <see cref="ErrorCode.TooManyRequests"/> where no more can die.
+    /// </returns>
+    public ErrorCode Settle(SettleChange change, long now, long startOffset)
+    {
+        var end = change.First + change.Count;
+        var first = Math.Max(change.First, startOffset);
+        switch (change.Verb)
+        {
+            case SettleVerb.Redeliver:
+                return Redeliver(change.First, end, startOffset);
+            case SettleVerb.Drop:
+                Drop(first, end);
+                return ErrorCode.None;
+        }
+
+        _settled.Clear();
+        Runs.Peek(first, end, _settled);
+        if (CountLeased(_settled, change.Token) < end - first)
+        {
+            return ErrorCode.LeaseLost;
+        }
+
+        if (change.Verb == SettleVerb.Reject && !HasLetters(end - first))
+        {
+            return ErrorCode.TooManyRequests;
+        }
+
+        Runs.Remove(first, end);
+        foreach (var run in _settled)
+        {
+            Settle(run, change, now);
+        }
+
+        return ErrorCode.None;
+    }
+
+    /// <summary>The record that has this letter, if any has, is done, or parked where it is to be and has a key.</summary>
+    public void Copied(long letter, bool isParked)
+    {
+        if (Runs.FindDead(letter) is { } run)
+        {
+            var offset = run.First + (letter - run.At);
+            Runs.Remove(offset, offset + 1);
+            _counts += new QueueCounts(Copied: 1);
+            if (isParked && run.Key != 0)
+            {
+                Runs.Add(run with { First = offset, End = offset + 1, State = RunState.Parked, At = 0 });
+            }
+        }
+    }
+
+    private static long CountLeased(List<QueueRun> runs, ulong token)
+    {
+        var count = 0L;
+        foreach (var run in runs)
+        {
+            count += run.State == RunState.Leased && run.Token == token ? run.Count : 0;
+        }
+
+        return count;
+    }
+
+    // A worker that reports a failure has survived the record, which is therefore no suspect.
+    private static QueueRun Failed(QueueRun run, long now) => run.Failed(now) with { Expiries = 0 };
+
+    private ErrorCode Redeliver(long first, long end, long startOffset)
+    {
+        if (first < startOffset || end > Next || Freed.FirstFrom(first) < end)
+        {
+            return ErrorCode.OffsetOutOfRange;
+        }
+
+        List<QueueRun> runs = [];
+        Runs.Peek(first, end, runs);
+        var done = new OffsetSet();
+        done.Add(first, end);
+        foreach (var run in runs)
+        {
+            done.Remove(run.First, run.End);
+            if (run.State == RunState.Parked)
+            {
+                Runs.Remove(run.First, run.End);
+                Runs.Add(new QueueRun(run.First, run.End, RunState.Waiting) { Key = run.Key });
+            }
+        }
+
+        foreach (var aside in Aside.RangesIn(first, end))
+        {
+            done.Remove(aside.First, aside.End);
+        }
+
+        foreach (var range in done.Ranges)
+        {
+            Runs.Add(new QueueRun(range.First, range.End, RunState.Waiting));
+        }
+
+        return ErrorCode.None;
+    }
+
+    private void Drop(long first, long end)
+    {
+        List<QueueRun> runs = [];
+        Runs.Peek(first, end, runs);
+        foreach (var run in runs.Where(static run => run.State == RunState.Parked))
+        {
+            Runs.Remove(run.First, run.End);
+            _counts += new QueueCounts(Dropped: run.Count);
+        }
+    }
+
+    private void Settle(QueueRun run, SettleChange change, long now)
+    {
+        switch (change.Verb)
+        {
+            case SettleVerb.Ack:
+                _counts += new QueueCounts(Acked: run.Count, WorkedMs: run.Count * _leaseTimes.Since(run.Token, now));
+                break;
+            case SettleVerb.Release:
+                _counts += new QueueCounts(Released: run.Count);
+                Runs.Add(run with { State = RunState.Waiting, Token = 0, At = change.At, IsIsolated = false });
+                break;
+            case SettleVerb.Fail when !Dies(run, change.FailuresMax):
+                _counts += new QueueCounts(Failed: run.Count);
+                var reasons = change.KeepsReason ? ReasonList.Add(run.EarlierReasons, change.Reason) : run.EarlierReasons;
+                Runs.Add(Failed(run, now) with { State = RunState.Waiting, Token = 0, At = change.At, EarlierReasons = reasons });
+                break;
+            case SettleVerb.Fail or SettleVerb.Reject:
+                _counts += new QueueCounts(Failed: run.Count);
+                Bury(run, now, change.Reason);
+                break;
+            case SettleVerb.Isolate:
+                Runs.Add(run with { IsIsolated = true });
+                break;
+            case SettleVerb.Extend:
+                Runs.Add(run with { At = change.At });
+                break;
+            default:
+                throw new InvalidDataException($"Queue {subscription}: cannot settle records by verb {change.Verb}.");
+        }
+    }
+
+    private bool Dies(QueueRun run, int failuresMax) =>
+        run.IsLastAttempt(failuresMax) && HasLetters(run.Count);
+
+    private bool HasLetters(long count) => NextLetter <= LettersMax - count;
+
+    private void Bury(QueueRun run, long now, string reason)
+    {
+        Runs.Add(Failed(run, now) with { State = RunState.Dead, Token = 0, At = NextLetter, Reason = reason });
+        NextLetter += run.Count;
+        _counts += new QueueCounts(Dead: run.Count);
+    }
+}

@@ -1,0 +1,201 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <content>
+/// Queues that do not go by offsets alone. While this replica leads it keeps a backlog for each of them that somebody has asked for
+/// something, and has it filled from the log for as long as anybody takes part.
+/// </content>
+internal sealed partial class PartitionQueues
+{
+    private readonly Dictionary<LogIndex, Backlog> _backlogs = [];
+    private SortingShare _share;
+
+    private long Soon => UnixNow + (long)ReadAhead.Lead.TotalMilliseconds;
+
+    /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
+    public long DelayedOf(LogIndex subscription) =>
+        _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
+            ? Math.Min(queue.Aside.Count, backlog.CountDelayed(UnixNow))
+            : 0;
+
+    /// <summary>From where on the log has to be read to say what a queue has ready, and how far it goes; null where it has not.</summary>
+    public (long First, long HighWatermark)? FindUnsorted(SubscriptionInfo subscription) =>
+        BacklogOf(subscription) is { } backlog && (backlog.Delayed.NeedsMore ? 0 : FindGap(backlog, QueueOf(subscription))?.First) is { } first
+            ? (first, _partition.HighWatermark)
+            : null;
+
+    /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
+    public LeasedPicks? Pick(SubscriptionInfo subscription, int recordsMax)
+    {
+        if (BacklogOf(subscription) is not { } backlog)
+        {
+            return null;
+        }
+
+        List<QueuePick> picks = [];
+        backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks);
+        var keepsPriorities = Replica.Services.FeatureLevel() >= FeatureLevel.KeptPriorities;
+        return new LeasedPicks(backlog, keepsPriorities ? picks : picks.ConvertAll(static pick => pick with { Priority = 0 }));
+    }
+
+    /// <summary>The entry with these picks is applied, or nobody waits for it any more.</summary>
+    public void Settle(SubscriptionInfo subscription, LeasedPicks picks) => picks.Backlog.Settle(picks.Picks, QueueOf(subscription));
+
+    /// <summary>What is to be done next for a subscription, which the caller then has to do; null where it has no backlog.</summary>
+    public SortNeed? FindToSort(LogIndex subscription)
+    {
+        if (_partition.Address.FindSubscription(subscription) is not { } info || BacklogOf(info) is not { } backlog)
+        {
+            // Nobody needs the one that there was.
+            _backlogs.Remove(subscription);
+            return null;
+        }
+
+        // What cannot go leaves room for others.
+        var queue = QueueOf(info);
+        backlog.HasReady(UnixNow, queue);
+        var exchange = backlog.Delayed.BeginExchange(queue.Aside.Count);
+        var task = exchange is null && FindGap(backlog, queue) is { } gap
+            ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd }
+            : null;
+        return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
+    }
+
+    /// <summary>The records of a subscription that are due within <see cref="ReadAhead.Lead"/>; null for none.</summary>
+    public DueSoon? FindDueSoon(LogIndex subscription) =>
+        _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
+        && backlog.Delayed.FindDue(UnixNow, Soon, queue.Aside) is { Count: > 0 } records
+            ? new DueSoon(_partition.Address, records, RecordBytes)
+            : null;
+
+    /// <summary>Gives a backlog what was read for it. One that is no longer in use does not matter.</summary>
+    public void Fill(SortTask task, SortRead read) =>
+        task.Backlog.Fill(task.Gap, read.End, read.Records, UnixNow, QueueOf(task.Subscription));
+
+    /// <summary>The backlog of a subscription's queue, perhaps a new one; null where its records go by their offsets.</summary>
+    private Backlog? BacklogOf(SubscriptionInfo subscription)
+    {
+        if (!IsSorted(subscription))
+        {
+            return null;
+        }
+
+        if (!_backlogs.TryGetValue(subscription.Id, out var backlog))
+        {
+            // Who asks may have heard of other settings than those that the log is read by.
+            var order = (_partition.Address.FindSubscription(subscription.Id) ?? subscription).Settings.Order;
+            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Services.Backlogs));
+        }
+
+        return backlog;
+    }
+
+    private bool IsSorted(SubscriptionInfo subscription) =>
+        subscription.Settings.IsSorted
+        || _partition.DeliveriesFrom < _partition.HighWatermark
+        || Table.Find(subscription.Id) is { Aside.Count: > 0 };
+
+    private BacklogGap? FindGap(Backlog backlog, PartitionQueue queue)
+    {
+        // New records wait where too many are aside for the partition's state, which has to fit into one frame.
+        var bytesMax = Replica.Services.AsideBytesMax / Math.Max(1, _partition.Address.Subscriptions.Length);
+        var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
+        return backlog.FindGap(queue, hasRoom ? _partition.HighWatermark : queue.Next) is { } gap ? _share.Of(gap) : null;
+    }
+
+    /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>
+    private static long NextDueOf(PartitionQueue queue, Backlog? backlog, QueueLimits limits) =>
+        backlog is null || limits.RoomForNew(queue.Runs) == 0 ? queue.NextDue(limits) : Math.Min(queue.NextDue(limits), backlog.NextDue);
+
+    /// <summary>Lets the records come that have waited for keys that are free now.</summary>
+    private void FreeKeys()
+    {
+        foreach (var (subscription, key) in Table.FreedKeys)
+        {
+            if (_backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue)
+            {
+                backlog.Free(key, queue);
+            }
+        }
+    }
+
+    /// <summary>Has the log read for the queues that somebody takes part in: who waits, or has records, or will get some back.</summary>
+    private void CallSorter()
+    {
+        foreach (var (id, backlog) in _backlogs)
+        {
+            if (_waiting.TryGetValue(id, out var waiting) && !waiting.Waiters.IsEmpty)
+            {
+                CallSorter(backlog, QueueOf(waiting.Subscription));
+            }
+            else if (Table.Find(id) is { } queue && queue.Runs.LastDue > UnixNow)
+            {
+                CallSorter(backlog, queue);
+            }
+        }
+    }
+
+    private void CallSorter(Backlog backlog, PartitionQueue queue)
+    {
+        if (backlog.Delayed.NeedsExchange || FindGap(backlog, queue) is not null)
+        {
+            Replica.Services.OnToSort(Replica.Group, queue.Subscription);
+        }
+
+        if (backlog.NextDue <= Soon)
+        {
+            Replica.Services.OnDueSoon(Replica.Group, queue.Subscription);
+        }
+    }
+
+    private void DropBacklog(LogIndex subscription)
+    {
+        if (_backlogs.Remove(subscription, out var backlog) && backlog.Delayed.HasTimetable)
+        {
+            // Which deletes it.
+            Replica.Services.OnToSort(Replica.Group, subscription);
+        }
+    }
+
+    private void DropBacklogs()
+    {
+        foreach (var subscription in _backlogs.Keys)
+        {
+            DropBacklog(subscription);
+        }
+    }
+
+    /// <summary>A backlog knows which records its queue has passed: one that went back is read anew.</summary>
+    private void ForgetSought(QueueCommand command)
+    {
+        if (_backlogs.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var seek in command.Changes.OfType<SeekChange>())
+        {
+            DropBacklog(seek.Subscription);
+        }
+    }
+
+    /// <summary>The metadata describes the subscriptions anew: what was sorted by other rules, or in another share, is sorted again.</summary>
+    private void DropChangedBacklogs()
+    {
+        var before = _share;
+        _share = SortingShare.Among(_partition.Address.Subscriptions.Length);
+        foreach (var (id, backlog) in _backlogs)
+        {
+            if (_share != before || _partition.Address.FindSubscription(id)?.Settings.Order != backlog.Order)
+            {
+                DropBacklog(id);
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <content>
+/// Receives that have found nothing. They wait off the shard, and for records that come back at some time they have timers of their
+/// own: here it is only seen to that whatever is ready sooner than they know wakes as many as it takes.
+/// </content>
+internal sealed partial class PartitionQueues
+{
+    private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
+
+    // The last two entries that have followed a batch at once.
+    private (Term Term, LogIndex Index) _followed;
+    private (Term Term, LogIndex Index) _followedBefore;
+
+    /// <summary>Whether all replicas know how to isolate suspects.</summary>
+    public bool CanIsolate => Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
+
+    /// <summary>The queue of a subscription; where nobody has asked for any of it yet, as it will begin, and no part of the state.</summary>
+    public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
+        Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
+
+    /// <summary>Whether a receive would get anything.</summary>
+    public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
+    {
+        var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription) with { Isolation = isolation });
+        return BacklogOf(subscription) is { } backlog
+            ? queue.NextDue(limits) <= now || (limits.RoomForNew(queue.Runs) > 0 && backlog.HasReady(now, queue))
+            : queue.HasReady(now, Bounds.PlainEnd, limits);
+    }
+
+    /// <summary>Nothing was found: has its waiter woken for what comes.</summary>
+    /// <returns>When to look again in any case, in Unix milliseconds: the past where something is ready by now.</returns>
+    public long AwaitNews(ReceiveWork asked)
+    {
+        var subscription = asked.Subscription;
+        if (HasReady(subscription, asked.Isolation))
+        {
+            return 0;
+        }
+
+        var (queue, backlog) = (QueueOf(subscription), BacklogOf(subscription));
+        var dueAt = NextDueOf(queue, backlog, LimitsOf(subscription) with { Isolation = asked.Isolation });
+        if (backlog is not null)
+        {
+            CallSorter(backlog, queue);
+        }
+
+        if (asked.Waiter is { } waiter)
+        {
+            var waiters = _waiting.TryGetValue(subscription.Id, out var known) ? known.Waiters : new QueueWaiters(Replica.Group);
+            _waiting[subscription.Id] = (subscription, waiters);
+            waiters.Add(waiter, asked, dueAt);
+        }
+
+        return dueAt;
+    }
+
+    /// <summary>
+    /// A batch without priorities, times or routing keys was proposed. Where receives wait for it their leases follow it at once, so
+    /// that one commit serves both. What they get is decided when they are applied, as with any lease.
+    /// </summary>
+    public void OnAppended(int records, int sizeBytes)
+    {
+        if (_followedBefore.Term == Replica.Term && _followedBefore.Index > Replica.Applied)
+        {
+            // Should nothing be committed any more, the others are free for other partitions.
+            return;
+        }
+
+        var before = _requests.Count;
+        foreach (var (subscription, waiters) in _waiting.Values)
+        {
+            if (!waiters.IsEmpty && !IsSorted(subscription))
+            {
+                var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, LimitsOf(subscription));
+                waiters.Lease(Math.Min(records, free), Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
+            }
+        }
+
+        if (_requests.Count > before && IsServing)
+        {
+            // At the end of the turn the batch would have left, in a message of its own.
+            ProposeNext();
+            (_followedBefore, _followed) = (_followed, (Replica.Term, Replica.Log.LastIndex));
+        }
+    }
+
+    /// <summary>Wakes as many receivers as there are records, and all that have to hear of a sooner time.</summary>
+    public void WakeReceivers()
+    {
+        foreach (var (subscription, waiters) in _waiting.Values)
+        {
+            if (!waiters.IsEmpty)
+            {
+                var (ready, dueAt) = LookAhead(subscription);
+                waiters.Wake(ready);
+                waiters.WakeForDue(dueAt);
+            }
+        }
+    }
+
+    /// <summary>How many records may be delivered now that never were, and when others are due.</summary>
+    private (long Ready, long DueAt) LookAhead(SubscriptionInfo subscription)
+    {
+        var (queue, limits) = (QueueOf(subscription), LimitsOf(subscription));
+        if (BacklogOf(subscription) is not { } backlog)
+        {
+            return (queue.NewRecords(Bounds.PlainEnd, limits), queue.NextDue(limits));
+        }
+
+        var ready = HasReady(subscription) ? Math.Min(backlog.Ready, limits.RoomForNew(queue.Runs)) : 0;
+        return (ready, NextDueOf(queue, backlog, limits));
+    }
+
+    private void WakeAllReceivers()
+    {
+        foreach (var (_, waiters) in _waiting.Values)
+        {
+            waiters.WakeAll();
+        }
+
+        _waiting.Clear();
+    }
+}

@@ -1,0 +1,272 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>
+/// A partition's queues as its replica has them: what is replicated, who asks for something in this turn, and who waits for records.
+/// Owned by the shard of the partition's group.
+/// </summary>
+internal sealed partial class PartitionQueues
+{
+    /// <summary>An entry with so many changes takes no further request in; the next one does.</summary>
+    public const int ChangesMax = 10_000;
+
+    private readonly Partition _partition;
+    private readonly Parking<QueueWork> _parked;
+    private readonly Queue<QueueWork> _requests = new();
+    private UnattendedProposal? _closing;
+
+    public PartitionQueues(Partition partition)
+    {
+        _partition = partition;
+        _parked = new Parking<QueueWork>(Add);
+        _share = SortingShare.Among(partition.Address.Subscriptions.Length);
+    }
+
+    /// <summary>The replicated part.</summary>
+    public QueueTable Table { get; private set; } = new();
+
+    /// <summary>What the changes of the command came to that was applied last.</summary>
+    public List<QueueOutcome> Outcomes { get; } = [];
+
+    /// <summary>Whether somebody waits for the end of the turn, or to be known who leads.</summary>
+    public bool HasRequests => _requests.Count > 0 || !_parked.IsEmpty;
+
+    /// <summary>The bytes of a record of the partition, on average and at least 1.</summary>
+    public long RecordBytes => Math.Max(1, _partition.SizeBytes / Math.Max(1, _partition.HighWatermark));
+
+    /// <summary>Which records queues may deliver, as of the entry that was applied last.</summary>
+    public QueueBounds Bounds => new(_partition.StartOffset, _partition.HighWatermark, _partition.DeliveriesFrom);
+
+    private Replica Replica => _partition.Replica;
+
+    private long UnixNow => _partition.UnixNow;
+
+    /// <summary>The queues of a partition, where a shard's replica leads it and serves; else null.</summary>
+    public static PartitionQueues? LedOn(Shard shard, GroupId group) =>
+        shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition } ? partition.Queues : null;
+
+    /// <summary>The state was replaced by one that was captured.</summary>
+    public void Restore(QueueTable table)
+    {
+        Table = table;
+        DropBacklogs();
+        _notes.Clear();
+    }
+
+    /// <summary>A command was committed.</summary>
+    public void Apply(LogEntry entry, QueueCommand command)
+    {
+        Outcomes.Clear();
+        Table.Apply(entry.Index, command, Bounds, Outcomes);
+        FreeKeys();
+        Count();
+        ForgetSought(command);
+        for (var i = 0; i < command.Changes.Count; i++)
+        {
+            if (command.Changes[i] is OpenChange open && IsGone(open.Subscription))
+            {
+                // The metadata said so while this was under way.
+                LookSoon();
+            }
+        }
+    }
+
+    /// <summary>Records below an offset are deleted.</summary>
+    public void OnTrimmed(long start)
+    {
+        Table.TrimTo(start);
+        FreeKeys();
+        Count();
+    }
+
+    /// <summary>A run of entries is applied, whatever they were: some records may be ready by that.</summary>
+    public void OnApplied()
+    {
+        WakeReceivers();
+        CallSorter();
+        CallCourier();
+        LookForExcess();
+    }
+
+    /// <summary>Another replica leads, or this one does in another term: what it knew of the order of records may be wrong.</summary>
+    public void OnLeaderChanged()
+    {
+        DropBacklogs();
+        _notes.Clear();
+        _goesBackAt = LogIndex.Zero;
+        OnChanged();
+    }
+
+    /// <summary>
+    /// Another replica leads, or the metadata describes the partition anew: whoever waits has to look again, and some subscriptions may
+    /// be deleted.
+    /// </summary>
+    public void OnChanged()
+    {
+        _trends.Clear();
+        DropChangedBacklogs();
+        WakeAllReceivers();
+        LookSoon();
+        CallCourier();
+    }
+
+    /// <summary>Where this replica leads: drops the queues whose subscriptions are deleted.</summary>
+    public void OnDue(long nowMilliseconds)
+    {
+        Shedder.Shed();
+        QueueChange[] gone = [.. Table.Queues.Where(queue => IsGone(queue.Subscription)).Select(static queue => new CloseChange(queue.Subscription))];
+        if (gone.Length == 0 || !Replica.Leads)
+        {
+            return;
+        }
+
+        if (Replica.IsReadyToServe && _closing is not { IsAnswered: false })
+        {
+            _closing = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + QueueWork.CommitMilliseconds };
+            Propose(_closing, gone);
+        }
+
+        // Until they are gone, or another leads.
+        Replica.CallAt(nowMilliseconds + 1);
+    }
+
+    /// <summary>Takes a request in, for the end of the turn; while leadership moves, it waits for that.</summary>
+    public void Add(QueueWork work)
+    {
+        if (IsServing)
+        {
+            if (work.Begin(this))
+            {
+                _requests.Enqueue(work);
+            }
+        }
+        else if (!_parked.TryPark(Replica, work))
+        {
+            work.Redirect(Replica.Leader, Replica.Term);
+        }
+    }
+
+    /// <summary>At the end of a turn: one entry for all that was asked for in it, save for what needs its own.</summary>
+    public void Propose(long nowMilliseconds)
+    {
+        _parked.Serve(Replica, _partition.Address, nowMilliseconds);
+        if (!IsServing)
+        {
+            // Leadership has gone, or begun to, after they came.
+            for (var left = _requests.Count; left > 0; left--)
+            {
+                Add(_requests.Dequeue());
+            }
+        }
+
+        while (_requests.Count > 0)
+        {
+            ProposeNext();
+        }
+    }
+
+    /// <summary>Whether a subscription is deleted, as far as this replica knows.</summary>
+    public bool IsGone(LogIndex subscription) =>
+        subscription <= _partition.Address.SubscriptionsAt
+        && _partition.Address.FindSubscription(subscription) is null;
+
+    /// <summary>How many records of a subscription may be under way here.</summary>
+    public QueueLimits LimitsOf(SubscriptionInfo subscription)
+    {
+        var share = Math.Max(1, Replica.Services.QueueRecordsMax / Math.Max(1, _partition.Address.Subscriptions.Length));
+        return subscription.Settings.InFlightMax switch
+        {
+            0 => new QueueLimits(share),
+            var wanted when Replica.Services.FeatureLevel() >= FeatureLevel.LeasedLimit => new QueueLimits(share, wanted),
+            var wanted => new QueueLimits(Math.Min(wanted, share)),
+        };
+    }
+
+    /// <summary>Whether a queue has at most a tenth of its share outstanding: with reasons for all, the state might not fit into a frame.</summary>
+    public bool HasRoomForReasons(PartitionQueue queue) => queue.Runs.Records * Table.Count <= Replica.Services.QueueRecordsMax / 10;
+
+    private bool IsServing => _partition.IsServing;
+
+    private void LookSoon()
+    {
+        if (Table.Count > 0)
+        {
+            Replica.CallSoon();
+        }
+    }
+
+    private void CallCourier()
+    {
+        if (Table.Count == 0 || !Replica.IsReadyToServe)
+        {
+            return;
+        }
+
+        foreach (var queue in Table.Queues)
+        {
+            if (queue.Runs.FirstDead is not null)
+            {
+                Replica.Services.OnDeadLetters(Replica.Group, queue.Subscription);
+            }
+        }
+    }
+
+    private void ProposeNext()
+    {
+        var now = UnixNow;
+        List<QueueChange> changes = [];
+        List<QueueWork> works = [];
+        List<int> ends = [];
+        var deadline = 0L;
+        var isFull = false;
+        while (!isFull && _requests.TryPeek(out var work) && (changes.Count == 0 || !work.NeedsOwnEntry))
+        {
+            _requests.Dequeue();
+            work.AddChanges(this, now, changes);
+            works.Add(work);
+            ends.Add(changes.Count);
+            deadline = Math.Max(deadline, work.DeadlineMilliseconds);
+            isFull = work.NeedsOwnEntry || changes.Count >= ChangesMax;
+        }
+
+        // Who has less patience than the others of the entry has to share theirs.
+        var proposal = new QueueProposal(this, [.. works], [.. ends]) { DeadlineMilliseconds = deadline };
+        if (changes.Count == 0 && _notes.Count == 0)
+        {
+            // All of it was refused.
+            Outcomes.Clear();
+            proposal.Complete();
+            return;
+        }
+
+        Propose(proposal, changes);
+        if (changes.Exists(static change => change is SeekChange or SettleChange { Verb: SettleVerb.Redeliver }))
+        {
+            // One that was refused stands nowhere, and leaves those before it under way.
+            _goesBackAt = LogIndex.Max(_goesBackAt, proposal.Index);
+        }
+    }
+
+    private void Propose(Proposal proposal, IReadOnlyList<QueueChange> changes) => Replica.Propose(
+        proposal,
+        EntryKind.Command,
+        offsetCount: 0,
+        maxTimestamp: 0,
+        QueueCommandCodec.Encode(new QueueCommand(UnixNow, changes) { Notes = TakeNotes() }));
+
+    // The leader alone, so that the cluster's sum is that of the records.
+    private void Count()
+    {
+        if (Replica is { IsReadyToServe: true })
+        {
+            Replica.Services.Metrics.QueuesChanged(Table.Counts);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <content>What becomes of records that were delivered.</content>
+internal static partial class QueueCommandCodec
+{
+    private const int SettleFieldCountMin = 6;
+
+    private static void WriteSettle(ref WireWriter writer, SettleChange settle)
+    {
+        var optional = settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
+        WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
+        writer.Write(settle.First);
+        writer.Write(settle.Count);
+        writer.Write(settle.Token);
+        writer.Write((byte)settle.Verb);
+        if (optional > 0)
+        {
+            writer.Write(settle.At);
+        }
+
+        if (optional > 1)
+        {
+            writer.Write(settle.FailuresMax);
+        }
+
+        if (optional > 2)
+        {
+            writer.Write(settle.Reason);
+        }
+
+        if (optional > 3)
+        {
+            writer.Write(settle.KeepsReason);
+        }
+    }
+
+    private static SettleChange ReadSettle(ref WireReader reader, LogIndex subscription, int count, out int known)
+    {
+        known = Math.Min(count, SettleFieldCountMin + 4);
+        var change = new SettleChange(
+            subscription,
+            ReadNumber(ref reader),
+            ReadInt(ref reader, 1),
+            reader.ReadUInt64(),
+            (SettleVerb)reader.ReadByte(),
+            known > SettleFieldCountMin ? ReadNumber(ref reader) : 0,
+            known > SettleFieldCountMin + 1 ? ReadInt(ref reader) : 0,
+            known > SettleFieldCountMin + 2 ? reader.ReadString() : string.Empty)
+        {
+            KeepsReason = known > SettleFieldCountMin + 3 && reader.ReadBoolean(),
+        };
+        if (reader.Ok && (!Enum.IsDefined(change.Verb) || change.First > long.MaxValue - change.Count))
+        {
+            reader.Fail("a verb of 1 to 8 and offsets of 64 bits", $"{change}");
+        }
+
+        return change;
+    }
+}

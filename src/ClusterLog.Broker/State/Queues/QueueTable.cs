@@ -1,0 +1,127 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>All queues of a partition: the same on all replicas at the same entry. Owned by the shard of its group.</summary>
+internal sealed partial class QueueTable
+{
+    private readonly SortedDictionary<LogIndex, PartitionQueue> _queues = [];
+
+    /// <summary>How many queues there are.</summary>
+    public int Count => _queues.Count;
+
+    /// <summary>The queues, by the id of their subscription.</summary>
+    public IReadOnlyCollection<PartitionQueue> Queues => _queues.Values;
+
+    /// <summary>What the last <see cref="Apply"/> or <see cref="TrimTo"/> did. No part of the state.</summary>
+    public QueueCounts Counts { get; private set; }
+
+    /// <summary>Keys that it let go of, by subscription. Some may be held again. No part of the state.</summary>
+    public List<(LogIndex Subscription, ulong Key)> FreedKeys { get; } = [];
+
+    /// <summary>The queue of a subscription; null where there is none.</summary>
+    public PartitionQueue? Find(LogIndex subscription) => _queues.GetValueOrDefault(subscription);
+
+    /// <summary>Adds the queue of a subscription that has none here.</summary>
+    public void Add(PartitionQueue queue)
+    {
+        _queues.Add(queue.Subscription, queue);
+        queue.Freed = Freed;
+    }
+
+    /// <summary>Applies a committed command.</summary>
+    /// <param name="index">That of its entry.</param>
+    /// <param name="command">What is to change.</param>
+    /// <param name="bounds">Those of the partition.</param>
+    /// <param name="outcomes">Gets what each change came to, in their order, behind what it holds already.</param>
+    public void Apply(LogIndex index, QueueCommand command, in QueueBounds bounds, List<QueueOutcome> outcomes)
+    {
+        Forget();
+        for (var i = 0; i < command.Changes.Count; i++)
+        {
+            outcomes.Add(Change(index, command.Changes[i], command.Now, bounds));
+        }
+    }
+
+    /// <summary>The partition begins at a later offset now.</summary>
+    public void TrimTo(long start)
+    {
+        Forget();
+        foreach (var queue in _queues.Values)
+        {
+            queue.TrimTo(start);
+            Note(queue);
+        }
+
+        Freed = Freed.From(start);
+    }
+
+    private QueueOutcome Change(LogIndex index, QueueChange change, long now, in QueueBounds bounds)
+    {
+        if (change is OpenChange open && !_queues.ContainsKey(open.Subscription))
+        {
+            Add(new PartitionQueue(open.Subscription, open.Start));
+        }
+
+        if (Find(change.Subscription) is not { } queue)
+        {
+            return new QueueOutcome(change is LeaseChange or SettleChange or SortChange ? ErrorCode.UnknownSubscription : ErrorCode.None, []);
+        }
+
+        var outcome = new QueueOutcome(ErrorCode.None, []);
+        switch (change)
+        {
+            case OpenChange:
+                // Of one that was open already nothing lies there.
+                queue.TrimTo(bounds.StartOffset);
+                break;
+            case CloseChange:
+                _queues.Remove(queue.Subscription);
+                break;
+            case LeaseChange lease:
+                var leases = new List<QueueLease>(capacity: 1);
+                queue.Lease(lease, index.Value, now, bounds.PlainEnd, leases);
+                outcome = outcome with { Leases = leases };
+                break;
+            case SettleChange settle:
+                outcome = outcome with { Error = queue.Settle(settle, now, bounds.StartOffset) };
+                break;
+            case CopiedChange copied:
+                queue.Copied(copied.Letter, copied.IsParked);
+                break;
+            case SeekChange seek:
+                queue.Seek(Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark), seek.SkipsEarlier);
+                break;
+            case ShedChange shed:
+                queue.Shed(shed, bounds.HighWatermark);
+                break;
+            case SortChange sort:
+                outcome = outcome with { Error = queue.Sort(sort, bounds.HighWatermark) };
+                break;
+        }
+
+        queue.Rates.Add(Note(queue), now);
+        return outcome;
+    }
+
+    private void Forget()
+    {
+        Counts = default;
+        FreedKeys.Clear();
+    }
+
+    private QueueCounts Note(PartitionQueue queue)
+    {
+        var counts = queue.TakeCounts();
+        Counts += counts;
+        foreach (var key in queue.Runs.FreedKeys)
+        {
+            FreedKeys.Add((queue.Subscription, key));
+        }
+
+        queue.Runs.FreedKeys.Clear();
+        return counts;
+    }
+}

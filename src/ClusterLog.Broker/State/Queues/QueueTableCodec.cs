@@ -1,0 +1,203 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>
+/// The queues in a partition's state (<see cref="Partitions.PartitionStateCodec"/>). Equal tables have equal bytes. Fields are
+/// appended at the end; a reader skips those that it does not know.
+/// <code>
+/// [[subscription, next, nextLetter, [run ...], aside?] ...]                                   by subscription
+/// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?,
+///        expiries?, isIsolated?]                                                              by offset
+/// </code>
+/// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s. The optional fields are left
+/// out from the end on, as long as they are 0 or empty.
+/// </summary>
+internal static class QueueTableCodec
+{
+    private const int QueueFieldCount = 4;
+    private const int RunFieldCount = 8;
+
+    /// <summary>Writes a table as one MessagePack value.</summary>
+    public static void Write(ref WireWriter writer, QueueTable table)
+    {
+        writer.WriteArrayHeader(table.Count);
+        foreach (var queue in table.Queues)
+        {
+            writer.WriteArrayHeader(queue.Aside.Count > 0 ? QueueFieldCount + 1 : QueueFieldCount);
+            writer.Write(queue.Subscription.Value);
+            writer.Write(queue.Next);
+            writer.Write(queue.NextLetter);
+            writer.WriteArrayHeader(queue.Runs.Count);
+            var end = 0L;
+            foreach (var run in queue.Runs.InOrder)
+            {
+                Write(ref writer, run, end);
+                end = run.End;
+            }
+
+            if (queue.Aside.Count > 0)
+            {
+                OffsetSetCodec.Write(ref writer, queue.Aside);
+            }
+        }
+    }
+
+    /// <summary>Reads a table. The reader fails, with the reason, where that breaks a rule of queues.</summary>
+    /// <param name="reader">Stands before the table.</param>
+    /// <param name="startOffset">The partition's: nothing is outstanding below it.</param>
+    public static QueueTable Read(ref WireReader reader, long startOffset)
+    {
+        var table = new QueueTable();
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
+        {
+            var count = reader.ReadArrayHeader();
+            StateFields.Require(ref reader, count, QueueFieldCount, "a queue");
+            var queue = new PartitionQueue(new LogIndex(reader.ReadUInt64()), reader.ReadInt64(), reader.ReadInt64());
+            if (reader.Ok
+                && (table.Find(queue.Subscription) is not null
+                    || queue.Next < startOffset
+                    || queue.NextLetter is < 0 or > PartitionQueue.LettersMax))
+            {
+                reader.Fail(
+                    $"a queue that has not come before, which goes on at {startOffset} or later, with 0 to "
+                    + $"{PartitionQueue.LettersMax} letters",
+                    $"queue {queue.Subscription}, which goes on at {queue.Next}, with {queue.NextLetter}");
+            }
+
+            ReadRuns(ref reader, queue, startOffset);
+            if (count > QueueFieldCount)
+            {
+                ReadAside(ref reader, queue, startOffset);
+            }
+
+            StateFields.SkipRest(ref reader, count, QueueFieldCount + 1);
+            if (reader.Ok)
+            {
+                table.Add(queue);
+            }
+        }
+
+        return table;
+    }
+
+    private static void Write(ref WireWriter writer, QueueRun run, long before)
+    {
+        var optional = run.IsIsolated ? 6 : run.Expiries > 0 ? 5
+            : run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
+        writer.WriteArrayHeader(RunFieldCount + optional);
+        writer.Write(run.First - before);
+        writer.Write(run.Count);
+        writer.Write((byte)run.State);
+        writer.Write(run.Token);
+        writer.Write(run.At);
+        writer.Write(run.Deliveries);
+        writer.Write(run.Failures);
+        writer.Write(run.FailedSince);
+        if (optional > 0)
+        {
+            writer.Write(run.Reason);
+        }
+
+        if (optional > 1)
+        {
+            writer.Write(run.Key);
+        }
+
+        if (optional > 2)
+        {
+            writer.Write(run.EarlierReasons);
+        }
+
+        if (optional > 3)
+        {
+            writer.Write(run.Priority);
+        }
+
+        if (optional > 4)
+        {
+            writer.Write(run.Expiries);
+        }
+
+        if (optional > 5)
+        {
+            writer.Write(run.IsIsolated);
+        }
+    }
+
+    private static void ReadRuns(ref WireReader reader, PartitionQueue queue, long startOffset)
+    {
+        var end = 0L;
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
+        {
+            var fields = reader.ReadArrayHeader();
+            StateFields.Require(ref reader, fields, RunFieldCount, "a run of records");
+            var (gap, count) = (reader.ReadInt64(), reader.ReadInt64());
+            if (reader.Ok && (gap < 0 || count < 1 || gap > queue.Next - end - count || end + gap < startOffset))
+            {
+                reader.Fail(
+                    $"one or more records of offsets {Math.Max(startOffset, end)} to {queue.Next - 1}",
+                    $"{count} at {gap} behind {end}");
+                return;
+            }
+
+            var run = ReadRest(ref reader, fields, new QueueRun(end + gap, end + gap + count, RunState.Leased));
+            if (reader.Ok && Refuse(run, queue) is { } found)
+            {
+                reader.Fail("leased, waiting, dead or parked records, the dead with letters of their own", found);
+            }
+
+            if (reader.Ok)
+            {
+                queue.Runs.Add(run);
+                end = run.End;
+            }
+        }
+    }
+
+    private static void ReadAside(ref WireReader reader, PartitionQueue queue, long startOffset)
+    {
+        OffsetSetCodec.Read(ref reader, queue.Aside, startOffset, queue.Next);
+        if (reader.Ok && queue.Runs.InOrder.FirstOrDefault(run => queue.Aside.CountIn(run.First, run.End) > 0) is { } run)
+        {
+            reader.Fail("records aside that are in no run", $"some in {run}");
+        }
+    }
+
+    private static QueueRun ReadRest(ref WireReader reader, int fields, QueueRun run)
+    {
+        run = run with
+        {
+            State = (RunState)reader.ReadByte(),
+            Token = reader.ReadUInt64(),
+            At = reader.ReadInt64(),
+            Deliveries = reader.ReadInt32(),
+            Failures = reader.ReadInt32(),
+            FailedSince = reader.ReadInt64(),
+            Reason = fields > RunFieldCount ? reader.ReadString() : string.Empty,
+            Key = fields > RunFieldCount + 1 ? reader.ReadUInt64() : 0,
+            EarlierReasons = fields > RunFieldCount + 2 ? reader.ReadString() : string.Empty,
+            Priority = fields > RunFieldCount + 3 ? QueueRangesCodec.ReadPriority(ref reader) : default,
+            Expiries = fields > RunFieldCount + 4 ? reader.ReadInt32() : 0,
+            IsIsolated = fields > RunFieldCount + 5 && reader.ReadBoolean(),
+        };
+        StateFields.SkipRest(ref reader, fields, RunFieldCount + 6);
+        return run;
+    }
+
+    private static string? Refuse(QueueRun run, PartitionQueue queue)
+    {
+        var isRefused = run.State switch
+        {
+            RunState.Leased or RunState.Waiting => run.At < 0,
+            RunState.Dead => run.At < 0
+                || run.At > queue.NextLetter - run.Count
+                || queue.Runs.FindDead(run.At, run.Count) is not null,
+            RunState.Parked => run.At != 0 || run.Key == 0,
+            _ => true,
+        };
+        return isRefused ? $"{run}" : null;
+    }
+}

@@ -1,0 +1,145 @@
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>What a partition says to a receive.</summary>
+/// <param name="Code">Why nothing could be leased; else none.</param>
+/// <param name="Message">The same in words.</param>
+/// <param name="Leases">What was leased, by offset; empty where nothing was ready.</param>
+/// <param name="NextDueAt">
+/// Where nothing was: when to look again, in Unix milliseconds, unless the waiter is woken before; <see cref="long.MaxValue"/> for
+/// never, and the past for at once.
+/// </param>
+internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<QueueLease> Leases, long NextDueAt)
+{
+    /// <summary>
+    /// Where there may be something all the same, since the log is being read for it: from where on, and one past its last record.
+    /// </summary>
+    public (long First, long HighWatermark)? Unsorted { get; init; }
+
+    /// <summary>Who leads the partition, where another replica does and that is known.</summary>
+    public (ReplicaId Replica, Term Term) Leader { get; init; }
+}
+
+/// <summary>
+/// Leases records of a subscription in one partition. Where nothing is ready it writes nothing to the log, and leaves a waiter behind.
+/// </summary>
+/// <param name="address">The partition.</param>
+/// <param name="subscription">Whose queue it is; opened where it is not yet.</param>
+/// <param name="recordsMax">The most records, 1 or more.</param>
+/// <param name="bytesMax">As many as have about so many bytes, by what the partition's records have on average; at least one.</param>
+/// <param name="leaseMs">How long the lease is to last, in milliseconds.</param>
+/// <param name="waiter">Is woken when there may be something; null to leave none.</param>
+internal sealed class ReceiveWork(
+    PartitionInfo address, SubscriptionInfo subscription, int recordsMax, int bytesMax, long leaseMs, ReceiveWaiter? waiter)
+    : QueueWork(address)
+{
+    private readonly Promise<Received> _answer = new();
+    private PartitionQueues? _queues;
+    private IReadOnlyList<QueueLease> _leases = [];
+    private LeasedPicks? _picks;
+    private long _leasedAt;
+
+    /// <summary>Who wants them, for those who trace the records; empty where that is not to be noted.</summary>
+    public string Holder { get; init; } = string.Empty;
+
+    /// <summary>How suspects are leased, once the feature level allows it.</summary>
+    public IsolationMode Isolation { get; init; }
+
+    /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
+    public Task<Received> Answer => _answer.Task;
+
+    public SubscriptionInfo Subscription => subscription;
+
+    public ReceiveWaiter? Waiter => waiter;
+
+    /// <summary>How many records of this size it has room for, at least 1.</summary>
+    public int RoomFor(long recordBytes) => (int)Math.Clamp(bytesMax / recordBytes, 1, recordsMax);
+
+    /// <summary>The same request once more, for so many records, and without a waiter.</summary>
+    public ReceiveWork Again(int records, long nowMilliseconds) => new(Address, subscription, records, bytesMax, leaseMs, waiter: null)
+    {
+        DeadlineMilliseconds = nowMilliseconds + CommitMilliseconds,
+        Holder = Holder,
+        Isolation = Isolation,
+        _queues = _queues,
+    };
+
+    /// <inheritdoc/>
+    public override bool Begin(PartitionQueues queues)
+    {
+        _queues = queues;
+        if (queues.IsGone(subscription.Id))
+        {
+            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' is deleted.");
+        }
+        else if (!queues.HasReady(subscription, Isolation))
+        {
+            Complete();
+        }
+
+        return !IsAnswered;
+    }
+
+    /// <inheritdoc/>
+    public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
+    {
+        AddOpening(queues, subscription, changes);
+        _leasedAt = unixNow;
+        var room = RoomFor(queues.RecordBytes);
+        var limits = queues.LimitsOf(subscription) with { Isolation = queues.CanIsolate ? Isolation : IsolationMode.Off };
+        _picks = queues.Pick(subscription, room);
+        if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
+        {
+            // Others have got it in this turn.
+            return;
+        }
+
+        changes.Add(new LeaseChange(
+            subscription.Id,
+            room,
+            leaseMs,
+            subscription.Settings.FailuresMax,
+            limits,
+            _picks?.Picks)
+        {
+            IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
+        });
+    }
+
+    /// <inheritdoc/>
+    public override void Take(ReadOnlySpan<QueueOutcome> outcomes) => _leases = outcomes.IsEmpty ? [] : outcomes[^1].Leases;
+
+    protected override void OnCompleted()
+    {
+        SettlePicks();
+        if (_leases.Count > 0 && Holder.Length > 0)
+        {
+            _queues!.Note(new LeaseNote(subscription.Id, _leasedAt, leaseMs, Holder, _leases));
+        }
+
+        _answer.TryGive(new Received(
+            ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(this))
+        {
+            Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
+        });
+    }
+
+    protected override void OnFailed(ErrorCode code, string message)
+    {
+        SettlePicks();
+        _answer.TryGive(new Received(code, message, [], long.MaxValue) { Leader = Leader });
+    }
+
+    private void SettlePicks()
+    {
+        if (_picks is not null)
+        {
+            _queues!.Settle(subscription, _picks);
+        }
+    }
+}

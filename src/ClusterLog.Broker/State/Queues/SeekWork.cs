@@ -1,0 +1,55 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>Has a subscription go on elsewhere in one partition. To repeat it works on records again that were done since.</summary>
+/// <param name="address">The partition.</param>
+/// <param name="subscription">Whose queue it is; opened where it is not yet.</param>
+/// <param name="offset">From there on all records are work.</param>
+/// <param name="skipsEarlier">Whether those before it are done.</param>
+internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscription, long offset, bool skipsEarlier) : QueueWork(address)
+{
+    private readonly TaskCompletionSource<long> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private PartitionQueues? _queues;
+
+    /// <summary>The first record that is new to the subscription then.</summary>
+    /// <exception cref="BrokerException">NotLeader and the like (surely not done), or RequestTimedOut (outcome unknown).</exception>
+    public Task<long> Answer => _answer.Task;
+
+    /// <summary>
+    /// The token of a lease is the index of its entry: by that alone those who had a record before this are told from those who get it then.
+    /// </summary>
+    public override bool NeedsOwnEntry => true;
+
+    /// <inheritdoc/>
+    public override bool Begin(PartitionQueues queues)
+    {
+        _queues = queues;
+        if (queues.IsGone(subscription.Id))
+        {
+            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' is deleted.");
+        }
+
+        return !IsAnswered;
+    }
+
+    /// <inheritdoc/>
+    public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
+    {
+        AddOpening(queues, subscription, changes);
+        changes.Add(new SeekChange(subscription.Id, offset, skipsEarlier));
+    }
+
+    /// <inheritdoc/>
+    public override void Take(ReadOnlySpan<QueueOutcome> outcomes)
+    {
+        // It has no way to fail.
+    }
+
+    protected override void OnCompleted() => _answer.TrySetResult(_queues!.QueueOf(subscription).Next);
+
+    protected override void OnFailed(ErrorCode code, string message) =>
+        _answer.TrySetException(new BrokerException(code, message) { Leader = Leader });
+}

@@ -1,0 +1,199 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>Settles leased records of a subscription in one partition. To repeat it does no harm.</summary>
+/// <param name="address">The partition.</param>
+/// <param name="subscription">Whose queue it is.</param>
+/// <param name="items">What is to become of which records; judged in this order.</param>
+/// <param name="random">For the pauses of what has failed. Used on the shard's thread.</param>
+internal sealed class SettleWork(
+    PartitionInfo address, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items, Random random)
+    : QueueWork(address)
+{
+    /// <summary>
+    /// The most changes of one request: a failure takes one for each run of records that have failed equally often. The items
+    /// beyond are to be sent again.
+    /// </summary>
+    private const int ChangesMax = 2 * PartitionQueues.ChangesMax;
+
+    private readonly Promise<ErrorCode[]> _answer = new();
+    private readonly ErrorCode[] _errors = new ErrorCode[items.Count];
+
+    // For each change, the item that it is of.
+    private readonly List<int> _itemOf = new(items.Count);
+    private bool _hasRoomForReasons;
+
+    /// <summary>The error of each item, in their order; none for those that are settled.</summary>
+    /// <exception cref="BrokerException">
+    /// The request as a whole has failed: NotLeader and the like (surely not done), or RequestTimedOut (outcome unknown).
+    /// </exception>
+    public Task<ErrorCode[]> Answer => _answer.Task;
+
+    /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
+    public bool KeepsReasons { get; init; } = true;
+
+    /// <inheritdoc/>
+    public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
+    {
+        var queue = queues.Table.Find(subscription.Id);
+        _hasRoomForReasons = queue is not null && queues.HasRoomForReasons(queue);
+        for (var i = 0; i < items.Count; i++)
+        {
+            var before = changes.Count;
+            _errors[i] = _itemOf.Count >= ChangesMax ? ErrorCode.TooManyRequests : Refuse(items[i], queue, queues);
+            if (_errors[i] == ErrorCode.None)
+            {
+                AddChanges(items[i], queue!, unixNow, changes);
+            }
+
+            for (var change = before; change < changes.Count; change++)
+            {
+                _itemOf.Add(i);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Take(ReadOnlySpan<QueueOutcome> outcomes)
+    {
+        for (var change = 0; change < outcomes.Length; change++)
+        {
+            ref var error = ref _errors[_itemOf[change]];
+            error = error == ErrorCode.None ? outcomes[change].Error : error;
+        }
+    }
+
+    protected override void OnCompleted() => _answer.TryGive(_errors);
+
+    protected override void OnFailed(ErrorCode code, string message) =>
+        _answer.TryFail(new BrokerException(code, message) { Leader = Leader });
+
+    private static bool IsDelay(int milliseconds) => milliseconds is >= 0 and <= (int)SubscriptionSettings.DurationMsMax;
+
+    private static string Shorten(string reason) => ShortText.Cut(reason, QueueRun.ReasonBytesMax);
+
+    /// <summary>How many of an item's records are not new. Where a seek has gone back, the others come again without being asked for.</summary>
+    private static int CountOld(SettledItem item, PartitionQueue queue) => (int)Math.Clamp(queue.Next - item.Offset, 0, item.Count);
+
+    private ErrorCode Refuse(SettledItem item, PartitionQueue? queue, PartitionQueues queues)
+    {
+        var isValid = item is { Count: >= 1, Offset: >= 0 } && item.Offset <= long.MaxValue - item.Count && item.Verb switch
+        {
+            SettleVerb.Ack => true,
+            SettleVerb.Isolate => queues.CanIsolate,
+            SettleVerb.Release or SettleVerb.Extend => IsDelay(item.DelayMs),
+            SettleVerb.Fail => item.DelayMs == -1 || IsDelay(item.DelayMs),
+            SettleVerb.Reject => subscription.Settings.DeadLetterTopic.Length > 0,
+            SettleVerb.Redeliver or SettleVerb.Drop => item.Token == 0,
+            _ => false,
+        };
+        return !isValid ? ErrorCode.InvalidArgument
+            : item.Verb is SettleVerb.Redeliver or SettleVerb.Drop ? RefuseOfLetters(item, queue, queues)
+            : queue is null ? ErrorCode.LeaseLost
+            : ErrorCode.None;
+    }
+
+    /// <summary>Of records whose dead letters somebody has read.</summary>
+    private ErrorCode RefuseOfLetters(SettledItem item, PartitionQueue? queue, PartitionQueues queues)
+    {
+        // What is freed does not come again, not even where the queue has gone back to before it.
+        var heldTo = Math.Min(queues.Bounds.HighWatermark, queues.Table.Freed.FirstFrom(item.Offset));
+        if (queue is null || (item.Verb == SettleVerb.Redeliver && item.Offset + item.Count > heldTo))
+        {
+            return ErrorCode.OffsetOutOfRange;
+        }
+
+        List<QueueRun> runs = [];
+        queue.Runs.Peek(item.Offset, item.Offset + item.Count, runs);
+        var added = item.Verb == SettleVerb.Redeliver ? CountOld(item, queue) - runs.Sum(static run => run.Count) : 0;
+
+        // A letter is in its topic a little before that is noted here, and only then can be said what is to become of the record.
+        return runs.Exists(static run => run.State == RunState.Dead)
+            || (added > 0 && queue.Runs.Records + added > queues.LimitsOf(subscription).OutstandingMax)
+                ? ErrorCode.TooManyRequests
+                : ErrorCode.None;
+    }
+
+    private void AddChanges(SettledItem item, PartitionQueue queue, long unixNow, List<QueueChange> changes)
+    {
+        if (item.Verb == SettleVerb.Fail)
+        {
+            AddFailures(item, queue, unixNow, changes);
+            return;
+        }
+
+        if (item.Verb == SettleVerb.Drop && queue.Runs.Parked == 0)
+        {
+            // Nothing to do, and no entry that earlier versions could not read.
+            return;
+        }
+
+        var count = item.Verb == SettleVerb.Redeliver ? CountOld(item, queue) : item.Count;
+        if (count == 0)
+        {
+            return;
+        }
+
+        var at = item.Verb switch
+        {
+            SettleVerb.Release => unixNow + item.DelayMs,
+            SettleVerb.Extend => unixNow + Math.Max(1, item.DelayMs),
+            _ => 0,
+        };
+        changes.Add(new SettleChange(
+            subscription.Id,
+            item.Offset,
+            count,
+            item.Token,
+            item.Verb,
+            at,
+            FailuresMax: 0,
+            item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty));
+    }
+
+    /// <summary>
+    /// How long a record pauses depends on how often it has failed, so each run gets a change of its own. Should it be another run by
+    /// the time that the change is applied, it has another lease, and the change has no effect.
+    /// </summary>
+    private void AddFailures(SettledItem item, PartitionQueue queue, long unixNow, List<QueueChange> changes)
+    {
+        List<QueueRun> runs = [];
+        queue.Runs.Peek(item.Offset, item.Offset + item.Count, runs);
+        var first = item.Offset;
+        var reason = Shorten(item.Reason);
+        foreach (var run in runs)
+        {
+            // What lies before it is settled already, which its own change finds out.
+            Add(run.First, failures: 0);
+            Add(run.End, run.Failures);
+        }
+
+        Add(item.Offset + item.Count, failures: 0);
+
+        void Add(long end, int failures)
+        {
+            if (end > first)
+            {
+                var pause = item.DelayMs >= 0 ? item.DelayMs : subscription.Settings.PauseAfter(failures + 1, random.NextDouble());
+                changes.Add(new SettleChange(
+                    subscription.Id,
+                    first,
+                    (int)(end - first),
+                    item.Token,
+                    SettleVerb.Fail,
+                    unixNow + pause,
+                    subscription.Settings.FailuresMax,
+                    reason)
+                {
+                    KeepsReason = KeepsReasons && _hasRoomForReasons && reason.Length > 0,
+                });
+                first = end;
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+namespace ClusterLog.Broker.State.Queues.Sorting;
+
+/// <summary>
+/// How many records a <see cref="Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again,
+/// or the timetable on disk. Each is at least 4.
+/// </summary>
+internal sealed record BacklogSizes
+{
+    /// <summary>Of each priority.</summary>
+    public int ReadyMax { get; init; } = 65_536;
+
+    /// <summary>Of those that are not due yet.</summary>
+    public int DelayedMax { get; init; } = 262_144;
+
+    /// <summary>Of those that wait for one key.</summary>
+    public int OfKeyMax { get; init; } = 1_000;
+
+    /// <summary>Of those that wait for any key; beyond that one for each.</summary>
+    public int OfKeysMax { get; init; } = 262_144;
+}

@@ -1,0 +1,14 @@
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.State.Queues.Sorting;
+
+/// <summary>What is to be read of a partition for one of its queues, and by which rules.</summary>
+/// <param name="Partition">The partition, which is led here.</param>
+/// <param name="Subscription">Whose queue it is.</param>
+/// <param name="Backlog">Who wants to know. To be touched on the partition's shard only.</param>
+/// <param name="Gap">What it wants to know.</param>
+internal sealed record SortTask(PartitionInfo Partition, SubscriptionInfo Subscription, Backlog Backlog, BacklogGap Gap)
+{
+    /// <summary>No record below this offset says how it is to be delivered.</summary>
+    public long PlainEnd { get; init; }
+}

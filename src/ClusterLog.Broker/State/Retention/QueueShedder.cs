@@ -1,0 +1,178 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Retention;
+
+/// <summary>
+/// Enforces <c>overflow=drop-oldest</c> of a partition's subscriptions, sparing <see cref="ScheduledWork"/>. Owned by the group's shard.
+/// </summary>
+internal sealed class QueueShedder(Partition partition)
+{
+    /// <summary>Minimum time to the next check after one that dropped nothing.</summary>
+    private const long RecheckMilliseconds = 1_000;
+
+    private UnattendedProposal? _proposal;
+    private int _sparedRanges;
+
+    private Replica Replica => partition.Replica;
+
+    private PartitionQueues Queues => partition.Queues;
+
+    private bool CanPropose => partition.IsServing && _proposal is not { IsAnswered: false } && !Queues.IsGoingBack;
+
+    /// <summary>Schedules <see cref="Shed"/> for when a limit is exceeded.</summary>
+    public void Schedule() => Schedule(_sparedRanges > ScheduledWork.RangesPerCommitMax ? RecheckMilliseconds : 0);
+
+    /// <summary>On the leader, proposes to drop what exceeds the limits.</summary>
+    public void Shed()
+    {
+        if (!CanPropose)
+        {
+            return;
+        }
+
+        List<QueueChange> changes = [];
+        _sparedRanges = 0;
+        foreach (var subscription in partition.Address.ServedSubscriptions)
+        {
+            if (subscription.Settings.Depth.Sheds && FindExcess(subscription) is var (excess, count))
+            {
+                Drop(subscription, excess with { BySize = Math.Max(excess.BySize, SkipWaiting(subscription, count)) }, changes);
+            }
+        }
+
+        if (changes.Count > 0)
+        {
+            Propose(QueueCommandCodec.Encode(new QueueCommand(partition.UnixNow, changes)));
+        }
+
+        Schedule(RecheckMilliseconds);
+    }
+
+    private void Schedule(long waitMin)
+    {
+        if (!CanPropose)
+        {
+            return;
+        }
+
+        var wait = long.MaxValue;
+        foreach (var subscription in partition.Address.ServedSubscriptions)
+        {
+            if (subscription.Settings.Depth.Sheds)
+            {
+                wait = Math.Min(wait, Math.Max(waitMin, TimeToExcess(subscription)));
+            }
+        }
+
+        if (wait == 0)
+        {
+            Replica.CallSoon();
+        }
+        else if (wait < long.MaxValue)
+        {
+            Replica.CallAt(Replica.NowMilliseconds + wait);
+        }
+    }
+
+    private long TimeToExcess(SubscriptionInfo subscription)
+    {
+        if (FindExcess(subscription) is not null)
+        {
+            return 0;
+        }
+
+        var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.HighWatermark));
+        return age != DepthLimits.Unlimited && waiting.Count > 0 && partition.Ages.TimeAt(waiting.First) is { } oldest
+            ? oldest - Excess.CutoffOf(age, partition.UnixNow) + 1
+            : long.MaxValue;
+    }
+
+    /// <summary>The excess by offsets, and how many records too many wait; null within the limits. Runs after each commit.</summary>
+    private (Excess Excess, long Count)? FindExcess(SubscriptionInfo subscription)
+    {
+        var (limits, waiting) = (subscription.Settings.Depth, Queues.WaitingOf(subscription, partition.HighWatermark));
+        if (waiting.Count == 0)
+        {
+            return null;
+        }
+
+        var cutoff = Excess.CutoffOf(limits.AgeMs, partition.UnixNow);
+        var excess = new Excess(0, cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(waiting.First, cutoff) : 0, cutoff);
+        var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
+        if (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
+        {
+            if (partition.Address.Config.DeletesAcked || !partition.Freed.IsEmpty)
+            {
+                // Dropped records are deleted here, and those that wait may be far smaller than the average.
+                var ranges = Queues.Table.Find(subscription.Id)?.WaitingBackwards(partition.HighWatermark, Partition.RangesWeighedMax)
+                    ?? partition.Freed.KeptBackwards(waiting.First, partition.HighWatermark);
+                excess = excess with { BySize = partition.PassExcess(ranges, limits.Bytes) };
+            }
+            else
+            {
+                max = Math.Min(max, (long)((double)waiting.Count * limits.Bytes / bytes));
+            }
+        }
+
+        return excess.End > waiting.First || waiting.Count > max ? (excess, waiting.Count - max) : null;
+    }
+
+    /// <summary>The offset after the oldest <paramref name="count"/> waiting records; 0 for none.</summary>
+    private long SkipWaiting(SubscriptionInfo subscription, long count)
+    {
+        foreach (var (first, end) in count > 0 ? Queues.WaitingRanges(subscription, partition.HighWatermark) : [])
+        {
+            if (count <= end - first)
+            {
+                return first + count;
+            }
+
+            count -= end - first;
+        }
+
+        return 0;
+    }
+
+    private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)
+    {
+        var (queue, first) = (Queues.Table.Find(subscription.Id), Queues.WaitingOf(subscription, partition.HighWatermark).First);
+        var spared = ScheduledWork.FindSpared(partition, subscription.Id, queue?.LowWatermark ?? first, excess);
+        _sparedRanges += spared.Count;
+        var end = FirstSpared([(queue?.Next ?? first, long.MaxValue)]);
+        if (end < excess.End)
+        {
+            // The queue can pass a new record only after the sorter has applied the filter and set it aside.
+            Replica.Services.OnToSort(Replica.Group, subscription.Id);
+        }
+
+        var waiting = Queues.WaitingRanges(subscription, end);
+        if (spared.Count > 0 && queue is not null && Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards)
+        {
+            var command = new ExpireCommand(subscription.Id, end, [.. OffsetRanges.Except(waiting, spared).Take(ExpireCommand.RangesMax)]);
+            if (command.Ranges.Count > 0)
+            {
+                Propose(RetentionCodec.Encode(command));
+            }
+        }
+        else if (Math.Min(end, FirstSpared(waiting)) is var below && below > first)
+        {
+            // By offset, not by count: a count would also drop delayed records that commit before this entry.
+            changes.Add(new OpenChange(subscription.Id, subscription.StartOf(partition.Address)));
+            changes.Add(new ShedChange(subscription.Id, below, long.MaxValue));
+        }
+
+        long FirstSpared(IEnumerable<(long First, long End)> among) =>
+            OffsetRanges.Intersect(spared, among).Select(static range => range.First).FirstOrDefault(excess.End);
+    }
+
+    private void Propose(ReadOnlyMemory<byte> command)
+    {
+        _proposal = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + QueueWork.CommitMilliseconds };
+        Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
+    }
+}

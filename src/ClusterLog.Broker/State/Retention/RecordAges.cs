@@ -1,0 +1,145 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Retention;
+
+/// <summary>
+/// The age of a partition's records, for <c>retention.time</c> and <c>depth.age</c>. Producers' timestamps can be anything, so once the
+/// partition has an age limit or a backdated batch, its leader logs <see cref="AppendTimes"/>. Records stored before that age by their
+/// timestamps, but from the first mark at the latest. Owned by the group's shard.
+/// </summary>
+internal sealed class RecordAges(Partition partition)
+{
+    private const long Never = long.MaxValue;
+    private const int MarksPerLimit = 20;
+    private const long StepMillisecondsMin = 1_000;
+    private const long StepMillisecondsMax = 10_000;
+
+    private long _shortestLimit = Never;
+    private long _markAt = Never;
+    private bool _hasBackdated;
+    private UnattendedProposal? _proposal;
+
+    // Of this leader's term: the first offset it appended, and the time of its latest append.
+    private (long First, long LastAt) _appended = (Never, Never);
+
+    /// <summary>Replicated; null before the first mark.</summary>
+    public AppendTimes? Times { get; set; }
+
+    /// <summary>The resolution of ages, in milliseconds.</summary>
+    public long StepMilliseconds => Math.Clamp(_shortestLimit / MarksPerLimit, StepMillisecondsMin, StepMillisecondsMax);
+
+    /// <summary>Whether new records get append times.</summary>
+    public bool IsTracking => IsNeeded && Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
+
+    // Tracking continues when the limit is removed: after a gap, old records would look new.
+    private bool IsNeeded => _shortestLimit != Never || _hasBackdated || Times is not null;
+
+    private long TrackedFrom => Times?.TrackedFrom ?? _appended.First;
+
+    private Replica Replica => partition.Replica;
+
+    /// <summary>The settings of the topic or of its subscriptions may have changed.</summary>
+    public void Configure()
+    {
+        var config = partition.Address.Config;
+        _shortestLimit = partition.Address.ServedSubscriptions
+            .Select(static subscription => subscription.Settings.Depth.AgeMs)
+            .Concat([config.Depth.AgeMs, config.HasRetention ? config.RetentionMs : 0])
+            .Min(static limit => limit > 0 ? limit : Never);
+        MarkSoon();
+    }
+
+    public void OnLeaderChanged()
+    {
+        (_appended, _proposal) = ((Never, Never), null);
+        MarkSoon();
+    }
+
+    /// <summary>The leader is appending a batch.</summary>
+    public void OnAppending(long baseOffset, long timestamp)
+    {
+        var now = partition.UnixNow;
+        _hasBackdated |= timestamp < now - StepMillisecondsMax;
+        if (!IsTracking)
+        {
+            _appended = (Never, Never);
+            return;
+        }
+
+        var isFirst = TrackedFrom == Never;
+        _appended = (Math.Min(_appended.First, baseOffset), now);
+        if (isFirst)
+        {
+            // Until the first mark is committed, another leader would trust this batch's timestamp.
+            _markAt = Replica.NowMilliseconds;
+            Replica.CallSoon();
+        }
+        else if (_markAt == Never)
+        {
+            _markAt = Replica.NowMilliseconds + StepMilliseconds;
+            Replica.CallAt(_markAt);
+        }
+    }
+
+    public void OnDue(long nowMilliseconds)
+    {
+        var last = Replica.Log.NextOffset - 1;
+        if (!IsNeeded || !Replica.Leads || last < partition.StartOffset || Times?.TimeAt(last, partition.UnixNow) is not null)
+        {
+            _markAt = Never;
+            return;
+        }
+
+        if (_markAt == Never || nowMilliseconds >= _markAt)
+        {
+            // Check again after a step: the proposal may fail, or the feature level rise.
+            _markAt = nowMilliseconds + StepMilliseconds;
+            if (IsTracking && partition.IsServing && _proposal is not { IsAnswered: false })
+            {
+                var mark = new AppendTimeCommand(TrackedFrom, Math.Max(0, Math.Min(_appended.LastAt, partition.UnixNow)));
+                _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds };
+                Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(mark));
+            }
+        }
+
+        Replica.CallAt(_markAt);
+    }
+
+    public void Apply(AppendTimeCommand mark)
+    {
+        Times ??= new AppendTimes(Math.Min(mark.TrackedFrom, partition.HighWatermark));
+        Times.Add(partition.HighWatermark, mark.At);
+    }
+
+    /// <summary>The time from which a committed record ages, in Unix milliseconds; null while it is unknown.</summary>
+    public long? TimeAt(long offset)
+    {
+        var now = partition.UnixNow;
+        var appended = Times?.TimeAt(offset, now);
+        return offset < TrackedFrom && partition.TimeAt(offset) is { } timestamp
+            ? Math.Max(0, Math.Min(timestamp, appended ?? now))
+            : appended;
+    }
+
+    /// <summary>The first offset from <paramref name="offset"/> on that is not older than <paramref name="cutoff"/>.</summary>
+    public long SkipOlder(long offset, long cutoff)
+    {
+        var end = SkipAppendedBefore(offset, cutoff);
+        return end < TrackedFrom ? Math.Min(TrackedFrom, partition.PassOlder(end, cutoff)) : end;
+    }
+
+    /// <summary>Like <see cref="SkipOlder"/>, but never trusts a timestamp.</summary>
+    public long SkipAppendedBefore(long offset, long cutoff) => Times?.SkipOlder(offset, cutoff, partition.UnixNow) ?? offset;
+
+    private void MarkSoon()
+    {
+        _markAt = Never;
+        if (IsNeeded)
+        {
+            Replica.CallAt(Replica.NowMilliseconds);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using ClusterLog.Broker.Foundation.Sockets;
+using Microsoft.Win32.SafeHandles;
+using static ClusterLog.Broker.Foundation.Sockets.ConnectionGate.Verdict;
+
+namespace ClusterLog.Broker.Tests.Foundation.Sockets;
+
+public sealed class ConnectionGateTests
+{
+    private readonly DescriptorBudget _budget = new(1_000 + DescriptorBudget.RuntimeReserve);
+
+    [Fact]
+    public void Admit_ReservedDescriptors_ServesOnlyTheListenersGuarantee()
+    {
+        _budget.Reserve(200);
+        var gate = new ConnectionGate(_budget, guaranteed: 1, rejectionsMax: 1);
+        SafeFileHandle[] sockets = [.. Enumerable.Range(799, 4).Select(static number => new SafeFileHandle(number, ownsHandle: false))];
+        Assert.Equal([Serve, Serve, Reject, Close], Array.ConvertAll(sockets, gate.Admit));
+        Assert.Equal(Serve, new ConnectionGate(_budget, guaranteed: 1).Admit(sockets[3]));
+        sockets[1].Dispose();
+        Assert.Equal(Serve, gate.Admit(sockets[3]));
+    }
+
+    [Fact]
+    public void FirstReserved_BrokersStartAndRestart_CoversAllOfThem()
+    {
+        _budget.Expect(400);
+        _budget.Reserve(200);
+        Assert.Equal(600, _budget.FirstReserved);
+        _budget.Reserve(200);
+        _budget.Reserve(200);
+        _budget.Release(200);
+        Assert.Equal(400, _budget.FirstReserved);
+        _budget.Reserve(200);
+        Assert.Equal(400, _budget.FirstReserved);
+    }
+}

@@ -1,0 +1,75 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.Tests.State.Metadata;
+
+public sealed class SubscriptionSettingsTextTests
+{
+    private const string Defaults =
+        "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0" + Unsorted;
+
+    private const string Unsorted = " order=none priority=strict routing.keys=none filter=none dead.keys=skip" + Unlimited;
+
+    private const string Unlimited = " depth.records=none depth.bytes=none depth.age=none overflow=reject";
+
+    [Fact]
+    public void Format_NamesEachSettingInOrder() => Assert.Equal(
+        SubscriptionSetting.All, SubscriptionSettingsText.Format(new()).Select(static setting => setting.Key));
+
+    [Theory]
+    [InlineData("", Defaults)]
+    [InlineData("lease=5m backoff=0 backoff.max=90m", "lease=5m failures.max=5 backoff=0 backoff.max=90m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0" + Unsorted)]
+    [InlineData("backoff.jitter=100ms in.flight.max=10", "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=100ms dead.letter.topic=mails.dead in.flight.max=10" + Unsorted)]
+    [InlineData("failures.max=0 dead.letter.topic=none", "lease=30s failures.max=0 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=none in.flight.max=0" + Unsorted)]
+    [InlineData("failures.max=default dead.letter.topic=default lease=default", Defaults)]
+    [InlineData("order=default priority=default routing.keys=default filter=default dead.keys=default", Defaults)]
+    [InlineData(
+        "order=key priority=weighted routing.keys=orders.#,bills.* filter=tenant='7' dead.keys=park",
+        "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0 order=key priority=weighted routing.keys=orders.#,bills.* filter=tenant='7' dead.keys=park" + Unlimited)]
+    [InlineData(
+        "depth.records=1000 depth.bytes=1048576 depth.age=90m overflow=drop-oldest",
+        "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0 order=none priority=strict routing.keys=none filter=none dead.keys=skip depth.records=1000 depth.bytes=1MiB depth.age=90m overflow=drop-oldest")]
+    [InlineData("depth.records=none depth.bytes=default depth.age=none overflow=default", Defaults)]
+    public void Parse_OfWhatMayBeSet_GivesWhatFormatWritesAndReadsAgain(string given, string expected)
+    {
+        var settings = SubscriptionSettingsText.Parse("mails", Split(given));
+        var written = SubscriptionSettingsText.Format(settings);
+        Assert.Equal(expected, string.Join(' ', written.Select(static setting => $"{setting.Key}={setting.Value}")));
+        Assert.Equal(settings, SubscriptionSettingsText.Parse("another", written));
+    }
+
+    [Theory]
+    [InlineData("leases=1", "A subscription has the settings lease, failures.max, backoff, backoff.max, backoff.jitter, dead.letter.topic, in.flight.max, order, priority, routing.keys, filter, dead.keys, depth.records, depth.bytes, depth.age, overflow; found 'leases'.")]
+    [InlineData("lease=1s lease=2s", "named once; found 'lease' more often.")]
+    [InlineData("lease=10", "lease must be a time, such as 500ms, 30s, 5m or 2h; found '10'.")]
+    [InlineData("lease=13h", "lease must be 0 to 12h; found 46800000 ms")]
+    [InlineData("failures.max=-1", "failures.max must be a number of at least 0; found '-1'.")]
+    [InlineData("backoff.jitter=none", "backoff.jitter must be proportional or a time")]
+    [InlineData("in.flight.max=many", "in.flight.max must be a number of at least 0; found 'many'.")]
+    [InlineData("order=offset", "order must be none or key; found 'offset'.")]
+    [InlineData("priority=none", "priority must be strict or weighted; found 'none'.")]
+    [InlineData("routing.keys=a*", "routing.keys must have * and # as words of their own at character 1; found 'a*'.")]
+    [InlineData("filter=tenant", "filter must have =, <>, <, <=, >, >=, IN, BETWEEN, LIKE or IS at character 7; found the end.")]
+    [InlineData("dead.keys=park", "dead.keys must be skip unless order is key; found park")]
+    [InlineData("depth.records=0", "depth.records must be none or a number of at least 1; found '0'.")]
+    [InlineData("depth.bytes=many", "depth.bytes must be none or bytes, such as")]
+    [InlineData("depth.age=10", "depth.age must be none or a time, such as 7d, 36h, 90m or 30s, at least 1 ms; found '10'.")]
+    [InlineData("overflow=drop", "overflow must be reject, hold or drop-oldest; found 'drop'.")]
+    [InlineData("dead.letter.topic=none", "dead.letter.topic must be named unless failures.max is 0")]
+    public void Parse_OfWhatMayNotBeSet_SaysWhatWasExpectedAndFound(string given, string expected)
+    {
+        var error = Assert.Throws<BrokerException>(() => SubscriptionSettingsText.Parse("mails", Split(given)));
+        Assert.Equal(ErrorCode.InvalidArgument, error.Code);
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ParseChange_OfSomeSettings_LeavesTheOthers() => Assert.Equal(
+        new SubscriptionSettingsChange { LeaseMs = 5_000, DeadLetterTopic = "mails.dead" },
+        SubscriptionSettingsText.ParseChange("mails", Split("lease=5s dead.letter.topic=default")));
+
+    private static KeyValuePair<string, string>[] Split(string settings) =>
+        [.. settings.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static setting => setting.Split('=', 2)).Select(
+            static parts => KeyValuePair.Create(parts[0], parts[1]))];
+}
