@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client;
@@ -64,6 +65,9 @@ public sealed class ClusterLogClientOptions
 
     /// <summary>Where the client logs; null logs nowhere.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
+
+    /// <summary>Wraps each connection, for example in TLS; null for plaintext.</summary>
+    internal StreamLayer? Layer { get; set; }
 
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ClusterLogClientOptions Copy() => (ClusterLogClientOptions)MemberwiseClone();

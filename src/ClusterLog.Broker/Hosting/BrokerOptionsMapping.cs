@@ -46,6 +46,7 @@ internal static class BrokerOptionsMapping
         ClusterName = options.ClusterName,
         Cluster = options.Cluster,
         Incarnation = incarnation,
+        Layer = options.PeerLayer,
         PeerFrameBytesMax = options.Limits.PeerFrameBytesMax,
         OutboundBytesMax = options.Limits.PeerOutboundBytesMax,
         SuspectAfterMin = options.Raft.TickInterval * options.Raft.ElectionTicks / 2,

@@ -9,7 +9,6 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 
 namespace ClusterLog.Broker.Native;
 
@@ -36,12 +35,7 @@ internal sealed class ClientConnection
         Window = new RequestWindow(
             limits.RequestsInFlightPerConnectionMax,
             Math.Min(limits.ConnectionBytesInFlightMax, limits.ReplyBytesBufferedMax));
-
-        // Past Kestrel's pipe, which would copy each batch.
-        var output = transport.Features.Get<IConnectionSocketFeature>() is { Socket: var socket }
-            ? new SocketWriter(socket)
-            : transport.Transport.Output;
-        Replies = new ReplyWriter(output, Window, services.Time);
+        Replies = new ReplyWriter(transport.Transport.Output, Window, services.Time);
         ProduceShare = new(services.ProduceWindow);
         SpareRequests = new(limits.RequestsInFlightPerConnectionMax);
         _connectedAt = services.Time.GetTimestamp();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Native;
@@ -47,15 +48,16 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
             Refusals.OverLimit("client", "Limits.ConnectionsMax", limit);
         }
 
-        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused };
-        _connections.TryAdd(client, true);
         try
         {
-            await client.RunAsync();
+            await using var transport = new KestrelTransport(connection);
+            if (_services.Options.ClientLayer is not { } layer || await TryAddLayerAsync(connection, transport, layer))
+            {
+                await ServeAsync(connection, isRefused);
+            }
         }
         finally
         {
-            _connections.TryRemove(client, out _);
             Interlocked.Decrement(ref _count);
             _services.Metrics.ConnectionClosed("client");
         }
@@ -87,6 +89,36 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         await _stopping.CancelAsync();
         await _checking;
         _stopping.Dispose();
+    }
+
+    private async Task<bool> TryAddLayerAsync(ConnectionContext connection, KestrelTransport transport, StreamLayer layer)
+    {
+        using var timeout = new CancellationTokenSource(_services.Options.Limits.HandshakeTimeout, _services.Time);
+        try
+        {
+            await transport.AddLayerAsync(layer, timeout.Token);
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            var name = $"{connection.ConnectionId} from {connection.RemoteEndPoint}";
+            _services.Logger.ClientGone(name, exception.Message);
+            return false;
+        }
+    }
+
+    private async Task ServeAsync(ConnectionContext connection, bool isRefused)
+    {
+        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused };
+        _connections.TryAdd(client, true);
+        try
+        {
+            await client.RunAsync();
+        }
+        finally
+        {
+            _connections.TryRemove(client, out _);
+        }
     }
 
     private async Task CheckDeadlinesAsync()

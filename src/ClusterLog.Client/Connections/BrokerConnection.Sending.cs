@@ -113,7 +113,7 @@ internal sealed partial class BrokerConnection
     private async Task ProcessWritesAsync(CancellationToken cancellationToken)
     {
         using var scratch = new FrameBuffer();
-        var output = new SocketWriter(_stream.Socket);
+        var output = _transport.Output;
         using var closing = _canWrite.GiveOn(cancellationToken);
         while (true)
         {

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Connections;
@@ -20,19 +21,19 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private readonly ClusterLogClientOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly NetworkStream _stream;
+    private readonly ConnectionTransport _transport;
     private readonly ITimer _deadlineTimer;
     private readonly Task _run;
     private HandshakeResponse? _handshake;
     private ClusterLogException? _closeReason;
 
-    private BrokerConnection(BrokerAddress address, Socket socket, ClusterLogClientOptions options, ILogger logger)
+    private BrokerConnection(BrokerAddress address, ConnectionTransport transport, ClusterLogClientOptions options, ILogger logger)
     {
         Address = address;
         _options = options;
         _time = options.TimeProvider;
         _logger = logger;
-        _stream = new NetworkStream(socket, ownsSocket: true);
+        _transport = transport;
         _deadlineTimer = _time.CreateTimer(
             static state => ((BrokerConnection)state!).CheckDeadlines(), this, DeadlineCheckInterval, DeadlineCheckInterval);
 
@@ -91,21 +92,20 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private static async Task<BrokerConnection> ConnectOnceAsync(
         BrokerAddress address, ClusterLogClientOptions options, ILogger logger, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var transport = await ConnectionTransport.ConnectAsync(address.Host, address.Port, options.Layer, cancellationToken)
+            .ConfigureAwait(false);
         try
         {
-            await socket.ConnectAsync(address.Host, address.Port, cancellationToken).ConfigureAwait(false);
-
             // After connecting: on Unix, .NET opens a new socket for each address of a host and cannot carry over every option.
-            NoticeGoneHosts(socket);
+            NoticeGoneHosts(transport.Socket);
         }
         catch (Exception)
         {
-            socket.Dispose();
+            await transport.DisposeAsync().ConfigureAwait(false);
             throw;
         }
 
-        var connection = new BrokerConnection(address, socket, options, logger);
+        var connection = new BrokerConnection(address, transport, options, logger);
         try
         {
             await connection.ShakeHandsAsync(cancellationToken).ConfigureAwait(false);
@@ -162,7 +162,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         // The last of them may have ended on a thread that it was lent.
         await Handoff.ToPool();
         await _deadlineTimer.DisposeAsync().ConfigureAwait(false);
-        await _stream.DisposeAsync().ConfigureAwait(false);
+        await _transport.DisposeAsync().ConfigureAwait(false);
         FailAll();
         _closing.Dispose();
         ConnectionLog.Closed(_logger, Address, _closeReason!.Message);

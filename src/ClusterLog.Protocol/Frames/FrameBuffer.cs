@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Transports;
 
 namespace ClusterLog.Protocol.Frames;
 
@@ -71,7 +72,7 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         return _fields.AsSpan(_written);
     }
 
-    /// <summary>Writes the frame's bytes, without a prefix. A <see cref="SocketWriter"/> borrows its batches.</summary>
+    /// <summary>Writes the frame's bytes, without a prefix. A <see cref="TransportWriter"/> borrows its batches.</summary>
     public void CopyTo(IBufferWriter<byte> output)
     {
         var copied = 0;
@@ -81,9 +82,9 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
             copied = position;
             foreach (var segment in bytes)
             {
-                if (output is SocketWriter socket)
+                if (output is TransportWriter transport)
                 {
-                    socket.Borrow(segment);
+                    transport.Borrow(segment);
                 }
                 else
                 {

@@ -84,7 +84,7 @@ internal sealed class Joiner : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await using var connection = await PeerMesh.DialAsync(address, _memory, DialTimeout, _time, either.Token);
+            await using var connection = await PeerMesh.DialAsync(address, _options.PeerLayer, _memory, DialTimeout, _time, either.Token);
             var proof = JoinToken.Prove(
                 _options.JoinToken, _options.ClusterName, _self.BrokerId, _self.DirectoryId, _self.PeerAddress);
             await PeerHandshake.SendAsync(

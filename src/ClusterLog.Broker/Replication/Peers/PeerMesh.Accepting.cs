@@ -79,6 +79,11 @@ internal sealed partial class PeerMesh
         {
             using var timeout = new CancellationTokenSource(_options.HandshakeTimeout, _context.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
+            if (_options.Layer is { } layer)
+            {
+                await ((PeerSocket)connection).AddLayerAsync(layer, either.Token);
+            }
+
             var first = await PeerHandshake.ReceiveAsync(connection, either.Token);
             if (first is PeerJoin join)
             {

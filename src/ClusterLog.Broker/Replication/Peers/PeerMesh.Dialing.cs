@@ -1,7 +1,7 @@
-using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -75,25 +75,29 @@ internal sealed partial class PeerMesh
     }
 
     private Task<ConnectionContext> DialAsync(ListenAddress address) =>
-        DialAsync(address, _memory, _options.HandshakeTimeout, _context.Time, _stopping.Token);
+        DialAsync(address, _options.Layer, _memory, _options.HandshakeTimeout, _context.Time, _stopping.Token);
 
     /// <summary>Connects to a peer listener; a name is looked up anew each time, so the address behind it may change.</summary>
     /// <exception cref="SocketException">It cannot be reached.</exception>
     /// <exception cref="OperationCanceledException">Not within the timeout, or cancelled.</exception>
     internal static async Task<ConnectionContext> DialAsync(
-        ListenAddress address, SocketMemory memory, TimeSpan dialTimeout, TimeProvider time, CancellationToken cancellationToken)
+        ListenAddress address,
+        StreamLayer? layer,
+        SocketMemory memory,
+        TimeSpan dialTimeout,
+        TimeProvider time,
+        CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(dialTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var transport = await ConnectionTransport.ConnectAsync(address.Host, address.Port, layer, either.Token);
         try
         {
-            await socket.ConnectAsync(new DnsEndPoint(address.Host, address.Port), either.Token);
-            return new PeerSocket(socket, memory);
+            return new PeerSocket(transport, memory);
         }
         catch
         {
-            socket.Dispose();
+            await transport.DisposeAsync();
             throw;
         }
     }

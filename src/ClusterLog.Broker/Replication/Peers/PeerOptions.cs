@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Transports;
 
 namespace ClusterLog.Broker.Replication.Peers;
 
@@ -85,4 +86,7 @@ internal sealed record PeerOptions
 
     /// <summary>Checks the join token of peers; null if the broker has no token.</summary>
     public PeerAdmission? Admission { get; init; }
+
+    /// <summary>Wraps each dialed and accepted connection; null for plaintext.</summary>
+    public StreamLayer? Layer { get; init; }
 }

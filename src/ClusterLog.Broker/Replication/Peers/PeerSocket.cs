@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -22,30 +22,35 @@ internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFe
     // A read takes what is left of a block where that is as much as this, so that small frames share one.
     private const int ReadBytesMin = 4096;
 
-    private readonly NetworkStream _stream;
+    private readonly ConnectionTransport _transport;
+    private readonly SocketMemory _memory;
 
-    /// <param name="socket">Connected; this connection's from now on.</param>
+    /// <param name="transport">Connected; this connection's from now on.</param>
     /// <param name="memory">What is read goes through it.</param>
-    public PeerSocket(Socket socket, SocketMemory memory)
+    public PeerSocket(ConnectionTransport transport, SocketMemory memory)
     {
-        _stream = new NetworkStream(socket, ownsSocket: true);
+        (_transport, _memory) = (transport, memory);
         Features.Set<IConnectionSocketFeature>(this);
-        LocalEndPoint = socket.LocalEndPoint;
-        RemoteEndPoint = socket.RemoteEndPoint;
-        Transport = new Pipes(
-            PipeReader.Create(
-                _stream, new StreamPipeReaderOptions(memory, memory.BlockBytes, ReadBytesMin, leaveOpen: true)),
-            new SocketWriter(socket));
+        LocalEndPoint = Socket.LocalEndPoint;
+        RemoteEndPoint = Socket.RemoteEndPoint;
+        Transport = NewPipes();
     }
 
     /// <inheritdoc/>
-    public Socket Socket => _stream.Socket;
+    public Socket Socket => _transport.Socket;
 
     /// <summary>Memory for some of them to share.</summary>
     public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);
 
+    /// <summary>Adds a layer to an accepted connection, before its first read or write.</summary>
+    public async Task AddLayerAsync(StreamLayer layer, CancellationToken cancellationToken)
+    {
+        await _transport.AddLayerAsync(layer, host: null, cancellationToken);
+        Transport = NewPipes();
+    }
+
     /// <summary>Reads past the input, all of which has been taken. Returns how many bytes; 0 at the end.</summary>
-    public ValueTask<int> ReadAsync(Memory<byte> target) => _stream.ReadAsync(target);
+    public ValueTask<int> ReadAsync(Memory<byte> target) => _transport.Input.ReadAsync(target);
 
     /// <summary>Ends both directions: whoever reads comes to the end, whoever writes fails. Does not wait.</summary>
     public override void Abort(ConnectionAbortedException abortReason) => Transport.Output.CancelPendingFlush();
@@ -54,9 +59,11 @@ internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFe
     public override async ValueTask DisposeAsync()
     {
         await Transport.Input.CompleteAsync();
-        await _stream.DisposeAsync();
+        await _transport.DisposeAsync();
         await base.DisposeAsync();
     }
 
-    private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    private DuplexPipe NewPipes() => new(
+        PipeReader.Create(_transport.Input, new StreamPipeReaderOptions(_memory, _memory.BlockBytes, ReadBytesMin, leaveOpen: true)),
+        _transport.Output);
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
@@ -45,7 +46,7 @@ internal sealed class PeerTransport : IConnectionListenerFactory
                 {
                     accepted = await _socket.AcceptAsync(cancellationToken);
                     accepted.NoDelay = true;
-                    return new PeerSocket(accepted, _memory);
+                    return new PeerSocket(new ConnectionTransport(accepted), _memory);
                 }
                 catch (Exception e) when (e is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
                 {

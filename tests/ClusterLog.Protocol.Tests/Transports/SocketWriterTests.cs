@@ -3,8 +3,9 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Transports;
 
-namespace ClusterLog.Protocol.Tests.Frames;
+namespace ClusterLog.Protocol.Tests.Transports;
 
 public sealed class SocketWriterTests : IDisposable
 {
@@ -47,7 +48,7 @@ public sealed class SocketWriterTests : IDisposable
             var expected = new ArrayBufferWriter<byte>();
             for (var i = 0; i < 2 * pairs; i++)
             {
-                var bytes = new byte[random.Next(2 * SocketWriter.BorrowedBytesMin)];
+                var bytes = new byte[random.Next(2 * TransportWriter.BorrowedBytesMin)];
                 random.NextBytes(bytes);
                 expected.Write(bytes);
                 if (i % 2 == 0)
@@ -67,8 +68,8 @@ public sealed class SocketWriterTests : IDisposable
     }
 
     [Theory(Timeout = HangsAfterMs)]
-    [InlineData(SocketWriter.BorrowedBytesMin - 1, 0)]
-    [InlineData(SocketWriter.BorrowedBytesMin, 1)]
+    [InlineData(TransportWriter.BorrowedBytesMin - 1, 0)]
+    [InlineData(TransportWriter.BorrowedBytesMin, 1)]
     public async Task Frame_WithABatch_CopiesItOnlyIfItIsShort(int batchBytes, byte expected)
     {
         var batch = new byte[batchBytes];

@@ -1,19 +1,17 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
-namespace ClusterLog.Protocol.Frames;
+namespace ClusterLog.Protocol.Transports;
 
 /// <summary>
-/// Collects frames and sends them with one call to a socket. Long batches are not copied: the system takes them from where they lie
-/// (<c>sendmsg</c>). One writer at a time, who writes nothing while a flush is under way.
+/// Collects frames and sends them with one flush. Long batches are borrowed instead of copied.
+/// One writer at a time, who writes nothing while a flush is under way.
 /// </summary>
 /// <param name="socket">Connected; its owner closes it, which ends a flush that waits.</param>
-[SuppressMessage("Design", "CA1001", Justification = "Between two sends, what sends holds nothing of the system.")]
-internal sealed class SocketWriter(Socket socket) : PipeWriter
+internal abstract class TransportWriter(Socket socket) : PipeWriter
 {
     /// <summary>To copy less takes no longer than to name it to the system.</summary>
     public const int BorrowedBytesMin = 8 << 10;
@@ -25,17 +23,18 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
 
     // Pooled arrays that pieces lie in. None is kept from one flush to the next: most connections are idle.
     private readonly List<byte[]> _rented = [];
-    private GatherSend? _gather;
     private byte[] _own = [];
     private int _start;
     private int _end;
     private long _unflushedBytes;
 
     /// <inheritdoc/>
-    public override bool CanGetUnflushedBytes => true;
+    public sealed override bool CanGetUnflushedBytes => true;
 
     /// <inheritdoc/>
-    public override long UnflushedBytes => _unflushedBytes;
+    public sealed override long UnflushedBytes => _unflushedBytes;
+
+    protected Socket Socket => socket;
 
     /// <summary>Writes bytes that stay as they are until the next flush has ended.</summary>
     public void Borrow(ReadOnlyMemory<byte> bytes)
@@ -52,7 +51,7 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     }
 
     /// <inheritdoc/>
-    public override Memory<byte> GetMemory(int sizeHint = 0)
+    public sealed override Memory<byte> GetMemory(int sizeHint = 0)
     {
         if (_own.Length - _end < Math.Max(sizeHint, 1))
         {
@@ -66,10 +65,10 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     }
 
     /// <inheritdoc/>
-    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    public sealed override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     /// <inheritdoc/>
-    public override void Advance(int bytes)
+    public sealed override void Advance(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)bytes, (uint)(_own.Length - _end), nameof(bytes));
         _end += bytes;
@@ -79,25 +78,21 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     /// <summary>Completes when the system has all that was written. However it ends, nothing is borrowed any more.</summary>
     /// <param name="cancellationToken">Shuts the connection down, since a part of a frame may have been sent.</param>
     /// <exception cref="SocketException">The connection is lost, or was shut down.</exception>
+    /// <exception cref="IOException">The same, reported by a layer.</exception>
     /// <exception cref="ObjectDisposedException">The socket is closed.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+    public sealed override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        using var cancelling = cancellationToken.UnsafeRegister(static writer => ((SocketWriter)writer!).CancelPendingFlush(), this);
+        using var cancelling = cancellationToken.UnsafeRegister(static writer => ((TransportWriter)writer!).CancelPendingFlush(), this);
         try
         {
             EndPiece();
-            var sent = _pieces.Count switch
-            {
-                0 => 0,
-                1 => await socket.SendAsync(_pieces[0].AsMemory(), CancellationToken.None).ConfigureAwait(false),
-                _ => await (_gather ??= new()).SendAsync(socket, _pieces).ConfigureAwait(false),
-            };
+            var sent = _pieces.Count == 0 ? 0 : await SendAsync(_pieces).ConfigureAwait(false);
 
             // A send ends early only where the connection does.
             return sent == _unflushedBytes ? default : throw new SocketException((int)SocketError.ConnectionAborted);
         }
-        catch (SocketException) when (cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is SocketException or IOException && cancellationToken.IsCancellationRequested)
         {
             throw new OperationCanceledException(cancellationToken);
         }
@@ -108,7 +103,7 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     }
 
     /// <summary>Shuts the connection down in both directions. Any thread.</summary>
-    public override void CancelPendingFlush()
+    public sealed override void CancelPendingFlush()
     {
         try
         {
@@ -121,7 +116,10 @@ internal sealed class SocketWriter(Socket socket) : PipeWriter
     }
 
     /// <summary>Shuts the connection down; what was not flushed is never sent.</summary>
-    public override void Complete(Exception? exception = null) => CancelPendingFlush();
+    public sealed override void Complete(Exception? exception = null) => CancelPendingFlush();
+
+    /// <summary>Sends one or more non-empty pieces in order; returns the number of bytes sent.</summary>
+    protected abstract ValueTask<int> SendAsync(List<ArraySegment<byte>> pieces);
 
     private void EndPiece()
     {

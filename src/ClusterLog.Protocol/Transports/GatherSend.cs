@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
 
-namespace ClusterLog.Protocol.Frames;
+namespace ClusterLog.Protocol.Transports;
 
 /// <summary>Sends several pieces with one call to a socket, without a task for each call. One send at a time.</summary>
 internal sealed class GatherSend() : SocketAsyncEventArgs(unsafeSuppressExecutionContextFlow: true), IValueTaskSource<int>

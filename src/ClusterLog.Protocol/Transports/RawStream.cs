@@ -1,0 +1,63 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+
+namespace ClusterLog.Protocol.Transports;
+
+/// <summary>The stream below a <see cref="StreamLayer"/>. It owns neither its input nor its socket.</summary>
+/// <param name="input">The bytes received from the socket.</param>
+/// <param name="socket">Written directly, so a completed write has reached the operating system.</param>
+internal sealed class RawStream(Stream input, Socket socket) : Stream
+{
+    /// <summary>While true, reads continue on the thread pool, so public-key operations do not stall a socket thread.</summary>
+    public bool IsHandshaking { get; set; } = true;
+
+    public override bool CanRead => true;
+
+    public override bool CanWrite => true;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        IsHandshaking ? ReadAndYieldAsync(buffer, cancellationToken) : input.ReadAsync(buffer, cancellationToken);
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (await socket.SendAsync(buffer, cancellationToken).ConfigureAwait(false) != buffer.Length)
+        {
+            throw new SocketException((int)SocketError.ConnectionAborted);
+        }
+    }
+
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public override void Flush()
+    {
+        // Writes are not buffered.
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    private async ValueTask<int> ReadAndYieldAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        var count = await input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return count;
+    }
+}
