@@ -11,22 +11,16 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// </summary>
 internal sealed partial class Replica
 {
-    /// <summary>
-    /// The first ticks of a replica, in every other of which the group's preferred leader campaigns if there is none:
-    /// the others may hear of a new group, or start, a little later. A pre-vote disturbs nobody who has a leader.
-    /// </summary>
-    private const int FirstCampaignTicks = 6;
-
-    /// <summary>The first choice leads where it can; whoever else leads hands over to it.</summary>
-    private const int PreferredPriority = 1;
-
     private readonly Shard _shard;
     private readonly RaftCore _core;
-    private readonly ProposalQueue _proposals = new();
-    private readonly bool _isSecondChoice;
-    private ReplicaId _firstChoice;
-    private bool _wasLeader;
-    private int _ticks;
+    private readonly ReplicaRequests _requests;
+    private readonly ReplicaOutbox _outbox;
+    private readonly LogApplier _applier;
+    private readonly LeaderHandover _handover;
+    private readonly LeaderTracker _leaderTracker;
+    private readonly MembershipReconciler _reconciler;
+    private Configuration? _followersOf;
+    private ReplicaId[] _followers = [];
 
     /// <summary>Starts a replica from what its log holds: the newest checkpoint, and the entries behind it.</summary>
     /// <param name="identity">Which of the group's replicas this is.</param>
@@ -50,22 +44,35 @@ internal sealed partial class Replica
         Machine = machine;
         Log = log;
         Founders = founders;
-        _firstChoice = preferred.IsNone ? founders[0] : preferred;
-        _isSecondChoice = founders.FirstOrDefault(founder => founder != _firstChoice) == identity;
-        _lastRead = (ulong)random.NextInt64();
-        RestoreNewestCheckpoint();
+        var readSeed = (ulong)random.NextInt64();
+        var restored = RestoreNewestCheckpoint();
+        var hardState = OwnHardState(out var isIdentityUnwritten);
         _core = new RaftCore(
-            shard.Services.Raft, identity, Configuration.Of(founders), Log, OwnHardState(), Applied, random)
+            shard.Services.Raft, identity, Configuration.Of(founders), Log, hardState, restored?.Index ?? LogIndex.Zero, random)
         {
             // Of records only the leader is asked; of the metadata every broker.
             TellsCommitAtOnce = group == GroupId.Metadata,
             Spares = shard.Messages,
         };
-        _core.SetPriority(_firstChoice, PreferredPriority);
-        _knownSince = NowMilliseconds;
+        _requests = new ReplicaRequests(this, _core, readSeed);
+        _outbox = new ReplicaOutbox(this, _core, _requests.Proposals, isIdentityUnwritten);
+        _applier = new LogApplier(this, shard, _core, _requests);
+        if (restored is { } snapshot)
+        {
+            _applier.ResumeAfter(snapshot);
+        }
+
+        var firstChoice = preferred.IsNone ? founders[0] : preferred;
+        _handover = new LeaderHandover(this, _core, founders.FirstOrDefault(founder => founder != firstChoice) == identity);
+        _handover.Prefer(firstChoice);
+        _leaderTracker = new LeaderTracker(this, _core, _requests.Proposals);
+        _reconciler = new MembershipReconciler(this, _core);
     }
 
     public GroupId Group { get; }
+
+    /// <summary>Which of the group's replicas this is. A replica that lost its disk comes back as another.</summary>
+    public ReplicaId Identity { get; }
 
     public IStateMachine Machine { get; }
 
@@ -74,41 +81,19 @@ internal sealed partial class Replica
 
     public PartitionLog Log { get; }
 
-    /// <summary>The last entry that the state machine has taken.</summary>
-    public LogIndex Applied { get; private set; }
+    /// <summary>What the replicas of the broker share.</summary>
+    public ShardServices Services => _shard.Services;
+
+    /// <summary>The clock of <see cref="CallAt"/>, in milliseconds.</summary>
+    public long NowMilliseconds => _shard.NowMilliseconds;
 
     /// <summary>Why the replica has stopped, or null while it runs.</summary>
     public string? StoppedBecause { get; private set; }
 
     public bool IsStopped => StoppedBecause is not null;
 
-    /// <summary>The group's first choice of a leader.</summary>
-    public bool IsPreferredLeader => _firstChoice == Identity;
-
-    /// <summary>The group has nothing to do, and ticks would do nothing to it; or this replica has stopped.</summary>
-    public bool IsQuiet => IsStopped || (_core.IsQuiet && _proposals.IsEmpty && _reads is null or { IsEmpty: true } && !Machine.HasParked);
-
-    /// <summary>There is lazy work to do, now or a little later.</summary>
-    public bool NeedsMaintenance => !IsStopped
-        && (Log.NeedsMaintenance || _savingCheckpoint > LogIndex.Zero || _trimsAfterMove || IsCheckpointDueByAge);
-
-    /// <summary>For the shard: true while the replica is on its list of this turn.</summary>
-    public bool IsActive { get; set; }
-
-    /// <summary>For the shard: true while the replica is on its list of those to maintain.</summary>
-    public bool IsMaintained { get; set; }
-
-    /// <summary>For the shard: true while the replica is among those whose logs hold entries in memory.</summary>
-    public bool IsTailHolder { get; set; }
-
-    /// <summary>For the shard: what the replica was last counted as.</summary>
-    public ReplicaSummary Counted { get; set; }
-
-    /// <summary>For the shard: how the replica's clock goes.</summary>
-    public ReplicaPace Pace { get; set; }
-
-    /// <summary>For the shard: where the replica stands among those awake, if it does.</summary>
-    public int AwakeAt { get; set; }
+    /// <summary>The group has let this replica go, and it has ended: it counts for nothing, and is not missed.</summary>
+    public bool HasLeft { get; private set; }
 
     public bool Leads => !IsStopped && _core.Role == RaftRole.Leader;
 
@@ -126,113 +111,128 @@ internal sealed partial class Replica
 
     public ReplicaId Leader => IsStopped ? ReplicaId.None : _core.Leader;
 
-    public void Tick(long nowMilliseconds)
+    /// <summary>The members in force: the latest in the log, committed or not.</summary>
+    public Configuration Configuration => _core.Configuration;
+
+    /// <summary>Where <see cref="Configuration"/> stands in the log; zero for the founding one.</summary>
+    public LogIndex ConfigurationIndex => _core.ConfigurationIndex;
+
+    /// <summary>The group's other members, learners included.</summary>
+    public IReadOnlyList<ReplicaId> Followers
+    {
+        get
+        {
+            var configuration = _core.Configuration;
+            if (!ReferenceEquals(configuration, _followersOf))
+            {
+                _followers = configuration.Members.ToArray().Where(member => member != Identity).ToArray();
+                _followersOf = configuration;
+            }
+
+            return _followers;
+        }
+    }
+
+    /// <summary>The leader's view of a member; of no meaning on a replica that does not lead.</summary>
+    /// <exception cref="ArgumentException">It is no member.</exception>
+    public FollowerProgress Progress(ReplicaId member) => _core.Progress(member);
+
+    /// <summary>Stops the replica for good: it neither votes nor acknowledges any more.</summary>
+    public void Fail(Exception reason)
+    {
+        if (!IsStopped)
+        {
+            _shard.Services.Logger.ReplicaFailed(Group, Applied, Commit, Term, reason);
+            Stop(reason.Message);
+            _shard.Announce(new(Group, Term, ReplicaId.None));
+            if (ToDamage(reason) is { } damage)
+            {
+                // Nor may a later start speak in its name. It comes back as another.
+                _shard.Services.Storage.Quarantine(Group, damage, Identity.Incarnation);
+                _shard.Services.OnDamaged(this, damage.Message);
+            }
+        }
+    }
+
+    /// <summary>The group has let this replica go: it ends, and says so.</summary>
+    public void Leave()
+    {
+        if (!IsStopped)
+        {
+            _shard.Services.Logger.ReplicaLeft(Identity, Group);
+            HasLeft = true;
+            Stop("the partition has moved away from this broker");
+
+            // A quiet group would not notice: its members rely on being told.
+            _shard.Announce(new(Group, Term, ReplicaId.None));
+        }
+    }
+
+    public void Stop(string reason)
     {
         if (IsStopped)
         {
             return;
         }
 
-        TickCore();
-        CampaignIfPreferred();
-        TickAssignment();
-        TickSuccession();
-        _proposals.ExpireOlderThan(nowMilliseconds);
-        _reads?.ExpireOlderThan(nowMilliseconds);
-        if (_core.HasOutput || Machine.HasParked)
-        {
-            _shard.Touch(this);
-        }
-    }
-
-    /// <summary>Writes lazily what is due; about once a second.</summary>
-    public void Maintain(long nowMilliseconds)
-    {
-        if (!IsStopped)
-        {
-            Log.Maintain(nowMilliseconds);
-            SaveCheckpointIfOld(nowMilliseconds);
-            TrimAfterCheckpoint();
-            TrimAfterMove();
-        }
-    }
-
-    public void Step(RaftMessage message)
-    {
-        if (!IsStopped)
-        {
-            _shard.Touch(this);
-            var wasBeingHandedOver = IsBeingHandedOver;
-            _core.Step(message);
-            NoteSuccession(wasBeingHandedOver);
-        }
-    }
-
-    /// <summary>Step 9: proposes an entry; the proposal hears of its end. Refusals are answered before this returns.</summary>
-    public void Propose(
-        Proposal proposal, EntryKind kind, int offsetCount, long maxTimestamp, ReadOnlyMemory<byte> payload)
-    {
-        if (RefuseStopped(proposal))
-        {
-            return;
-        }
-
         _shard.Touch(this);
-        switch (_core.Propose(kind, offsetCount, maxTimestamp, payload, out var entry))
-        {
-            case ProposeResult.Accepted:
-                proposal.Place(entry!);
-                _proposals.Add(proposal);
-                break;
-            case ProposeResult.Busy:
-                proposal.Fail(
-                    ErrorCode.TooManyRequests,
-                    $"Group {Group} has {_shard.Services.Raft.UncommittedBytesMax} bytes that wait for a majority's disks.");
-                break;
-            default:
-                proposal.Fail(ErrorCode.NotLeader, $"Group {Group} is led by broker {Leader} in term {Term}.");
-                break;
-        }
+        StoppedBecause = reason;
+        _leaderTracker.NoteLeader();
+        _requests.FailAll(ErrorCode.StorageFailed, $"The replica of group {Group} has stopped: {reason}");
+        Machine.OnStopped();
+
+        // Others go on, and nobody will say again who leads them.
+        _shard.Services.Leaders.ForgetLeader(Group, Identity);
     }
 
-    /// <summary>Spreads leaders as they were placed, at a group's birth and at a start, without waiting for an election timeout.</summary>
-    private void CampaignIfPreferred()
+    /// <summary>The broker stops: those who wait for a commit cannot be told its outcome any more.</summary>
+    public void Close()
     {
-        if (IsPreferredLeader && _ticks++ < FirstCampaignTicks && _ticks % 2 == 0 && _core.Leader.IsNone)
-        {
-            _core.Campaign();
-        }
+        _requests.Proposals.FailWithUnknownOutcome("The broker is stopping");
+        Stop("the broker is stopping");
     }
 
-    private void OnStateChanged()
+    /// <summary>At the start: takes over the newest state on disk, so that only what came after it is replayed.</summary>
+    private RaftSnapshot? RestoreNewestCheckpoint()
     {
-        NoteLeader();
-        var leads = _core.Role == RaftRole.Leader;
-        _shard.Services.Logger.LeaderChanged(Group, _core.Leader, _core.Term, _core.Role);
-        _shard.Services.Leaders.Update(Group, _core.Term, HasCaughtUp ? _core.Leader : ReplicaId.None);
-        if (leads && !_wasLeader)
+        if (Log.LatestCheckpoint is { } checkpoint && Log.ColdView().ReadCheckpoint(checkpoint) is { } snapshot)
         {
-            _shard.Services.Metrics.BecameLeader();
-        }
-        else if (_wasLeader && !leads)
-        {
-            _proposals.OnLeadershipLost(_core.Term);
+            Machine.Restore(snapshot);
+            return snapshot;
         }
 
-        _wasLeader = leads;
-        Machine.OnLeaderChanged(_core.Leader, leads);
+        return null;
     }
 
     /// <summary>
-    /// The entry that opened the leader's term is applied here. Only now are clients sent to that leader: before, it
-    /// would have to put them off.
+    /// What the disk says of this replica. What it says of one that was here before, and left, binds this one in nothing
+    /// but the term: a new identity has voted for nobody yet.
     /// </summary>
-    private void OnCaughtUp()
+    private HardState OwnHardState(out bool isUnwritten)
     {
-        _shard.Services.Leaders.Update(Group, _core.Term, _core.Leader);
-        if (Leads)
+        var found = Log.HardState;
+        isUnwritten = found.Incarnation != Identity.Incarnation && !Log.IsBlank;
+        if (!isUnwritten)
         {
-            _shard.Announce(new(Group, _core.Term, _core.Leader));
+            return found;
         }
+
+        // Its log may have gone on since it was opened.
+        var term = found.Term > Log.LastTerm ? found.Term : Log.LastTerm;
+        return found with { Term = term, Vote = ReplicaId.None, Incarnation = Identity.Incarnation };
     }
+
+    /// <summary>What the log is not to be believed for any more; null where nothing is wrong with it.</summary>
+    private CorruptLogException? ToDamage(Exception reason) => reason switch
+    {
+        CorruptLogException damage => damage,
+
+        // It kept its power, but what it committed is the group's no more: it comes back as another, without that.
+        RaftInvariantException { LostIndex.Value: > 0 } lost when Machine.MayHaveLost => new CorruptLogException(
+            Group, StorageLayout.SegmentsFolder, 0, $"entry {lost.LostIndex} as the leader has it", "another, committed")
+        {
+            LostFrom = lost.LostIndex,
+        },
+        _ => null,
+    };
 }

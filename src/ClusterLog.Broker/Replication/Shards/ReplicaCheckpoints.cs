@@ -1,0 +1,103 @@
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Replication.Shards;
+
+/// <summary>Decides when to checkpoint a state machine, and trims the log once a checkpoint is on disk. Runs on the replica's shard.</summary>
+internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
+{
+    private long _bytesSinceCheckpoint;
+    private long _entriesSinceCheckpoint;
+    private long _lastCheckpointAt;
+
+    // The checkpoint that was handed to storage and is not seen on disk yet; zero when there is none.
+    private LogIndex _savingCheckpoint;
+
+    // Whether the log was to be cut while its beginning was on the move.
+    private bool _trimsAfterMove;
+
+    public bool NeedsMaintenance => _savingCheckpoint > LogIndex.Zero || _trimsAfterMove || IsCheckpointDueByAge;
+
+    /// <summary>Something was applied that is to be captured after some time, whatever else comes.</summary>
+    private bool IsCheckpointDueByAge =>
+        _entriesSinceCheckpoint > 0 && replica.Machine.CheckpointPace.AgeMaxMilliseconds < long.MaxValue;
+
+    public void CountForCheckpoint(LogEntry entry)
+    {
+        _bytesSinceCheckpoint += entry.SizeBytes;
+        _entriesSinceCheckpoint++;
+    }
+
+    public void SaveCheckpointIfDue()
+    {
+        var policy = replica.Services.Checkpoints;
+        if (_bytesSinceCheckpoint >= Math.Min(policy.BytesMax, replica.Machine.CheckpointPace.BytesMax)
+            || _entriesSinceCheckpoint >= policy.EntriesMax)
+        {
+            SaveCheckpoint();
+        }
+
+        TrimAfterCheckpoint();
+    }
+
+    /// <summary>Hands the state as of now to storage, which writes it in the background.</summary>
+    public void SaveCheckpoint()
+    {
+        if (replica.IsStopped || replica.Applied < replica.Log.FirstIndex)
+        {
+            return;
+        }
+
+        (_bytesSinceCheckpoint, _entriesSinceCheckpoint) = (0, 0);
+        _lastCheckpointAt = replica.NowMilliseconds;
+        _savingCheckpoint = replica.Applied;
+        replica.Log.SaveCheckpoint(applier.Capture());
+    }
+
+    /// <summary>Cuts the log where the state machine wants it, or as soon as that can be.</summary>
+    public void Trim()
+    {
+        _trimsAfterMove = replica.Log.IsStartMoving;
+        replica.Machine.TrimLog(replica.Log);
+    }
+
+    public void Maintain(long nowMilliseconds)
+    {
+        SaveCheckpointIfOld(nowMilliseconds);
+        TrimAfterCheckpoint();
+        TrimAfterMove();
+    }
+
+    public void OnSnapshotInstalled()
+    {
+        _savingCheckpoint = LogIndex.Zero;
+        (_bytesSinceCheckpoint, _entriesSinceCheckpoint) = (0, 0);
+    }
+
+    private void SaveCheckpointIfOld(long nowMilliseconds)
+    {
+        if (IsCheckpointDueByAge
+            && nowMilliseconds - _lastCheckpointAt >= replica.Machine.CheckpointPace.AgeMaxMilliseconds)
+        {
+            SaveCheckpoint();
+        }
+    }
+
+    /// <summary>A checkpoint has reached the disk: the log may need less from now on.</summary>
+    private void TrimAfterCheckpoint()
+    {
+        if (_savingCheckpoint > LogIndex.Zero && replica.Log.LatestCheckpoint?.Index >= _savingCheckpoint)
+        {
+            _savingCheckpoint = LogIndex.Zero;
+            Trim();
+        }
+    }
+
+    /// <summary>The log could not be cut while its beginning was on the move: tries again when that has ended.</summary>
+    private void TrimAfterMove()
+    {
+        if (_trimsAfterMove && !replica.Log.IsStartMoving)
+        {
+            Trim();
+        }
+    }
+}
