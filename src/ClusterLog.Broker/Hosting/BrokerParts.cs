@@ -88,11 +88,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         try
         {
             parts.Create(loggers, diskLayer);
-            if (parts.Admission.Known is { } known && parts._founders.Count > 0)
-            {
-                await parts.OpenMetadataAsync(known, loggers);
-            }
-
+            await parts.Registration.OpenKnownMetadataAsync();
             parts.Listeners = await BrokerListeners.StartAsync(
                 options,
                 parts.ClientConnections,
@@ -112,7 +108,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Keeper.Start();
             parts.Finder.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.TrimMemory(), null, TrimInterval, TrimInterval);
-            parts._registering = Task.Run(() => parts.JoinAsync(loggers), CancellationToken.None);
+            var self = options.ToBrokerInfo(
+                parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
+            parts._registering = Task.Run(() => parts.Registration.JoinAsync(self, parts._stopping.Token), CancellationToken.None);
             return parts;
         }
         catch
@@ -197,12 +195,13 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Compactor = NewCompactor(loggers);
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);
+        CreateMembership(loggers);
         CreateClients(logger);
         CreateQueues(loggers);
         CreateSurvey(logger);
         Balancer = NewBalancer(loggers);
         Attach(events, peers, logger);
-        Metrics.Observe(ReadGauges, Time);
+        Metrics.Observe(new BrokerGaugeReader(this, Survey, CatchUp).ReadGauges, Time);
     }
 
     private ShardServices NewShardServices(ILogger logger) => new()
@@ -231,8 +230,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Checkpoints = Options.Storage.ToCheckpointOptions(),
         Logger = logger,
         OnStorageFailed = Fail,
-        OnDamaged = OnDamaged,
-        OnDirectoryFailed = OnDirectoryFailed,
+        OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),
+        OnDirectoryFailed = (replica, reason) => Replicas.OnDirectoryFailed(replica, reason),
     };
 
     private void RequireMetadata()

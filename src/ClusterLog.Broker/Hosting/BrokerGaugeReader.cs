@@ -1,0 +1,75 @@
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Reads the gauges of a broker's parts when metrics are scraped.</summary>
+internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey, CatchUpBudget catchUp)
+{
+    private readonly DateTimeOffset _startedAt = parts.Time.GetUtcNow();
+
+    public BrokerGauges ReadGauges()
+    {
+        var replicas = parts.Health.Replicas;
+        var metadata = parts.Metadata.Snapshot;
+        return new BrokerGauges
+        {
+            Broker = parts.Options.BrokerId,
+            StartedAt = _startedAt,
+            Groups = replicas.Groups,
+            GroupsLed = replicas.Led,
+            GroupsWithoutLeader = replicas.WithoutLeader,
+            GroupsFailed = replicas.Failed,
+            GroupsLost = parts.Health.Lost().Count,
+            GroupsCatchingUp = parts.Health.CatchUp.Behind,
+            WithoutLeaderSeconds = parts.Health.WithoutLeaderFor.TotalSeconds,
+            Lag = parts.Health.Lag,
+            BytesWaiting = parts.Clients.BytesWaiting.Taken,
+            RequestsInFlight = parts.ClientConnections.RequestsInFlight,
+            WalState = (int)parts.Storage.Engines.Max(static engine => engine.State),
+            WalBytes = parts.Storage.Sum(static figures => figures.WalBytesWritten),
+            WalWrites = parts.Storage.Sum(static figures => figures.WalWrites),
+            WalRecords = parts.Storage.Sum(static figures => figures.WalRecords),
+            WalQueueBytes = parts.Storage.Sum(static figures => figures.WalQueueBytes),
+            WalFiles = (int)parts.Storage.Sum(static figures => figures.WalFiles),
+            SegmentBytes = parts.Storage.Sum(static figures => figures.SegmentBytesWritten),
+            SegmentWrites = parts.Storage.Sum(static figures => figures.SegmentWrites),
+            SegmentSyncSeconds = parts.Storage.Engines.Sum(static engine => engine.Counters.SegmentSyncSeconds),
+            TailBytes = parts.Storage.Sum(static figures => figures.TailBytes),
+            Memory = GaugeMemory(),
+            PayloadBytesLost = parts.Payloads.LostBytes,
+            ScrubbedBytes = parts.Storage.Sum(static figures => figures.ScrubbedBytes),
+            DamageFound = parts.Storage.Sum(static figures => figures.DamageFound),
+            Compaction = parts.Compactor.Counters,
+            FeatureLevel = metadata.FeatureLevel,
+            Moves = metadata.ByGroup.Values.Count(static partition => partition.IsMoving),
+            CatchUpBytes = catchUp.Used,
+            CatchUpWaits = catchUp.Refusals,
+            GroupsDamaged = parts.Storage.LostIdentities,
+            ConsumerGroups = parts.Groups.Coordinators.Led,
+            Traffic = parts.Clients.Traffic.Busiest(BrokerMetrics.ShownMax, metadata.Topics.ContainsKey),
+            Survey = survey.Read(),
+            Directories = DirectoryGauges.Of(parts.Storage),
+            Peers = [.. parts.Mesh.Status.Select(peer => new PeerGauges(
+                peer.Peer.Value,
+                peer.IsConnected,
+                peer.Counters.BytesSent,
+                peer.Counters.BytesReceived,
+                peer.OutboundBytes,
+                peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull))],
+        };
+    }
+
+    private MemoryGauge[] GaugeMemory() =>
+    [
+        new("payloads", parts.Payloads.UsedBytes),
+        new("payloads_free", parts.Payloads.FreeBytes),
+        new("reads", parts.Reads.UsedBytes),
+        new("reads_free", parts.Reads.FreeBytes),
+        new("clients", parts.Clients.BytesBuffered.Taken),
+        new("peers", parts.Mesh.Status.Sum(static peer => peer.OutboundBytes)),
+    ];
+}

@@ -1,0 +1,158 @@
+using ClusterLog.Broker.Controllers.Compaction;
+using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <content>Creates the controllers: membership, repair, moves and compaction.</content>
+internal sealed partial class BrokerParts
+{
+    public MetadataKeeper Keeper { get; private set; } = null!;
+
+    /// <summary>Meets members that joined while this broker was away.</summary>
+    public MemberFinder Finder { get; private set; } = null!;
+
+    public MetadataAdmission Admission { get; private set; } = null!;
+
+    public ReplicaRepairer Repairer { get; private set; } = null!;
+
+    public AssignmentReports Reports { get; private set; } = null!;
+
+    public DurabilityReports Durability { get; private set; } = null!;
+
+    public MoveScheduler Moves { get; private set; } = null!;
+
+    public Compactor Compactor { get; private set; } = null!;
+
+    public KeyIndex Keys { get; private set; } = null!;
+
+    public HorizonKeeper Horizons { get; private set; } = null!;
+
+    private ClusterMembership Membership { get; set; } = null!;
+
+    private ReplicaSupervisor Replicas { get; set; } = null!;
+
+    private BrokerRegistration Registration { get; set; } = null!;
+
+    private CleanTable Clean { get; } = new();
+
+    private HorizonTable HorizonTable { get; } = new();
+
+    private CatchUpBudget CatchUp => field ??= new CatchUpBudget(Options.Replication.CatchUpBytesPerSecondMax, Time);
+
+    private void CreateRepair(ILogger logger)
+    {
+        Admission = new MetadataAdmission(
+            Options.BrokerId, Options.Cluster.Select(static member => member.BrokerId), Storage, Mesh, Time, logger)
+        {
+            Members = () => Mesh.Membership.Members.Keys,
+        };
+        Repairer = new ReplicaRepairer(MetadataService, Storage.DirectoryId, Time, logger);
+        Reports = new AssignmentReports(Metadata, MetadataService, Time, logger);
+        Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
+        Moves = new MoveScheduler(
+            Options.Replication,
+            Options.BrokerId,
+            Metadata,
+            MetadataService,
+            broker => Mesh.IsConnected(new ReplicaId(broker)),
+            Time,
+            logger)
+        {
+            ReplicasDefault = Options.Topics.ReplicasDefault,
+        };
+        Health.Repairing = () => Repairer.Waiting;
+    }
+
+    private void CreateMembership(ILoggerFactory loggers)
+    {
+        Membership = new ClusterMembership(Options, Storage, Mesh, Metadata, Time, Fail);
+        Replicas = new ReplicaSupervisor(Options.BrokerId, Storage, Shards, Metadata, Repairer, RandomOf, NewMachine, Fail, loggers)
+        {
+            BeforeReplicasChange = snapshot =>
+            {
+                Membership.FollowMembers(snapshot);
+                Watches.OnSnapshot(snapshot);
+            },
+            AfterReplicasChange = () => Groups.Coordinators.OnMetadata(Shards),
+        };
+        Registration = new BrokerRegistration(Membership, Admission, Replicas, Shards, Metadata, MetadataService, Health, Fail, loggers);
+        Health.Lost = () => Replicas.Manager?.Lost ?? [];
+    }
+
+    /// <summary>Ties what the peers say to whom it concerns, strangers at the door among them.</summary>
+    private void Attach(PeerEvents events, PeerOptions peers, ILogger logger)
+    {
+        Keeper = new MetadataKeeper(peers, Metadata, MetadataService, Mesh, new IdRandom(), Time, logger);
+        Finder = new MemberFinder(
+            Options.BrokerId, Metadata, Mesh, () => Mesh.Membership.Members.Keys, Membership.LearnMembers, Time, logger);
+        Membership.RecallMembers();
+        Metadata.OnUnreadable = Fail;
+        events.Greeted = Membership.CompareLevels;
+        events.Attach(
+            Shards,
+            Mesh,
+            Leaders,
+            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards),
+            Balancer,
+            new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
+    }
+
+    private PeerAdmission? NewPeerAdmission() => Options.JoinToken.Length == 0 ? null : new(Options.JoinToken, DirectoryOf);
+
+    private long? DirectoryOf(int broker) =>
+        Metadata.Snapshot.Brokers.TryGetValue(broker, out var registered) ? registered.DirectoryId
+        : Storage.Founders is { } founders && founders.TryGetValue(broker, out var directory) ? directory
+        : null;
+
+    private HorizonKeeper NewHorizonKeeper(ILoggerFactory loggers) => new(
+        Options.Compaction.Interval,
+        Options.BrokerId,
+        () => Metadata.Snapshot,
+        Shards,
+        Mesh,
+        Clean,
+        Time,
+        loggers.CreateLogger<HorizonKeeper>());
+
+    private Compactor NewCompactor(ILoggerFactory loggers) => new(
+        Options.Compaction,
+        Options.BrokerId,
+        () => Metadata.Snapshot,
+        Storage,
+        Shards,
+        Clean,
+        HorizonTable,
+        Time,
+        loggers.CreateLogger<Compactor>());
+
+    private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(
+        Options.ToKeyIndexOptions(Storage.Engines[0].Directory),
+        Options.BrokerId,
+        () => Metadata.Snapshot,
+        () => Shards,
+        Time,
+        loggers.CreateLogger<KeyIndex>());
+
+    private void OnAssignmentReached(GroupId group, LogIndex assignedAt) => Reports.OnReached(group, assignedAt);
+
+    private void OnDurabilityReached(GroupId group, LogIndex at) => Durability.OnReached(group, at);
+
+    private async Task DisposeRepairAsync()
+    {
+        await DisposeAsync(Repairer);
+        await DisposeAsync(Moves);
+        await DisposeAsync(Reports);
+        await DisposeAsync(Durability);
+    }
+}

@@ -1,0 +1,143 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Native;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Watching;
+using ClusterLog.Raft;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <content>Creates what serves clients beside the log itself: queues, groups, watches, read buffers and lag surveys.</content>
+internal sealed partial class BrokerParts
+{
+    private const int ShardRandom = 3;
+
+    private const int WatchingRandom = 1001;
+
+    /// <summary>Of the bytes of produce requests that may wait, one in so many may wait for room in full partitions.</summary>
+    private const int HeldShare = 4;
+
+    /// <summary>
+    /// What an outstanding record may take in its partition's state: most of it is why it has failed. It never takes more than three
+    /// quarters of this, so that there is room for which records are aside.
+    /// </summary>
+    private const int QueueRecordBytesMax = 256;
+
+    /// <summary>What a message between brokers holds beside a state.</summary>
+    private const int FrameOverheadBytes = 1 << 20;
+
+    /// <summary>Memory that was not needed for so long goes back to the system.</summary>
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Brings dead letters to their topics.</summary>
+    public DeadLetterCourier Courier { get; private set; } = null!;
+
+    /// <summary>Reads the log for queues that do not go by offsets alone.</summary>
+    public QueueSorter Sorter { get; private set; } = null!;
+
+    /// <summary>Has the message ids that memory has no room for.</summary>
+    public MessageIdArchive MessageIds { get; private set; } = null!;
+
+    public GroupServices Groups { get; private set; } = null!;
+
+    /// <summary>What segments are read into.</summary>
+    public ReadMemory Reads { get; } = new();
+
+    private LetterBox Letters { get; set; } = null!;
+
+    /// <summary>What metrics show and nobody counts all the time.</summary>
+    private MetricsSurvey Survey { get; set; } = null!;
+
+    private LagReader Lags { get; set; } = null!;
+
+    /// <summary>Clients that wait for changes of the metadata and of leaders.</summary>
+    private MetadataWatches Watches =>
+        field ??= new MetadataWatches(NewRandom(WatchingRandom).NextInt64(1, long.MaxValue), Leaders, Time);
+
+    // One for all groups of a shard, on whose thread it is used: thousands of their own would cost more than the rest.
+    private Random[] ShardRandoms =>
+        field ??= [.. Enumerable.Range(0, Options.Shards).Select(shard => NewRandom(shard + ShardRandom))];
+
+    private int QueueRecordsMax => Math.Min(Options.Limits.QueueRecordsMax, Options.Limits.PeerFrameBytesMax / QueueRecordBytesMax);
+
+    /// <summary>Once clients are there, and before peers may ask.</summary>
+    private void CreateQueues(ILoggerFactory loggers)
+    {
+        var reader = Clients.ColdFetches.Leases;
+        var home = Storage.Engines[0];
+        var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger<Timetables>());
+        timetables.Start();
+        Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger<QueueSorter>());
+        Letters = new LetterBox(
+            Shards,
+            () => Metadata.Snapshot,
+            group => WriteCheck.Refuse(Storage, group, Options.BrokerId),
+            Options.Limits.FrameBytesMax,
+            Time);
+        Courier = new DeadLetterCourier(
+            Options.BrokerId,
+            Shards,
+            reader,
+            Letters,
+            Mesh,
+            Leaders,
+            () => Metadata.Snapshot,
+            Time,
+            loggers.CreateLogger<DeadLetterCourier>());
+    }
+
+    /// <summary>Once shards and clients are there, and before peers may ask.</summary>
+    private void CreateSurvey(ILogger logger)
+    {
+        Lags = new LagReader(Shards, Clients.ColdFetches, () => Metadata.Snapshot);
+        Survey = new MetricsSurvey(
+            Shards,
+            new GroupLagSurvey(Options.BrokerId, Shards, Leaders, Mesh, Lags, Time),
+            new QueueSurvey(Shards, Lags, () => Metadata.Snapshot, Time),
+            Time,
+            logger);
+        Exporter.Prepare = Survey.RefreshAsync;
+        foreach (var engine in Storage.Engines)
+        {
+            engine.Counters.OnWalSynced = Metrics.WalSynced;
+        }
+    }
+
+    private GroupServices NewGroupServices() => new()
+    {
+        Metadata = () => Metadata.Snapshot,
+        Options = Options.Groups,
+        CommandBytesMax = Options.Limits.FrameBytesMax,
+        StateBytesMax = Options.Limits.PeerFrameBytesMax - FrameOverheadBytes,
+    };
+
+    private IPartitionMachine NewMachine(PartitionInfo partition) =>
+        partition.IsInternal ? new GroupCoordinator(partition, Groups) : new Partition(partition);
+
+    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
+
+    private MessageIdArchive NewMessageIdArchive(ILogger logger) => new(
+        Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger);
+
+    private Random RandomOf(GroupId group) => ShardRandoms[Shards.IndexOf(group)];
+
+    // Queues have work only once a replica runs, and by then there is a courier, and a sorter.
+    private void OnDeadLetters(GroupId source, LogIndex subscription) => Courier.OnDead(source, subscription);
+
+    private void OnToSort(GroupId group, LogIndex subscription) => Sorter.OnToSort(group, subscription);
+
+    private void OnDueSoon(GroupId group, LogIndex subscription) => Clients.ReadAhead.OnDueSoon(group, subscription);
+
+    private void TrimMemory()
+    {
+        Payloads.Trim();
+        Reads.Trim();
+    }
+}

@@ -1,0 +1,73 @@
+using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+using ClusterLog.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>The steps from a start to a registered broker: join, open the metadata replica, register, catch up.</summary>
+/// <param name="fail">Stops the broker.</param>
+internal sealed class BrokerRegistration(
+    ClusterMembership membership,
+    MetadataAdmission admission,
+    ReplicaSupervisor replicas,
+    ShardSet shards,
+    MetadataGroup metadata,
+    MetadataService metadataService,
+    HealthMonitor health,
+    Action<Exception> fail,
+    ILoggerFactory loggers)
+{
+    /// <summary>Opens the metadata replica before the listeners start, if its identity is known without asking a peer.</summary>
+    public Task OpenKnownMetadataAsync() => admission.Known is { } known && membership.Founders.Count > 0
+        ? replicas.OpenMetadataAsync(known, membership.Founders)
+        : Task.CompletedTask;
+
+    /// <summary>Takes part in the metadata, once it is known as whom, and makes the broker known to the cluster.</summary>
+    public async Task JoinAsync(BrokerInfo self, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var leaving = Task.CompletedTask;
+            await membership.EnterAsync(self, loggers.CreateLogger<Joiner>(), cancellationToken);
+            if (replicas.Manager is null)
+            {
+                var identity = admission.Known ?? await admission.DecideAsync(cancellationToken);
+                await replicas.OpenMetadataAsync(identity, membership.Founders);
+            }
+            else
+            {
+                leaving = LeaveIfReplacedAsync(cancellationToken);
+            }
+
+            await metadataService.RegisterBrokerAsync(self, cancellationToken);
+            health.IsRegistered = true;
+            await Task.WhenAll(leaving, health.CatchUp.RunAsync(cancellationToken));
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or BrokerException or IOException
+            or JoinRefusedException)
+        {
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                loggers.CreateLogger<BrokerHost>().RegistrationFailed(self.BrokerId, exception);
+                fail(exception);
+            }
+        }
+    }
+
+    /// <summary>A replica of the metadata that was replaced while it was away has lost its identity, like one with damage.</summary>
+    private async Task LeaveIfReplacedAsync(CancellationToken cancellationToken)
+    {
+        if (await admission.IsReplacedAsync(() => metadata.IsCurrent, cancellationToken))
+        {
+            shards.Post(GroupId.Metadata, new DamageWork(GroupId.Metadata, new CorruptLogException(
+                GroupId.Metadata, StorageLayout.SegmentsFolder, 0, "this broker's replica", "one that has been replaced")));
+        }
+    }
+}
