@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// What all brokers of a cluster can do together, as a number that only rises: the metadata's leader raises it when every
 /// broker speaks the next one. What a level brings is written, to the metadata's log, to states and to peers, only from that
 /// level on, so that a broker of an earlier version never meets what it cannot read. How versions are compatible beyond that
-/// is in docs/operations.md, under Upgrading.
+/// is in docs/operations/upgrading.md.
 /// <code>
 /// level  brings
 /// 1      what brokers can that know no levels: no more than what was there before

@@ -15,19 +15,19 @@ internal sealed partial class BrokerMetrics
     public void Observe(Func<BrokerGauges> read, TimeProvider time)
     {
         var gauges = new GaugeCache(read, time);
-        Gauge("groups", "{group}", "Groups with a replica here, group 0 included.", () => gauges.Read().Groups);
-        Gauge("groups.led", "{group}", "Groups that this broker leads.", () => gauges.Read().GroupsLed);
+        Gauge("groups", "{group}", "Raft groups with a local replica, including metadata.", () => gauges.Read().Groups);
+        Gauge("groups.led", "{group}", "Raft groups led by this broker.", () => gauges.Read().GroupsLed);
         Gauge(
-            "groups.without_leader", "{group}", "Groups whose leader is unknown.",
+            "groups.without_leader", "{group}", "Raft groups with no known leader.",
             () => gauges.Read().GroupsWithoutLeader);
         Gauge(
-            "groups.failed", "{group}", "Replicas that stopped, since their data failed.",
+            "groups.failed", "{group}", "Replicas stopped by a data failure.",
             () => gauges.Read().GroupsFailed);
         Gauge(
-            "produce.waiting", "By", "Bytes of produce requests accepted and not answered.",
+            "produce.waiting", "By", "Bytes of unanswered produce requests.",
             () => gauges.Read().BytesWaiting);
         Gauge(
-            "requests.in_flight", "{request}", "Requests of clients that are not answered, those among them that wait for news.",
+            "requests.in_flight", "{request}", "Unanswered client requests, including long polls.",
             () => gauges.Read().RequestsInFlight);
         ObserveProcess(gauges);
         ObserveReplication(gauges);
@@ -47,30 +47,31 @@ internal sealed partial class BrokerMetrics
     private void ObserveReplication(GaugeCache gauges)
     {
         Gauge(
-            "groups.lost", "{group}", "Partitions whose only replica was here, and is lost.", () => gauges.Read().GroupsLost);
+            "groups.lost", "{group}",
+            "Partitions that lost their only replica on this broker.", () => gauges.Read().GroupsLost);
         Gauge(
-            "groups.catching_up", "{group}", "Replicas that have not caught up with their leaders since the broker's start.",
+            "groups.catching_up", "{group}", "Replicas still catching up after the broker's start.",
             () => gauges.Read().GroupsCatchingUp);
         Gauge(
-            "groups.under_replicated", "{group}", "Groups led here of which a voter is away, or is not fed entry after entry.",
+            "groups.under_replicated", "{group}", "Raft groups led here with an unreachable or lagging voter.",
             () => gauges.Read().Lag.UnderReplicated);
         _meter.CreateObservableGauge(
             Prefix + "groups.without_leader_for",
             () => gauges.Read().WithoutLeaderSeconds,
             "s",
-            "For how long there has been a group whose leader is unknown.");
+            "Time for which some Raft group has had no known leader.");
         _meter.CreateObservableGauge(
             Prefix + "follower.lag",
             () => gauges.Read().Lag.EntriesByBroker.Select(static lag =>
                 new Measurement<long>(lag.Value, new KeyValuePair<string, object?>("peer", lag.Key))),
             "{entry}",
-            "The most entries that a follower lacks of a group led here, by peer.");
+            "Maximum follower lag in Raft groups led here, by peer.");
         _meter.CreateObservableGauge(
             Prefix + "follower.lag_size",
             () => gauges.Read().Lag.BytesByBroker.Select(static lag =>
                 new Measurement<long>(lag.Value, new KeyValuePair<string, object?>("peer", lag.Key))),
             "By",
-            "About the most bytes that a follower lacks of a group led here, by peer.");
+            "Estimated maximum follower lag in Raft groups led here, by peer.");
     }
 
     private void ObserveProcess(GaugeCache gauges)
@@ -79,7 +80,7 @@ internal sealed partial class BrokerMetrics
             Prefix + "start_time",
             () => gauges.Read().StartedAt.ToUnixTimeMilliseconds() / 1000.0,
             "s",
-            "When the broker started, in seconds since 1970.");
+            "Broker start time as a Unix timestamp.");
         _meter.CreateObservableGauge(
             Prefix + "info",
             () => new Measurement<long>(
@@ -87,25 +88,25 @@ internal sealed partial class BrokerMetrics
                 new KeyValuePair<string, object?>("broker", gauges.Read().Broker),
                 new KeyValuePair<string, object?>("version", BrokerVersion.Text)),
             "",
-            "1, by the broker's id and version.");
+            "Always 1, by broker id and version.");
     }
 
     private void ObserveMoves(GaugeCache gauges)
     {
-        Gauge("moves", "{partition}", "Partitions of the cluster that move to other brokers.", () => gauges.Read().Moves);
-        Gauge("feature.level", "", "The cluster's feature level, as this broker knows it.", () => gauges.Read().FeatureLevel);
+        Gauge("moves", "{partition}", "Partition moves in progress in the cluster.", () => gauges.Read().Moves);
+        Gauge("feature.level", "", "Cluster feature level known to this broker.", () => gauges.Read().FeatureLevel);
         Total(
-            "catchup.bytes", "By", "Bytes read from disk for replicas that are coming into their groups.",
+            "catchup.bytes", "By", "Bytes read from disk to fill new replicas.",
             () => gauges.Read().CatchUpBytes);
         Total(
-            "catchup.waits", "{read}", "Reads for such replicas that were put off, since as much is read as may be.",
+            "catchup.waits", "{read}", "Reads for new replicas delayed by the throttle.",
             () => gauges.Read().CatchUpWaits);
     }
 
     private void ObserveCompaction(GaugeCache gauges)
     {
         Total(
-            "compaction.runs", "{run}", "Runs of compaction that have ended well.",
+            "compaction.runs", "{run}", "Successful compaction runs.",
             () => gauges.Read().Compaction?.Runs ?? 0);
         Total(
             "compaction.before", "By", "Bytes of closed segments before each run of compaction.",
@@ -114,16 +115,16 @@ internal sealed partial class BrokerMetrics
             "compaction.after", "By", "Bytes of closed segments after each run of compaction.",
             () => gauges.Read().Compaction?.BytesAfter ?? 0);
         Total(
-            "compaction.records", "{record}", "Records that compaction dropped, since a later one has their key.",
+            "compaction.records", "{record}", "Superseded records removed by compaction.",
             () => gauges.Read().Compaction?.Superseded ?? 0);
         Total(
-            "compaction.tombstones", "{record}", "Marks of deleted keys that compaction dropped.",
+            "compaction.tombstones", "{record}", "Tombstones removed by compaction.",
             () => gauges.Read().Compaction?.Tombstones ?? 0);
         _meter.CreateObservableGauge(
             Prefix + "compaction.tombstone_wait",
             () => gauges.Read().Compaction?.TombstoneWait.TotalSeconds ?? 0,
             "s",
-            "The longest that marks of deleted keys have waited in a partition without its horizon moving.");
+            "Longest time that a partition's tombstones have waited for its horizon to advance.");
     }
 
     private void ObservePeers(GaugeCache gauges)
@@ -132,12 +133,12 @@ internal sealed partial class BrokerMetrics
             Prefix + "peer.connected",
             () => ByPeer(gauges, peer => peer.Connected ? 1 : 0),
             "",
-            "1: connected, 0: not, by peer.");
+            "1 if connected, else 0, by peer.");
         _meter.CreateObservableGauge(
             Prefix + "peer.queued",
             () => ByPeer(gauges, peer => peer.BytesQueued),
             "By",
-            "Bytes that wait to be sent, by peer.");
+            "Bytes queued for sending, by peer.");
         _meter.CreateObservableCounter(
             Prefix + "peer.sent", () => ByPeer(gauges, peer => peer.BytesSent), "By", "Bytes sent, by peer.");
         _meter.CreateObservableCounter(
@@ -149,7 +150,7 @@ internal sealed partial class BrokerMetrics
             Prefix + "peer.dropped",
             () => ByPeer(gauges, peer => peer.MessagesDropped),
             "{message}",
-            "Messages not sent, since the peer was down or its queue full, by peer.");
+            "Messages dropped because the peer was down or its queue full, by peer.");
     }
 
     private void Gauge(string name, string unit, string description, Func<long> read) =>

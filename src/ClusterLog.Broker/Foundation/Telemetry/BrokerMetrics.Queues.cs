@@ -43,67 +43,69 @@ internal sealed partial class BrokerMetrics
 
     private void CreateQueueCounters()
     {
-        _queueDelivered = Counter("queue.delivered", "{record}", "Records leased to workers, for the first time or again.");
-        _queueAcked = Counter("queue.acked", "{record}", "Records that workers have done.");
-        _queueReleased = Counter("queue.released", "{record}", "Records that were given back without a failure.");
-        _queueFailed = Counter("queue.failed", "{record}", "Records that have failed or were rejected, as their workers said.");
-        _queueExpired = Counter("queue.expired", "{record}", "Records taken back since their lease had run out.");
-        _queueDead = Counter("queue.dead", "{record}", "Records that have failed too often, or were rejected, and go to the dead letters.");
-        _queueCopied = Counter("queue.copied", "{record}", "Dead letters that have arrived in their topic.");
-        _queueTrimmed = Counter("queue.trimmed", "{record}", "Records that retention has deleted before they were done.");
-        _queueFiltered = Counter("queue.filtered", "{record}", "Records that no worker gets, since their subscription does not want them.");
-        _queueDropped = Counter("queue.dropped", "{record}", "Dead records that somebody has taken out of the way of their key.");
-        _queueShed = Counter("queue.shed", "{record}", "Records that were given up undone, since too many waited in their queue.");
+        _queueDelivered = Counter("queue.delivered", "{record}", "Records leased to workers, including redeliveries.");
+        _queueAcked = Counter("queue.acked", "{record}", "Records acknowledged by workers.");
+        _queueReleased = Counter("queue.released", "{record}", "Records released without a failure.");
+        _queueFailed = Counter("queue.failed", "{record}", "Records failed or rejected by workers.");
+        _queueExpired = Counter("queue.expired", "{record}", "Records whose lease expired.");
+        _queueDead = Counter("queue.dead", "{record}", "Records marked dead after rejection or too many failures.");
+        _queueCopied = Counter("queue.copied", "{record}", "Records copied to a dead-letter topic.");
+        _queueTrimmed = Counter("queue.trimmed", "{record}", "Unfinished records deleted by retention.");
+        _queueFiltered = Counter(
+            "queue.filtered", "{record}", "Records skipped by a subscription's filter or routing keys.");
+        _queueDropped = Counter("queue.dropped", "{record}", "Parked records dropped to unblock their key.");
+        _queueShed = Counter("queue.shed", "{record}", "Unfinished records dropped at a queue depth limit.");
     }
 
     private void ObserveQueues(GaugeCache gauges)
     {
-        Depth("ready", "Records that no worker had yet", static depth => depth.Ready);
-        Depth("delayed", "Records that are not due yet, about", static depth => depth.Delayed);
-        Depth("leased", "Records that workers have", static depth => depth.Leased);
-        Depth("waiting", "Records that have failed or were given back, and come again", static depth => depth.Waiting);
-        Depth("dead", "Records on their way to the dead letters", static depth => depth.Dead);
-        Depth("parked", "Dead letters that hold back the later records of their keys", static depth => depth.Parked);
+        Depth("ready", "Records not yet delivered", static depth => depth.Ready);
+        Depth("delayed", "Estimated records not yet due", static depth => depth.Delayed);
+        Depth("leased", "Leased records", static depth => depth.Leased);
+        Depth("waiting", "Records awaiting redelivery", static depth => depth.Waiting);
+        Depth("dead", "Records waiting to be dead-lettered", static depth => depth.Dead);
+        Depth("parked", "Dead letters that block their keys", static depth => depth.Parked);
         _meter.CreateObservableGauge(
             Prefix + "subscription.dead_letters",
             () => gauges.Read().Survey.LetterDepths.Select(static depth =>
                 new Measurement<long>(depth.Letters, Tags(depth.Subscription, depth.Topic))),
             "{record}",
-            "Dead letters that were neither redriven nor purged, by subscription and topic; of those whose topic for them is led here.");
-        Rate("produced", "Records that have come, wanted by a filter or not", static depth => depth.Produced);
-        Rate("delivered", "Records that workers were given", static depth => depth.LastMinute.Delivered);
-        Rate("redelivered", "Records that workers were given again", static depth => depth.LastMinute.Redelivered);
-        Rate("acked", "Records that workers have done", static depth => depth.LastMinute.Acked);
-        Rate("failed", "Records that have failed or whose lease ran out", static depth => depth.LastMinute.Failed + depth.LastMinute.Expired);
+            "Dead letters neither redriven nor purged, by subscription and topic, for dead-letter topics led here.");
+        Rate("produced", "Records produced (before filtering)", static depth => depth.Produced);
+        Rate("delivered", "Records delivered", static depth => depth.LastMinute.Delivered);
+        Rate("redelivered", "Records redelivered", static depth => depth.LastMinute.Redelivered);
+        Rate("acked", "Records acknowledged", static depth => depth.LastMinute.Acked);
+        Rate(
+            "failed", "Failures and lease expiries", static depth => depth.LastMinute.Failed + depth.LastMinute.Expired);
         _meter.CreateObservableGauge(
             Prefix + "subscription.processing",
             () => gauges.Read().Survey.QueueDepths.Where(static depth => depth.LastMinute.Acked > 0).Select(static depth =>
                 new Measurement<double>(depth.LastMinute.WorkedMs / 1_000.0 / depth.LastMinute.Acked, Tags(depth))),
             "s",
-            "How long workers had what they have done in the last minute, on average, by subscription and topic; of partitions led here.");
+            "Mean processing time in the last minute, by subscription and topic, for partitions led here.");
         _meter.CreateObservableGauge(
             Prefix + "subscription.oldest",
             () => gauges.Read().Survey.QueueDepths.Select(static depth =>
                 new Measurement<double>(depth.Oldest.TotalSeconds, Tags(depth))),
             "s",
-            "How old the oldest record is that is not done, by subscription and topic; of partitions led here.");
+            "Age of the oldest unfinished record, by subscription and topic, for partitions led here.");
         Gauge(
             "subscription.hidden",
             "{subscription}",
-            "Subscriptions that are not shown, since the work of others is older, or there are too many.",
+            "Subscriptions omitted because of the series limit.",
             () => gauges.Read().Survey.QueueDepthsHidden);
 
         void Depth(string name, string description, Func<QueueDepth, long> value) => _meter.CreateObservableGauge(
             Prefix + $"subscription.{name}.records",
             () => gauges.Read().Survey.QueueDepths.Select(depth => new Measurement<long>(value(depth), Tags(depth))),
             "{record}",
-            $"{description}, by subscription and topic; of partitions led here.");
+            $"{description}, by subscription and topic, for partitions led here.");
 
         void Rate(string name, string description, Func<QueueDepth, long> value) => _meter.CreateObservableGauge(
             Prefix + $"subscription.{name}.last_minute",
             () => gauges.Read().Survey.QueueDepths.Select(depth => new Measurement<long>(value(depth), Tags(depth))),
             "{record}",
-            $"{description}, in the last minute, by subscription and topic; of partitions led here.");
+            $"{description} in the last minute, by subscription and topic, for partitions led here.");
     }
 
     private static KeyValuePair<string, object?>[] Tags(in QueueDepth depth) => Tags(depth.Subscription, depth.Topic);

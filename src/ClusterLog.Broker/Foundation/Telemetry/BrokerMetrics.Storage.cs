@@ -7,26 +7,27 @@ internal sealed partial class BrokerMetrics
 {
     private void ObserveStorage(GaugeCache gauges)
     {
-        Gauge("wal.state", "", "The highest of the data directories' states, of those that could be opened.", () => gauges.Read().WalState);
+        Gauge(
+            "wal.state", "", "Highest directory state among the opened data directories.", () => gauges.Read().WalState);
         Total("wal.bytes", "By", "Bytes written to the write-ahead log.", () => gauges.Read().WalBytes);
         Total(
-            "wal.writes", "{write}", "Writes to the write-ahead log, each synced.", () => gauges.Read().WalWrites);
+            "wal.writes", "{write}", "Fsynced writes to the write-ahead log.", () => gauges.Read().WalWrites);
         Total(
-            "wal.records", "{record}", "Entries written to the write-ahead log, and what is noted of groups beside them.",
+            "wal.records", "{record}", "Entries and Raft group state records written to the write-ahead log.",
             () => gauges.Read().WalRecords);
-        Gauge("wal.queue", "By", "Bytes handed to the write-ahead log and not yet on disk.", () => gauges.Read().WalQueueBytes);
+        Gauge("wal.queue", "By", "Bytes queued for the write-ahead log.", () => gauges.Read().WalQueueBytes);
         Gauge(
             "wal.files", "{file}", "Write-ahead log files that recovery needs.", () => gauges.Read().WalFiles);
         Total("segments.bytes", "By", "Bytes written to segments.", () => gauges.Read().SegmentBytes);
         Total(
-            "segments.writes", "{write}", "Writes to segments, each with its sync.", () => gauges.Read().SegmentWrites);
-        Time("segments.sync", "Time spent in writes to segments and their syncs.", () => gauges.Read().SegmentSyncSeconds);
-        Total("scrub.bytes", "By", "Bytes of stored data read through in the background.", () => gauges.Read().ScrubbedBytes);
-        Total("damage.found", "{damage}", "Damages found in stored data.", () => gauges.Read().DamageFound);
+            "segments.writes", "{write}", "Fsynced writes to segments.", () => gauges.Read().SegmentWrites);
+        Time("segments.sync", "Time spent writing and fsyncing segments.", () => gauges.Read().SegmentSyncSeconds);
+        Total("scrub.bytes", "By", "Bytes verified by the background scrub.", () => gauges.Read().ScrubbedBytes);
+        Total("damage.found", "{damage}", "Corruptions detected in stored data.", () => gauges.Read().DamageFound);
         Gauge(
-            "groups.damaged", "{group}", "Groups whose replica here was damaged, and has not come back as another yet.",
+            "groups.damaged", "{group}", "Corrupt local replicas awaiting a new identity.",
             () => gauges.Read().GroupsDamaged);
-        Gauge("tail.size", "By", "Memory that holds the newest records.", () => gauges.Read().TailBytes);
+        Gauge("tail.size", "By", "Memory that caches the newest records.", () => gauges.Read().TailBytes);
         ObservePayloads(gauges);
         ObserveDirectories(gauges);
     }
@@ -40,7 +41,7 @@ internal sealed partial class BrokerMetrics
             "By",
             "Memory of the broker's own pools and buffers, by pool.");
         Total(
-            "payload.lost", "By", "Blocks of memory for payloads that were not used again, but left to the garbage collector.",
+            "payload.lost", "By", "Payload buffers left to the GC instead of being reused.",
             () => gauges.Read().PayloadBytesLost);
     }
 
@@ -50,19 +51,19 @@ internal sealed partial class BrokerMetrics
             Prefix + "directory.state",
             () => gauges.Read().Directories.Select(static at => ByDirectory(at, at.State)),
             "",
-            "0: writing, 1: disk full, 2: a write or sync failed, 3: could not be opened, by data directory.");
+            "0: healthy, 1: disk full, 2: write or fsync failed, 3: open failed, by data directory.");
         _meter.CreateObservableGauge(
             Prefix + "disk.free",
             () => gauges.Read().Directories.Where(static at => at.FreeBytes is not null)
                 .Select(static at => ByDirectory(at, at.FreeBytes!.Value)),
             "By",
-            "Free bytes of the disk, by data directory.");
+            "Free disk space, by data directory.");
         _meter.CreateObservableGauge(
             Prefix + "disk.size",
             () => gauges.Read().Directories.Where(static at => at.SizeBytes is not null)
                 .Select(static at => ByDirectory(at, at.SizeBytes!.Value)),
             "By",
-            "Bytes of the whole disk, by data directory.");
+            "Disk capacity, by data directory.");
     }
 
     private static Measurement<long> ByDirectory(DirectoryGauges at, long value) =>

@@ -22,7 +22,7 @@ internal sealed partial class BrokerMetrics
             () => gauges.Read().Survey.TopicSizes.Select(static size =>
                 new Measurement<long>(size.Bytes, new KeyValuePair<string, object?>("topic", size.Topic))),
             "By",
-            "Bytes of the topic's segments on this broker, as leader and as follower, by topic.");
+            "Segment bytes of all local replicas, by topic.");
 
         void Traffic(string name, string unit, string description, Func<TopicTraffic, long> value) =>
             _meter.CreateObservableCounter(
@@ -39,12 +39,12 @@ internal sealed partial class BrokerMetrics
             Prefix + "partition.without_leader",
             () => gauges.Read().Survey.WithoutLeader.Select(static at => ByPartition(at, at.Value)),
             "s",
-            "For how long a partition with a replica here has had no leader that is known; only of such partitions.");
+            "Time without a known leader, by leaderless partition with a local replica.");
         _meter.CreateObservableGauge(
             Prefix + "partition.missing_replicas",
             () => gauges.Read().Lag.MissingReplicas.Select(static at => ByPartition(at, at.Value)),
             "{replica}",
-            "Voters of a partition led here that are away, or not fed entry after entry; only of such partitions.");
+            "Unreachable or lagging voters, by under-replicated partition led here.");
     }
 
     private void ObserveGroupLags(GaugeCache gauges)
@@ -53,22 +53,22 @@ internal sealed partial class BrokerMetrics
             Prefix + "consumer_group.lag.records",
             () => gauges.Read().Survey.GroupLags.Select(static lag => new Measurement<long>(lag.Records, Tags(lag))),
             "{record}",
-            "Records that a consumer group has not committed, by group and topic; of groups that this broker coordinates.");
+            "Consumer lag, by group and topic, for groups coordinated here.");
         _meter.CreateObservableGauge(
             Prefix + "consumer_group.lag",
             () => gauges.Read().Survey.GroupLags.Select(static lag => new Measurement<double>(lag.Age.TotalSeconds, Tags(lag))),
             "s",
-            "How old the oldest record is that a consumer group has not committed, by group and topic; 0 where there is none.");
+            "Age of the oldest uncommitted record, or 0, by group and topic.");
         _meter.CreateObservableGauge(
             Prefix + "consumer_group.not_begun",
             () => gauges.Read().Survey.GroupLags.Where(static lag => lag.NotBegun > 0)
                 .Select(static lag => new Measurement<long>(lag.NotBegun, Tags(lag))),
             "{partition}",
-            "Partitions with records in which a consumer group has committed nothing, by group and topic; its lag leaves them out.");
+            "Non-empty partitions without a committed offset, by group and topic. Excluded from lag.");
         Gauge(
             "consumer_group.lag.hidden",
             "{group}",
-            "Pairs of group and topic whose lag is not shown, since others are further behind, or there are too many.",
+            "Group and topic pairs omitted because of the series limit.",
             () => gauges.Read().Survey.GroupLagsHidden);
     }
 

@@ -45,33 +45,33 @@ internal sealed partial class BrokerMetrics : IDisposable
         _produceBatches = Counter("produce.batches", "{batch}", "Record batches acknowledged.");
         _produceRecords = Counter("produce.records", "{record}", "Records acknowledged.");
         _produceBytes = Counter("produce.bytes", "By", "Bytes of record batches acknowledged.");
-        _produceDuplicates = Counter("produce.duplicates", "{batch}", "Batches that were a retry of one already kept.");
+        _produceDuplicates = Counter("produce.duplicates", "{batch}", "Retried batches that were already stored.");
         _duplicateRecords = Counter(
-            "produce.duplicate.records", "{record}", "Records that were not stored, since their message ids were there.");
+            "produce.duplicate.records", "{record}", "Records deduplicated by message id.");
         _fetchBatches = Counter("fetch.batches", "{batch}", "Record batches sent to consumers.");
-        _fetchRecords = Counter("fetch.records", "{record}", "Records sent to consumers, those in whole batches before their offsets too.");
+        _fetchRecords = Counter("fetch.records", "{record}", "Records sent to consumers, counting whole batches.");
         _fetchBytes = Counter("fetch.bytes", "By", "Bytes of record batches sent to consumers.");
         _requestDuration = Seconds(
-            "request.duration", "From a request's last byte to its answer, without the time that it waited for news, by API.");
+            "request.duration", "Time from a request's last byte to its reply, excluding long-poll waits, by API.");
         _requestErrors = Counter(
-            "request.errors", "{request}", "Requests, and partitions of fetches, answered with an error, by API and error.");
-        _walSync = Seconds("wal.sync.duration", "Time that a sync of the write-ahead log took, with the write before it.");
+            "request.errors", "{request}", "Failed requests and fetch partitions, by API and error.");
+        _walSync = Seconds("wal.sync.duration", "Duration of a write-ahead log write and its fsync.");
         _connections = UpDown("connections", "{connection}", "Open connections, by listener.");
         _connectionsAccepted = Counter("connections.accepted", "{connection}", "Connections accepted, by listener.");
         _connectionsClosed = Counter(
             "connections.closed_by_broker",
             "{connection}",
-            "Connections that the broker closed for a reason, by reason.");
+            "Connections closed by the broker, by reason.");
         _readsPaused = Counter(
-            "reads.paused", "{read}", "Times that a connection waited before it was read on, since the disks were behind, by listener.");
-        _produceWaits = Counter("produce.waits", "{wait}", "Times that a connection waited for its turn, since the produce window was full.");
+            "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
+        _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
-            "consumer_groups.rebalances", "{rebalance}", "Plans by which members of consumer groups get or lose partitions.");
+            "consumer_groups.rebalances", "{rebalance}", "Consumer group rebalances.");
         _offsetsCommitted = Counter("consumer_groups.commits", "{offset}", "Offsets committed by consumer groups.");
         _sessionsExpired = Counter(
-            "consumer_groups.expired", "{member}", "Members taken for gone, since their sessions had ended.");
+            "consumer_groups.expired", "{member}", "Members removed after a session timeout.");
         CreateQueueCounters();
     }
 

@@ -105,14 +105,14 @@ internal sealed class PrometheusExporter : IDisposable
     {
         const string FailuresName = "clusterlog_metrics_read_failures_total";
         PrometheusText.WriteHeader(
-            writer, FailuresName, "Scrapes that lack a gauge, since reading it failed.", PrometheusType.Counter);
+            writer, FailuresName, "Scrapes in which reading a gauge failed.", PrometheusType.Counter);
         PrometheusText.WriteSample(writer, FailuresName, "", "", _readFailures);
 
         const string DroppedName = "clusterlog_metrics_dropped_total";
         PrometheusText.WriteHeader(
             writer,
             DroppedName,
-            "Measurements dropped, since an instrument had too many tags.",
+            "Measurements dropped because a metric had too many label sets.",
             PrometheusType.Counter);
         PrometheusText.WriteSample(writer, DroppedName, "", "", dropped);
     }
