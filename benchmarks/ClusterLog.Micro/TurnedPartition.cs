@@ -8,7 +8,9 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Micro;

@@ -1,6 +1,9 @@
 using BenchmarkDotNet.Attributes;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Micro;

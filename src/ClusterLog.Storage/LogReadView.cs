@@ -2,8 +2,10 @@ using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage;
 

@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
-using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage;
 

@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 

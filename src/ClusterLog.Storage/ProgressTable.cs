@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage;
 

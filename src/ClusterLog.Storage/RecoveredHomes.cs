@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage;
 

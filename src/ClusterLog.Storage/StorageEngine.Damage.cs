@@ -1,5 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Storage;

@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Directories;
+
 namespace ClusterLog.Storage;
 
 /// <content>What this directory remembers of the cluster's founding, and of the directories beside it.</content>

@@ -1,5 +1,5 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Flushing;
 using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage;

@@ -2,9 +2,11 @@ using System.Collections.Concurrent;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Scrubbing;
-using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging;
 
@@ -195,7 +197,9 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// a group.
     /// </summary>
     public LogCompaction? CompactionOf(GroupId group, IPace pace) =>
-        Progress.Find(group) is { Removed: false } progress ? new LogCompaction(this, progress, pace) : null;
+        Progress.Find(group) is { Removed: false } progress
+            ? new LogCompaction(Disk, Options, SegmentWriter, new SegmentRewriter(Disk, pace, IsByHand), progress, Lane.Fail)
+            : null;
 
     /// <summary>
     /// How many times segments of a group were replaced by compacted ones, since storage was opened. Any thread.

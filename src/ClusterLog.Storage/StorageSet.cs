@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.PowerLoss.Tests;
 

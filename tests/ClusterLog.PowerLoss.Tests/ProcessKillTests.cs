@@ -44,7 +44,7 @@ public sealed class ProcessKillTests
         var folder = Environment.GetEnvironmentVariable(FolderVariable);
         Assert.SkipWhen(folder is null, "Runs only as the child of the test above.");
         var disk = new PowerLossDisk(
-            new LinuxDisk(folder, Storage.WalSyncMode.Auto), new PowerLossOptions());
+            new LinuxDisk(folder, Storage.Foundation.WalSyncMode.Auto), new PowerLossOptions());
         disk.Save("synced", [1, 2, 3]);
         disk.Save("wal", []);
         using var synced = disk.Open("synced", FileUse.Write);

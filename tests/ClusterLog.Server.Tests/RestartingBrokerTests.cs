@@ -2,7 +2,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Server.Hosting;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Server.Tests;

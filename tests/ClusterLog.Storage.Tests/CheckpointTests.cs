@@ -1,7 +1,9 @@
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Storage.Checkpoints;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests;
 

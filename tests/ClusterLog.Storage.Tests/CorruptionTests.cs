@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests;
 

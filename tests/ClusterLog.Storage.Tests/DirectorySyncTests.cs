@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Tests;
 

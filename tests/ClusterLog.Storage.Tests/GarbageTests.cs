@@ -1,6 +1,8 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;

@@ -1,5 +1,7 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests;
 

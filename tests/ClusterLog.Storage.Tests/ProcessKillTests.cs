@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 

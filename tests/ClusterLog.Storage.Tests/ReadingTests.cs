@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Compaction;
 using ClusterLog.Storage.Tests.Support;
 

@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checking;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 

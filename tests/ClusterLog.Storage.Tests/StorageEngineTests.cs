@@ -1,5 +1,8 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Storage.Tests;

@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;

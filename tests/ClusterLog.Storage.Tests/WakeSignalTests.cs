@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Foundation;
+
 namespace ClusterLog.Storage.Tests;
 
 public abstract class WakeSignalTests(bool portable)

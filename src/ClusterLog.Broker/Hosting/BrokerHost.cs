@@ -94,7 +94,7 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// <summary>Opens the data directory, starts to listen, and joins the cluster. Returns before there is a leader.</summary>
     /// <param name="diskLayer">What stands between storage and its disk; nothing when null. Tests have one.</param>
     /// <param name="payloads">Where payloads lie; as the options say when null. Tests have one that finds misuse sooner.</param>
-    /// <exception cref="Storage.DataDirectoryException">The directory is in use, damaged, or not this broker's.</exception>
+    /// <exception cref="Storage.Foundation.DataDirectoryException">The directory is in use, damaged, or not this broker's.</exception>
     /// <exception cref="IOException">An address cannot be bound.</exception>
     public static async Task<BrokerHost> StartAsync(
         BrokerOptions options,

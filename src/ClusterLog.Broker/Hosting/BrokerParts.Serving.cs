@@ -8,7 +8,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.Logging;
 

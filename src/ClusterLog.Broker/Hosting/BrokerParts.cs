@@ -13,6 +13,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

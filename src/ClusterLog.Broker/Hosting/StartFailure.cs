@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Hosting;

@@ -5,7 +5,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Native;
 

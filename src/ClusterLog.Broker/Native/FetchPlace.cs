@@ -8,8 +8,8 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Native;
 

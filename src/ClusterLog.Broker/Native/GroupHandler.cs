@@ -4,7 +4,7 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Native;
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Native;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Checking;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Server.Commands;

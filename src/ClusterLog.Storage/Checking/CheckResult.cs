@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Directories;
 
 namespace ClusterLog.Storage.Checking;
 

@@ -1,7 +1,9 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging;

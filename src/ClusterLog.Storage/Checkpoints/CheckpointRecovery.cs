@@ -1,6 +1,8 @@
 using System.Globalization;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,9 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Compaction;
 
@@ -13,14 +16,22 @@ namespace ClusterLog.Storage.Compaction;
 /// </summary>
 internal sealed class LogCompaction
 {
-    private readonly StorageEngine _engine;
+    private readonly IStorageDisk _disk;
+    private readonly StorageOptions _options;
+    private readonly SegmentWriter _writer;
+    private readonly Action<Exception> _fail;
     private readonly GroupProgress _progress;
     private readonly SegmentRewriter _rewriter;
 
-    public LogCompaction(StorageEngine engine, GroupProgress progress, IPace pace)
+    public LogCompaction(
+        IStorageDisk disk,
+        StorageOptions options,
+        SegmentWriter writer,
+        SegmentRewriter rewriter,
+        GroupProgress progress,
+        Action<Exception> fail)
     {
-        (_engine, _progress) = (engine, progress);
-        _rewriter = new SegmentRewriter(engine.Disk, pace, engine.IsByHand);
+        (_disk, _options, _writer, _rewriter, _progress, _fail) = (disk, options, writer, rewriter, progress, fail);
     }
 
     /// <summary>Another object once the log was made anew: what was known of it before does not hold any more.</summary>
@@ -116,7 +127,7 @@ internal sealed class LogCompaction
 
                 RequireRoom(run);
                 var replacement = await _rewriter.WriteAsync(run, rewrite, cancellationToken);
-                _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, Replacement: replacement));
+                _writer.Enqueue(new SegmentWrite(_progress, Replacement: replacement));
                 if (!await replacement.Done.WaitAsync(cancellationToken))
                 {
                     return false;
@@ -129,7 +140,7 @@ internal sealed class LogCompaction
             catch (IOException error) when (error is not DiskFullException)
             {
                 // A failed write or sync is not tried again, here as elsewhere: the disk cannot be believed any more.
-                _engine.Lane.Fail(error);
+                _fail(error);
                 throw;
             }
         }
@@ -139,7 +150,7 @@ internal sealed class LogCompaction
 
     /// <summary>Has the segment ended that grows, a little later: then it is sealed too.</summary>
     public void EndGrowing() =>
-        _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, Step: () => _engine.SegmentWriter.EndLast(_progress)));
+        _writer.Enqueue(new SegmentWrite(_progress, Step: () => _writer.EndLast(_progress)));
 
     // The files are being deleted, or are already those of a replica that has come back, or the log begins behind them now, and
     // the WAL files that had parts of them are written anew: neither a fault nor damage.
@@ -150,11 +161,11 @@ internal sealed class LogCompaction
     // Old and new files lie side by side for a while, and what was acknowledged already needs its room too.
     private void RequireRoom(List<SegmentSnapshot> run)
     {
-        var needed = run.Sum(segment => segment.Length) + _engine.Options.MinFreeBytes;
-        if (_engine.Disk.FreeBytes < needed)
+        var needed = run.Sum(segment => segment.Length) + _options.MinFreeBytes;
+        if (_disk.FreeBytes < needed)
         {
             throw new DiskFullException(
-                $"Compaction of group {_progress.Group} needs {needed} free bytes, found {_engine.Disk.FreeBytes}.");
+                $"Compaction of group {_progress.Group} needs {needed} free bytes, found {_disk.FreeBytes}.");
         }
     }
 
@@ -170,7 +181,7 @@ internal sealed class LogCompaction
         for (var i = first + 1; i < segments.Count; i++)
         {
             bytes += segments[i].Length;
-            if (bytes > _engine.Options.SegmentBytesMax)
+            if (bytes > _options.SegmentBytesMax)
             {
                 break;
             }

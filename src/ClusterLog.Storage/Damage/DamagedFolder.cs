@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Damage;

@@ -1,4 +1,6 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 
@@ -50,7 +52,7 @@ internal sealed partial class DirectoryRecovery
     private SalvagePlan Plan(GroupId group, ulong voidBefore, GroupDamage? known, Predicate<ulong> isDoubted)
     {
         var believesIndexes = known?.File.StartsWith(StorageLayout.SegmentsFolder, StringComparison.Ordinal) is not true;
-        var damaged = known is null ? null : WalFile.EpochOf(known.File);
+        var damaged = known is null ? null : WalPaths.EpochOf(known.File);
         var lostFrom = _lost.Groups.GetValueOrDefault(group)?.LostFrom ?? LogIndex.Zero;
         return _salvage.Plan(group, voidBefore, believesIndexes, lostFrom, epoch => epoch == damaged || isDoubted(epoch));
     }

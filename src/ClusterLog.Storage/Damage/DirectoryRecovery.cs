@@ -1,6 +1,9 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging;
@@ -218,10 +221,10 @@ internal sealed partial class DirectoryRecovery
 
         foreach (var epoch in new SegmentRecovery(_disk).FilesInWal().Where(epochs.Remove))
         {
-            _disk.Rename(WalFile.PathOf(epoch), WalFile.StorePathOf(epoch));
+            _disk.Rename(WalPaths.PathOf(epoch), WalPaths.StorePathOf(epoch));
         }
 
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        _aside.Take([.. epochs.Order().Select(WalFile.PathOf)]);
+        _aside.Take([.. epochs.Order().Select(WalPaths.PathOf)]);
     }
 }

@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Foundation;
+
 namespace ClusterLog.Storage.Damage;
 
 /// <summary>What was found where, of a group whose replica can no longer speak under its old identity.</summary>

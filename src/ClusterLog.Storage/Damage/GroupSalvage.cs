@@ -1,6 +1,8 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Damage;
 

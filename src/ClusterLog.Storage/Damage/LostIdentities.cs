@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Damage;
 

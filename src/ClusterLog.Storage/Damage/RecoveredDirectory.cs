@@ -1,3 +1,4 @@
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Damage;

@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Wal;
@@ -31,7 +32,7 @@ internal sealed class WalRemains
         foreach (var epoch in WalRecovery.Epochs(disk))
         {
             remains.EpochMax = Math.Max(remains.EpochMax, epoch);
-            using var file = disk.Open(WalFile.PathOf(epoch), FileUse.Read);
+            using var file = disk.Open(WalPaths.PathOf(epoch), FileUse.Read);
             var reader = new WalFileReader(file, epoch);
             do
             {

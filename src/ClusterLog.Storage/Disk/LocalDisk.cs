@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Disk;
 
@@ -141,7 +141,7 @@ internal abstract class LocalDisk(string root, WalSyncMode mode, int filesOpenMa
 
     // Readers come back to them soon.
     private static bool IsOfSegments(string path) =>
-        path.EndsWith(SegmentName.Extension, StringComparison.Ordinal)
+        path.EndsWith(StorageLayout.SegmentExtension, StringComparison.Ordinal)
         || path.EndsWith(StorageLayout.StoreExtension, StringComparison.Ordinal);
 
     private DataDirectoryException InUse()

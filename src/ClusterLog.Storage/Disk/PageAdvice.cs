@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Disk;
 

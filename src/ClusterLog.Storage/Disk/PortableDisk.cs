@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Win32.SafeHandles;
 
 namespace ClusterLog.Storage.Disk;

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Disk;
 

@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Foundation;
+
 namespace ClusterLog.Storage.Disk;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Records;
 

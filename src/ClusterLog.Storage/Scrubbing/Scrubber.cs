@@ -2,7 +2,10 @@ using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Damage;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
+using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Scrubbing;

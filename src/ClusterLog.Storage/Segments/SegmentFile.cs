@@ -1,5 +1,6 @@
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
-using ClusterLog.Storage.Wal;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Segments;
 
@@ -29,7 +30,7 @@ internal sealed class SegmentFile : IStorageFile
     public static CorruptLogException Damage(IStorageDisk disk, SegmentSnapshot segment, long position, string found)
     {
         var part = segment.Parts.IsEmpty ? default : segment.PartAt(position).Part;
-        var path = part.Epoch == 0 ? segment.Path : WalFile.FindPath(disk, part.Epoch);
+        var path = part.Epoch == 0 ? segment.Path : WalPaths.FindPath(disk, part.Epoch);
         return new CorruptLogException(
             segment.Group,
             path,
@@ -91,7 +92,7 @@ internal sealed class SegmentFile : IStorageFile
         if (_walEpoch != epoch)
         {
             _wal?.Dispose();
-            (_wal, _walEpoch) = (WalFile.TryOpen(_disk, epoch), epoch);
+            (_wal, _walEpoch) = (WalPaths.TryOpen(_disk, epoch), epoch);
         }
 
         return _wal;

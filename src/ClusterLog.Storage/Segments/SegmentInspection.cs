@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Foundation;
+
 namespace ClusterLog.Storage.Segments;
 
 /// <summary>What looking at one segment file came to.</summary>

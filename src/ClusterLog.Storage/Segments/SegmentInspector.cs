@@ -1,7 +1,8 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
-using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Segments;
 
@@ -123,5 +124,5 @@ internal sealed class SegmentInspector
     // Whether a file of the WAL that a segment has entries in is doubted, missing, or ends before them.
     private bool HasDoubtfulRuns(SegmentSnapshot segment, Predicate<ulong>? isDoubted) => segment.InWal()
         .GroupBy(static part => part.Epoch, static part => part.Position + part.Bytes)
-        .Any(file => isDoubted?.Invoke(file.Key) == true || WalFile.LengthOf(_disk, file.Key) < file.Max());
+        .Any(file => isDoubted?.Invoke(file.Key) == true || WalPaths.LengthOf(_disk, file.Key) < file.Max());
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Segments;
 
@@ -14,7 +15,7 @@ namespace ClusterLog.Storage.Segments;
 internal readonly record struct SegmentName(LogIndex BaseIndex, LogIndex LastIndex = default, uint Generation = 0)
 {
     /// <summary>The extension of segment files.</summary>
-    public const string Extension = ".log";
+    public const string Extension = StorageLayout.SegmentExtension;
 
     private const int Digits = 20;
     private const int GenerationDigits = 10;

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Runtime.ExceptionServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Segments;
 

@@ -1,7 +1,8 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
-using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Segments;
 
@@ -70,7 +71,7 @@ internal sealed class SegmentScan
 
     private CorruptLogException? Read(in RunRecord run)
     {
-        using var file = WalFile.TryOpen(_disk, run.WalEpoch);
+        using var file = WalPaths.TryOpen(_disk, run.WalEpoch);
         if (file is null)
         {
             return Damage(run, 0, $"a file that segment {_builder.BaseIndex} has entries in", "no such file");
@@ -126,7 +127,7 @@ internal sealed class SegmentScan
     }
 
     private CorruptLogException Damage(in RunRecord run, long position, string expected, string found) =>
-        Damage(WalFile.FindPath(_disk, run.WalEpoch), position, expected, found);
+        Damage(WalPaths.FindPath(_disk, run.WalEpoch), position, expected, found);
 
     private CorruptLogException Damage(string path, long position, string expected, string found) =>
         new(_builder.Group, path, position, expected, found);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Segments;

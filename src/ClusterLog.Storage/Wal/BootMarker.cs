@@ -1,3 +1,4 @@
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Wal;

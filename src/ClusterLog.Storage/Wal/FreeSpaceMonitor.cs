@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;

@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 

@@ -1,5 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Wal;
 

@@ -1,5 +1,5 @@
-using System.Globalization;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Storage.Wal;
@@ -7,8 +7,6 @@ namespace ClusterLog.Storage.Wal;
 /// <summary>One WAL file in one use of it: written by the lane, then kept until nothing in it is needed.</summary>
 internal sealed class WalFile
 {
-    private const string Extension = ".wal";
-
     private GroupProgress? _pin;
     private IStorageFile? _buffered;
     private volatile bool _hasSegments;
@@ -31,7 +29,7 @@ internal sealed class WalFile
     public ReservedRoom? Reserved { get; init; }
 
     /// <summary>Where it is: a store has another name than a file that recovery may need.</summary>
-    public string Path => IsStore ? StorePathOf(Epoch) : PathOf(Epoch);
+    public string Path => IsStore ? WalPaths.StorePathOf(Epoch) : WalPaths.PathOf(Epoch);
 
     /// <summary>Entries in it may stay there, and segments name them. Set by the lane before it writes.</summary>
     public bool MayHaveSegments { get; set; }
@@ -62,39 +60,6 @@ internal sealed class WalFile
 
     /// <summary>For each group with entries here: the last of them that was not overwritten later.</summary>
     public Dictionary<GroupId, LogIndex> LiveThrough { get; } = [];
-
-    public static string PathOf(ulong epoch) =>
-        string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.WalFolder}/{epoch:x16}{Extension}");
-
-    /// <summary>The name of a file that is kept for segments alone.</summary>
-    public static string StorePathOf(ulong epoch) =>
-        string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.WalFolder}/{epoch:x16}{StorageLayout.StoreExtension}");
-
-    /// <summary>Opens a file for reading, whichever of the two names it has; null when it is not there.</summary>
-    public static IStorageFile? TryOpen(IStorageDisk disk, ulong epoch)
-    {
-        // It may become a store between two looks, and never goes back.
-        return TryOpen(disk, StorePathOf(epoch)) ?? TryOpen(disk, PathOf(epoch)) ?? TryOpen(disk, StorePathOf(epoch));
-    }
-
-    /// <summary>The name that a file has now; a store's, where it is not there.</summary>
-    public static string FindPath(IStorageDisk disk, ulong epoch) =>
-        disk.Exists(PathOf(epoch)) ? PathOf(epoch) : StorePathOf(epoch);
-
-    /// <summary>A file's bytes, whichever of the two names it has; 0 when it is not there.</summary>
-    public static long LengthOf(IStorageDisk disk, ulong epoch)
-    {
-        using var file = TryOpen(disk, epoch);
-        return file?.Length ?? 0;
-    }
-
-    /// <summary>The epoch that a path says, be it of a file in use or of a store; null of any other file.</summary>
-    public static ulong? EpochOf(string path) =>
-        System.IO.Path.GetExtension(path) is Extension or StorageLayout.StoreExtension
-        && ulong.TryParse(
-            System.IO.Path.GetFileNameWithoutExtension(path), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var epoch)
-            ? epoch
-            : null;
 
     /// <summary>Entries of a group from <paramref name="first"/> on were written anew, later: these here are void.</summary>
     public void Overwritten(GroupId group, LogIndex first)
@@ -163,18 +128,6 @@ internal sealed class WalFile
         File?.Dispose();
         _buffered?.Dispose();
         (File, _buffered) = (null, null);
-    }
-
-    private static IStorageFile? TryOpen(IStorageDisk disk, string path)
-    {
-        try
-        {
-            return disk.Open(path, FileUse.Read);
-        }
-        catch (FileNotFoundException)
-        {
-            return null;
-        }
     }
 
     // A removed group pins until its removal is on disk: the lane then takes it out of LiveThrough.

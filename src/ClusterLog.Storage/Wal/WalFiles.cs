@@ -1,5 +1,7 @@
 using System.Globalization;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
@@ -150,7 +152,7 @@ internal sealed class WalFiles
         file.Close();
         if (file is { HasSegments: true, IsStore: false })
         {
-            _disk.Rename(file.Path, WalFile.StorePathOf(file.Epoch));
+            _disk.Rename(file.Path, WalPaths.StorePathOf(file.Epoch));
             _disk.SyncDirectory(StorageLayout.WalFolder);
             file.IsStore = true;
             _stores.Add(file);
@@ -203,7 +205,7 @@ internal sealed class WalFiles
             file.Sync();
         }
 
-        var path = WalFile.PathOf(epoch);
+        var path = WalPaths.PathOf(epoch);
         _disk.Rename(spare, path);
         _disk.SyncDirectory(StorageLayout.WalFolder);
         var next = new WalFile(epoch, _options.WalFileBytes, _disk.Open(path, FileUse.WalDirect))

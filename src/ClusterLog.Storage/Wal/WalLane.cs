@@ -1,5 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Records;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;

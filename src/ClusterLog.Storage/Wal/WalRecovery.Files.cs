@@ -1,5 +1,7 @@
 using System.Globalization;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Wal;
@@ -8,7 +10,7 @@ internal sealed partial class WalRecovery
 {
     private IStorageFile OpenChecked(ulong epoch)
     {
-        var path = WalFile.PathOf(epoch);
+        var path = WalPaths.PathOf(epoch);
         var file = _disk.Open(path, FileUse.Read);
         Span<byte> page = stackalloc byte[WalFileHeader.PageBytes];
         var header = WalFileHeader.TryRead(page[..file.ReadAt(0, page)]);
@@ -36,7 +38,7 @@ internal sealed partial class WalRecovery
     private static List<ulong> Epochs(IStorageDisk disk, string extension) =>
     [
         .. disk.ListFiles(StorageLayout.WalFolder).Where(name => name.EndsWith(extension, StringComparison.Ordinal))
-            .Select(WalFile.EpochOf).OfType<ulong>().Order(),
+            .Select(WalPaths.EpochOf).OfType<ulong>().Order(),
     ];
 
     private List<string> Spares() =>
@@ -68,7 +70,7 @@ internal sealed partial class WalRecovery
         {
             if (wanted.Contains(unused))
             {
-                _disk.Rename(WalFile.PathOf(unused), WalFile.StorePathOf(unused));
+                _disk.Rename(WalPaths.PathOf(unused), WalPaths.StorePathOf(unused));
             }
             else
             {
@@ -85,7 +87,7 @@ internal sealed partial class WalRecovery
         foreach (var epoch in Epochs(_disk, StorageLayout.StoreExtension))
         {
             epochMax = epoch;
-            var path = WalFile.StorePathOf(epoch);
+            var path = WalPaths.StorePathOf(epoch);
             if (wanted.Contains(epoch))
             {
                 stores.Add(OpenStore(epoch, path));
@@ -116,7 +118,7 @@ internal sealed partial class WalRecovery
     private string TakeAsSpare(ulong epoch)
     {
         var path = string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.WalFolder}/was-{epoch:x16}.free");
-        _disk.Rename(WalFile.PathOf(epoch), path);
+        _disk.Rename(WalPaths.PathOf(epoch), path);
         _disk.SyncDirectory(StorageLayout.WalFolder);
         return path;
     }

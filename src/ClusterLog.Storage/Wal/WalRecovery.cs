@@ -1,5 +1,7 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
@@ -173,7 +175,7 @@ internal sealed partial class WalRecovery
             RefuseLater(reader, epochs[i], lastSequence + 1);
             if (reader.IsTorn)
             {
-                WalLog.TornTail(_logger, WalFile.PathOf(epochs[i]), reader.Position);
+                WalLog.TornTail(_logger, WalPaths.PathOf(epochs[i]), reader.Position);
             }
 
             return epochs[i];
@@ -199,7 +201,7 @@ internal sealed partial class WalRecovery
         {
             throw new CorruptLogException(
                 null,
-                WalFile.PathOf(epoch),
+                WalPaths.PathOf(epoch),
                 reader.Position,
                 $"the block of commit sequence {sequence}",
                 $"a damaged one, though the block at byte {later} was written once it was synced");
@@ -211,7 +213,7 @@ internal sealed partial class WalRecovery
         if (!epochs.Contains(listed.Epoch))
         {
             throw new CorruptLogException(
-                null, WalFile.PathOf(listed.Epoch), 0, "a WAL file that still counts", "no such file");
+                null, WalPaths.PathOf(listed.Epoch), 0, "a WAL file that still counts", "no such file");
         }
 
         return Read(listed.Epoch, listed.LastSequence);

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
 using Microsoft.Extensions.Logging;
 

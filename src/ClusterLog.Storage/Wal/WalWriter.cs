@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Wal;
 

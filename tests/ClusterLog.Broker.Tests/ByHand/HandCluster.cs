@@ -12,7 +12,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 

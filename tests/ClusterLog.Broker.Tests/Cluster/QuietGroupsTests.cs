@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

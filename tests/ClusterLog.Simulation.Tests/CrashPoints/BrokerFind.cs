@@ -2,6 +2,7 @@ using ClusterLog.Disks;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,8 +4,8 @@ using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Simulation.Tests.CrashPoints;
 

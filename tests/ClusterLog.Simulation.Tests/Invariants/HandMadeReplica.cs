@@ -2,7 +2,7 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Simulation.Invariants;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Simulation.Tests.Invariants;
 

@@ -10,7 +10,7 @@ using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Brokers;
 

@@ -12,6 +12,8 @@ using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Network;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.Logging;
 

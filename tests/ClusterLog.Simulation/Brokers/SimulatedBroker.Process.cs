@@ -1,6 +1,6 @@
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Brokers;
 

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Simulation.Invariants;
 

@@ -2,7 +2,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Simulation.Invariants;
 

@@ -6,7 +6,7 @@ using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Invariants;
 

@@ -8,6 +8,7 @@ using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Rot;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Rot;
 

@@ -4,8 +4,8 @@ using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Traces;
 using ClusterLog.Simulation.Worlds;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Checking;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Simulation.Rot;

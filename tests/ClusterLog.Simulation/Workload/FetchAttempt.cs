@@ -6,6 +6,7 @@ using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Workload;
 

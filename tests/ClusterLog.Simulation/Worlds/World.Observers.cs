@@ -1,6 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Simulation.Worlds;
 

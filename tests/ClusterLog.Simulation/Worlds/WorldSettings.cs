@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Worlds;
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.Compaction;
 

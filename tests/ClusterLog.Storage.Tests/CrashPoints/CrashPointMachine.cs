@@ -1,7 +1,9 @@
 using ClusterLog.Disks;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Storage.Tests.CrashPoints;

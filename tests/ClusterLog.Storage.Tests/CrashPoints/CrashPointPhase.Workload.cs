@@ -1,6 +1,7 @@
 using ClusterLog.Disks;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.CrashPoints;
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.Payloads;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.Support;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Storage.Tests.Support;

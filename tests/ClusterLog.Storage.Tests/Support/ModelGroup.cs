@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.Support;
 

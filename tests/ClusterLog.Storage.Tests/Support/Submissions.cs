@@ -1,4 +1,6 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests.Support;
 

@@ -10,6 +10,7 @@ using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Compaction;

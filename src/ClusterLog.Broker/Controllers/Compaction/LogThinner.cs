@@ -23,7 +23,7 @@ internal sealed class LogThinner(object life)
     /// <param name="freed">As of any committed entry: what is freed stays so.</param>
     /// <param name="until">Segments that hold this offset or a later one stay as they are.</param>
     /// <param name="cancellationToken">Ends it; what is rewritten by then stays so.</param>
-    /// <exception cref="Storage.CorruptLogException">What is stored is damaged.</exception>
+    /// <exception cref="Storage.Foundation.CorruptLogException">What is stored is damaged.</exception>
     /// <exception cref="IOException">The disk is full, or failed.</exception>
     public async Task RunAsync(LogCompaction log, FreedOffsets freed, long until, CancellationToken cancellationToken)
     {

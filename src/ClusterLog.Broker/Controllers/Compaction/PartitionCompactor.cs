@@ -30,7 +30,7 @@ internal sealed class PartitionCompactor(OffsetMap map)
     /// <param name="from">Where an earlier run on this log says to go on; 0 before that.</param>
     /// <param name="horizon">Tombstones below it may go; 0 for none.</param>
     /// <param name="cancellationToken">Ends it; what is compacted by then stays so.</param>
-    /// <exception cref="Storage.CorruptLogException">What is stored is damaged.</exception>
+    /// <exception cref="Storage.Foundation.CorruptLogException">What is stored is damaged.</exception>
     /// <exception cref="IOException">The disk is full, or failed.</exception>
     public async Task<CompactionOutcome> RunAsync(
         LogCompaction log, long from, long horizon, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 

@@ -5,8 +5,8 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 

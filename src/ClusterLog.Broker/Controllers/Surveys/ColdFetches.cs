@@ -3,8 +3,9 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

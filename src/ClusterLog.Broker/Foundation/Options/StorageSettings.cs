@@ -1,4 +1,4 @@
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Foundation.Options;

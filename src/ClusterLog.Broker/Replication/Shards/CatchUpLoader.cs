@@ -1,5 +1,5 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Shards;
 

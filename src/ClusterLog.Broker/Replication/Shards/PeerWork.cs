@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Replication.Shards;

@@ -2,6 +2,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Shards;
 

@@ -1,5 +1,5 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Broker.Replication.Shards;
 

@@ -1,4 +1,5 @@
 using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Broker.Replication.Shards;
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Broker.Replication.Shards;
 

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.State.Retention;
 

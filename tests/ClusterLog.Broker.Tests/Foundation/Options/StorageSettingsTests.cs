@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.Foundation.Options;
 

@@ -4,6 +4,8 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Foundation.Telemetry;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Replication.Shards;

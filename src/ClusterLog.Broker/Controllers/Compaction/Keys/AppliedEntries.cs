@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Keys;

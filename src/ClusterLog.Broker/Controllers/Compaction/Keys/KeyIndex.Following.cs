@@ -3,7 +3,7 @@ using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Keys;
 

@@ -2,8 +2,8 @@ using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Raft;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.Queues.Delays;

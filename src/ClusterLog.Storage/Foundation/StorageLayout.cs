@@ -1,0 +1,38 @@
+namespace ClusterLog.Storage.Foundation;
+
+/// <summary>The names in a data directory, relative to it.</summary>
+internal static class StorageLayout
+{
+    /// <summary>The write-ahead log: NNNN.wal in use, NNNN.store kept for segments, NNNN.free to be reused, NNNN.tmp being made.</summary>
+    public const string WalFolder = "wal";
+
+    /// <summary>Of WAL files that are kept for segments alone.</summary>
+    public const string StoreExtension = ".store";
+
+    /// <summary>One folder per group, named by its id.</summary>
+    public const string SegmentsFolder = "segments";
+
+    /// <summary>The extension of segment files.</summary>
+    public const string SegmentExtension = ".log";
+
+    /// <summary>Files that were found damaged, for a person to look at.</summary>
+    public const string DamagedFolder = "damaged";
+
+    /// <summary>Which groups have lost their identity to damage; absent while none has.</summary>
+    public const string LostFile = "LOST";
+
+    /// <summary>Whose the directory is.</summary>
+    public const string IdentityFile = "IDENTITY";
+
+    /// <summary>Since which start of the machine blocks are synced later.</summary>
+    public const string BootFile = "BOOT";
+
+    /// <summary>Which directory each broker had when this one helped to found the cluster; only in those that did.</summary>
+    public const string FoundersFile = "FOUNDERS";
+
+    /// <summary>Which cluster the broker has joined, and as whom; only in those that did.</summary>
+    public const string JoinedFile = "JOINED";
+
+    /// <summary>The id of the cluster that the directory belongs to.</summary>
+    public const string ClusterIdFile = "CLUSTER";
+}
