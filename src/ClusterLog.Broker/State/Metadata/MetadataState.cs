@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// pure function of the commands, so replicas that applied the same entries hold equal snapshots. No command throws:
 /// one that cannot be done, or read, has its error as its result, and changes nothing but the version.
 /// </summary>
-internal sealed partial class MetadataState
+internal sealed class MetadataState
 {
     private readonly ILogger _logger;
     private MetadataSnapshot _snapshot = MetadataSnapshot.Empty;
@@ -33,7 +33,7 @@ internal sealed partial class MetadataState
         if (decoded is null)
         {
             MetadataLog.CommandNotRead(_logger, index, error);
-            return Publish(Refuse(before, ErrorCode.Internal, $"Metadata entry {index} cannot be read: {error}"));
+            return Publish(Applied.Refuse(before, ErrorCode.Internal, $"Metadata entry {index} cannot be read: {error}"));
         }
 
         return Publish(Apply(before, decoded));
@@ -63,46 +63,46 @@ internal sealed partial class MetadataState
         Volatile.Write(ref _snapshot, snapshot);
     }
 
+    // Each family of commands has a class of pure rules. They validate again, since the proposer may have seen an older state.
     private static Applied Apply(MetadataSnapshot before, MetadataCommand command) => command switch
     {
         { Guard: { } guard } when guard.Refuse(before) is { } refusal => new Applied(before, refusal),
-        RegisterBrokerCommand register => Register(before, register.Broker),
-        CreateTopicCommand create => Create(before, create),
-        DeleteTopicCommand delete => Delete(before, delete.Name),
-        AlterTopicCommand alter => Alter(before, alter),
-        AllocateProducerIdsCommand allocate => Allocate(before, allocate.Count),
-        AssignReplicasCommand assign => Assign(before, assign),
-        ReplaceReplicaCommand replace => Replace(before, replace),
-        SetBrokerStateCommand set => SetState(before, set),
-        RemoveBrokerCommand remove => Remove(before, remove.BrokerId),
-        ReachAssignmentCommand reach => Reach(before, reach),
-        ReachDurabilityCommand reach => Reach(before, reach),
-        CancelMoveCommand cancel => Cancel(before, cancel.Group),
-        AddPartitionsCommand add => AddPartitions(before, add),
-        SetReplicaCountCommand set => SetReplicaCount(before, set),
-        SetRebalancingCommand rebalance => Done(before with { IsRebalancing = rebalance.IsOn }),
-        NameClusterCommand name => NameCluster(before, name),
-        JoinBrokerCommand join => Join(before, join),
-        SetMetadataVotersCommand set => SetVoters(before, set),
-        CreateSubscriptionCommand create => Create(before, create),
-        CreatePatternSubscriptionCommand create => Create(before, create),
-        AlterSubscriptionCommand alter => Alter(before, alter),
-        DeleteSubscriptionCommand delete => Delete(before, delete),
-        SetFeatureLevelCommand set => SetLevel(before, set.Level),
-        _ => Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),
+
+        RegisterBrokerCommand register => BrokerRules.Register(before, register.Broker),
+        SetBrokerStateCommand set => BrokerRules.SetState(before, set),
+        RemoveBrokerCommand remove => BrokerRules.Remove(before, remove.BrokerId),
+        JoinBrokerCommand join => BrokerRules.Join(before, join),
+
+        AllocateProducerIdsCommand allocate => ClusterRules.Allocate(before, allocate.Count),
+        SetRebalancingCommand rebalance => Applied.Done(before with { IsRebalancing = rebalance.IsOn }),
+        NameClusterCommand name => ClusterRules.NameCluster(before, name),
+        SetMetadataVotersCommand set => ClusterRules.SetVoters(before, set),
+        SetFeatureLevelCommand set => ClusterRules.SetLevel(before, set.Level),
+
+        CreateTopicCommand create => TopicRules.Create(before, create),
+        DeleteTopicCommand delete => TopicRules.Delete(before, delete.Name),
+        AddPartitionsCommand add => TopicRules.AddPartitions(before, add),
+        SetReplicaCountCommand set => TopicRules.SetReplicaCount(before, set),
+
+        AlterTopicCommand alter => TopicConfigRules.Alter(before, alter),
+        ReachDurabilityCommand reach => TopicConfigRules.Reach(before, reach),
+
+        AssignReplicasCommand assign => AssignmentRules.Assign(before, assign),
+        ReplaceReplicaCommand replace => AssignmentRules.Replace(before, replace),
+        ReachAssignmentCommand reach => AssignmentRules.Reach(before, reach),
+        CancelMoveCommand cancel => AssignmentRules.Cancel(before, cancel.Group),
+
+        CreateSubscriptionCommand create => SubscriptionRules.Create(before, create),
+        CreatePatternSubscriptionCommand create => SubscriptionRules.Create(before, create),
+        AlterSubscriptionCommand alter => SubscriptionRules.Alter(before, alter),
+        DeleteSubscriptionCommand delete => SubscriptionRules.Delete(before, delete),
+
+        _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),
     };
-
-    private static Applied Done(MetadataSnapshot after, long payload = 0) =>
-        new(after, new MetadataResult(ErrorCode.None, string.Empty, after.Version, payload));
-
-    private static Applied Refuse(MetadataSnapshot unchanged, ErrorCode error, string message) =>
-        new(unchanged, new MetadataResult(error, message, unchanged.Version));
 
     private MetadataResult Publish(Applied applied)
     {
         Volatile.Write(ref _snapshot, applied.Snapshot);
         return applied.Result;
     }
-
-    private readonly record struct Applied(MetadataSnapshot Snapshot, MetadataResult Result);
 }

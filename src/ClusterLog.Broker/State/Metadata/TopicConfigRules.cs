@@ -1,17 +1,18 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <content>Other settings for a topic that exists: for it and for each of its partitions.</content>
-internal sealed partial class MetadataState
+/// <summary>Applies the commands that change a topic's settings.</summary>
+internal static class TopicConfigRules
 {
-    private static Applied Alter(MetadataSnapshot before, AlterTopicCommand command)
+    public static Applied Alter(MetadataSnapshot before, AlterTopicCommand command)
     {
         if (!before.Topics.TryGetValue(command.Name, out var topic))
         {
-            return RefuseUnknown(before, command.Name);
+            return RefuseUnknownTopic(before, command.Name);
         }
 
         var config = command.Change.ApplyTo(topic.Config);
@@ -22,7 +23,7 @@ internal sealed partial class MetadataState
 
         var problem = command.Change.RefuseOver(topic.Config, command.IsWide)
             ?? RefuseBelowLevel(before, config)
-            ?? RefuseForQueues(before, topic.Name, config)
+            ?? SubscriptionRules.RefuseForQueues(before, topic.Name, config)
             ?? RefuseCompactionOfFreed(config);
         if (problem is not null)
         {
@@ -32,17 +33,23 @@ internal sealed partial class MetadataState
         return Done(config == topic.Config ? before : WithConfig(before, topic, config));
     }
 
+    public static Applied Reach(MetadataSnapshot before, ReachDurabilityCommand command) =>
+        before.ByGroup.TryGetValue(command.Group, out var partition)
+        && partition.IsDurabilityPending
+        && partition.DurabilityAt == command.At
+            ? Done(AssignmentRules.WithPartition(before, partition with { IsDurabilityPending = false }))
+            : Done(before);
+
+    /// <summary>Why a topic cannot have these settings yet, in words. Earlier versions have put them into the log, and refused them there.</summary>
+    public static string? RefuseBelowLevel(MetadataSnapshot before, TopicConfig config) =>
+        config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
+            ? $"overflow must be reject or hold below feature level {FeatureLevel.WideQueues}; found drop-oldest"
+            : null;
+
     // A freed record would supersede a survivor of its key on just those replicas that have not taken it out.
     private static string? RefuseCompactionOfFreed(TopicConfig config) => config.WasAcked && config.Cleanup.HasFlag(CleanupPolicy.Compact)
         ? "a topic that has had cleanup=acked cannot be compacted, since its replicas may differ in which records that are done they still hold"
         : null;
-
-    private static Applied Reach(MetadataSnapshot before, ReachDurabilityCommand command) =>
-        before.ByGroup.TryGetValue(command.Group, out var partition)
-        && partition.IsDurabilityPending
-        && partition.DurabilityAt == command.At
-            ? Done(WithPartition(before, partition with { IsDurabilityPending = false }))
-            : Done(before);
 
     private static MetadataSnapshot WithConfig(MetadataSnapshot before, TopicInfo topic, TopicConfig config)
     {

@@ -1,0 +1,160 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+using static ClusterLog.Broker.State.Metadata.Applied;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Applies the commands that create, alter and delete subscriptions.</summary>
+internal static class SubscriptionRules
+{
+    public static Applied Create(MetadataSnapshot before, CreateSubscriptionCommand command)
+    {
+        if (FindExisting(before, command.Name, command.CreationId) is { } existing)
+        {
+            return existing;
+        }
+
+        if (!before.Topics.TryGetValue(command.Topic, out var topic) || topic.IsInternal)
+        {
+            return RefuseUnknownTopic(before, command.Topic);
+        }
+
+        if (RefuseCreation(before, command, topic) is { } problem)
+        {
+            return Refuse(
+                before, ErrorCode.InvalidArgument, $"Subscription '{command.Name}' to topic '{topic.Name}' cannot be created: {problem}.");
+        }
+
+        if (topic.Subscriptions.Length >= MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel))
+        {
+            return RefuseOneMore(before, topic.Name, topic.Subscriptions.Length);
+        }
+
+        return Add(before, new SubscriptionInfo(
+            command.Name, topic.Name, before.Version, command.CreationId, before.NextProducerId, command.Starts, command.Settings)
+        {
+            HasTokensByGroup = before.FeatureLevel >= FeatureLevel.WideQueues,
+        });
+    }
+
+    public static Applied Create(MetadataSnapshot before, CreatePatternSubscriptionCommand command)
+    {
+        if (FindExisting(before, command.Name, command.CreationId) is { } existing)
+        {
+            return existing;
+        }
+
+        if (RefuseCreation(before, command) is { } problem)
+        {
+            return Refuse(
+                before,
+                ErrorCode.InvalidArgument,
+                $"Subscription '{command.Name}' to topics '{command.Pattern}' cannot be created: {problem}.");
+        }
+
+        var created = new SubscriptionInfo(
+            command.Name, command.Pattern, before.Version, command.CreationId, before.NextProducerId, [], command.Settings)
+        {
+            TopicStarts = command.Starts,
+        };
+        var max = MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel);
+        var full = before.Topics.Values.Where(topic =>
+            !topic.IsInternal && topic.Subscriptions.Length >= max && created.Includes(topic.Name));
+        return full.MinBy(static topic => topic.Name, StringComparer.Ordinal) is { } first
+            ? RefuseOneMore(before, first.Name, first.Subscriptions.Length)
+            : Add(before, created);
+    }
+
+    public static Applied Alter(MetadataSnapshot before, AlterSubscriptionCommand command)
+    {
+        if (!before.Subscriptions.TryGetValue(command.Name, out var subscription))
+        {
+            return RefuseUnknownSubscription(before, command.Name);
+        }
+
+        if (command.Change.RefuseOver(subscription.Settings) is { } problem)
+        {
+            return Refuse(before, ErrorCode.InvalidArgument, $"Subscription '{command.Name}' cannot be altered: {problem}.");
+        }
+
+        var settings = command.Change.ApplyTo(subscription.Settings);
+        return Done(settings == subscription.Settings
+            ? before
+            : before.With(before.Subscriptions.SetItem(subscription.Name, subscription with { Settings = settings })));
+    }
+
+    public static Applied Delete(MetadataSnapshot before, DeleteSubscriptionCommand command) =>
+        before.Subscriptions.ContainsKey(command.Name)
+            ? Done(before.With(before.Subscriptions.Remove(command.Name)))
+            : RefuseUnknownSubscription(before, command.Name);
+
+    /// <summary>Why a topic cannot have settings that others can, in words: it has subscriptions, or takes their dead letters.</summary>
+    public static string? RefuseForQueues(MetadataSnapshot before, string topic, TopicConfig config) =>
+        config.RefuseQueues() is { } problem
+        && (before.Topics.GetValueOrDefault(topic)?.Partitions.SelectMany(static partition => partition.ServedSubscriptions).FirstOrDefault()
+            ?? before.Subscriptions.Values.FirstOrDefault(subscription => subscription.Settings.DeadLetterTopic == topic)) is { } subscription
+            ? $"subscription '{subscription.Name}' relies on it, and {problem}"
+            : null;
+
+    public static string DescribeSubscriptionsMax(MetadataSnapshot before) => before.FeatureLevel >= FeatureLevel.WideQueues
+        ? $"{MetadataLimits.SubscriptionsPerTopicMax}"
+        : $"{MetadataLimits.EarlySubscriptionsPerTopicMax} until the cluster is at feature level {FeatureLevel.WideQueues}";
+
+    /// <summary>The answer where there is a subscription of that name; else null.</summary>
+    private static Applied? FindExisting(MetadataSnapshot before, string name, long creationId) =>
+        !before.Subscriptions.TryGetValue(name, out var existing) ? null
+        : creationId != 0 && existing.CreationId == creationId ? Done(before)
+        : Refuse(before, ErrorCode.SubscriptionAlreadyExists, $"Subscription '{name}' exists already.");
+
+    /// <summary>Adds one that lacks nothing but, perhaps, the topic for its dead letters.</summary>
+    private static Applied Add(MetadataSnapshot before, SubscriptionInfo created)
+    {
+        var deadLetters = created.Settings.DeadLetterTopic;
+        return deadLetters.Length > 0 && !before.Topics.ContainsKey(deadLetters)
+            ? Refuse(before, ErrorCode.UnknownTopic, $"Topic '{deadLetters}', which is to take dead letters, does not exist.")
+            : Done(before.With(before.Subscriptions.Add(created.Name, created)) with
+            {
+                NextProducerId = before.NextProducerId + created.ProducerIdCount,
+            });
+    }
+
+    private static string? RefuseCreation(MetadataSnapshot before, CreatePatternSubscriptionCommand command) =>
+        TopicPatterns.Refuse(command.Pattern)
+        ?? (command.Starts.Values.Any(static starts => starts.Any(static start => start < 0)) ? "expected offsets of at least 0 to start from" : null)
+        ?? RefuseCreation(before, command.Name, command.Settings);
+
+    /// <summary>What is wrong with it, in words; null when the topic can have it.</summary>
+    private static string? RefuseCreation(MetadataSnapshot before, CreateSubscriptionCommand command, TopicInfo topic)
+    {
+        if (command.Starts.Length > topic.Partitions.Length || command.Starts.Any(static start => start < 0))
+        {
+            return $"expected offsets of at least 0 for at most {topic.Partitions.Length} partitions to start from; found "
+                + $"{command.Starts.Length}, the lowest {command.Starts.Min()}";
+        }
+
+        return RefuseCreation(before, command.Name, command.Settings)
+            ?? (command.Settings.DeadLetterTopic == topic.Name ? "its dead letters would be work again in the same topic" : null)
+            ?? RefuseQueues(topic);
+    }
+
+    /// <summary>What is wrong with a new subscription, whatever it is to.</summary>
+    private static string? RefuseCreation(MetadataSnapshot before, string name, SubscriptionSettings settings) =>
+        !TopicName.IsValid(name) || InternalTopics.IsReserved(name)
+            ? "it needs a name that a client's topic may have"
+            : settings.Refuse()
+                ?? (before.Topics.TryGetValue(settings.DeadLetterTopic, out var deadLetters) ? RefuseQueues(deadLetters) : null);
+
+    private static string? RefuseQueues(TopicInfo topic) =>
+        topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not go with subscriptions: {problem}"
+        : topic.Partitions.Any(static partition => partition.IsDurabilityPending)
+            ? $"topic '{topic.Name}' is to have durability=disk, which not all of its partitions have written yet"
+        : null;
+
+    private static Applied RefuseOneMore(MetadataSnapshot before, string topic, int count) => Refuse(
+        before,
+        ErrorCode.TooManySubscriptions,
+        $"Topic '{topic}' has {count} subscriptions, and may have {DescribeSubscriptionsMax(before)}.");
+
+    private static Applied RefuseUnknownSubscription(MetadataSnapshot before, string name) =>
+        Refuse(before, ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
+}

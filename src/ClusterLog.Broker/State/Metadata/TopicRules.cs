@@ -1,0 +1,208 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using static ClusterLog.Broker.State.Metadata.Applied;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Applies the commands that create, resize and delete topics.</summary>
+internal static class TopicRules
+{
+    public static Applied Create(MetadataSnapshot before, CreateTopicCommand command)
+    {
+        if (!TopicName.IsValid(command.Name))
+        {
+            return Refuse(before, ErrorCode.InvalidTopicName, $"'{command.Name}' is not a name that a topic may have.");
+        }
+
+        if (before.Topics.TryGetValue(command.Name, out var existing))
+        {
+            return command.CreationId != 0 && existing.CreationId == command.CreationId
+                ? Done(before)
+                : Refuse(before, ErrorCode.TopicAlreadyExists, $"Topic '{command.Name}' exists already.");
+        }
+
+        var problem = command.Config.Refuse()
+            ?? TopicConfigRules.RefuseBelowLevel(before, command.Config)
+            ?? SubscriptionRules.RefuseForQueues(before, command.Name, command.Config);
+        if (problem is not null)
+        {
+            return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be created: {problem}.");
+        }
+
+        var subscriptions = new SubscriptionMap(before.Subscriptions.Values).Of(
+            command.Name, command.CreationId == InternalTopics.CreationId);
+        return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel)
+            ? Refuse(
+                before,
+                ErrorCode.TooManySubscriptions,
+                $"Topic '{command.Name}' would have {subscriptions.Length} subscriptions, whose patterns describe its name, and may have "
+                + $"{SubscriptionRules.DescribeSubscriptionsMax(before)}.")
+            : CheckPlacement(before, command) ?? Done(WithTopic(before, command, subscriptions));
+    }
+
+    /// <summary>The partitions that a topic has keep their numbers and their records; the new ones come after them.</summary>
+    public static Applied AddPartitions(MetadataSnapshot before, AddPartitionsCommand command)
+    {
+        if (!before.Topics.TryGetValue(command.Name, out var topic))
+        {
+            return RefuseUnknownTopic(before, command.Name);
+        }
+
+        var present = topic.Partitions.Length;
+        if (command.PartitionCount < present || command.PartitionCount > MetadataLimits.PartitionsPerTopicMax)
+        {
+            return Refuse(
+                before,
+                ErrorCode.InvalidPartitionCount,
+                $"Topic '{command.Name}' has {present} partitions and cannot get {command.PartitionCount}: expected {present} "
+                + $"to {MetadataLimits.PartitionsPerTopicMax}.");
+        }
+
+        if (command.PartitionCount == present)
+        {
+            return Done(before);
+        }
+
+        return command.Placement.Length == command.PartitionCount - present
+            && command.Placement.All(brokers => AssignmentRules.MayHold(before, brokers))
+            ? Done(WithMore(before, topic with { WasEmptyAtResize = command.WasEmpty }, command.Placement))
+            : Refuse(
+                before,
+                ErrorCode.AssignmentChanged,
+                $"Topic '{command.Name}' has {present} partitions by now, or brokers have left, since places for "
+                + $"{command.Placement.Length} more were chosen. Ask again.");
+    }
+
+    public static Applied SetReplicaCount(MetadataSnapshot before, SetReplicaCountCommand command)
+    {
+        if (!before.Topics.TryGetValue(command.Name, out var topic))
+        {
+            return RefuseUnknownTopic(before, command.Name);
+        }
+
+        if (before.FeatureLevel >= FeatureLevel.Safeguards && command.ReplicaCount != topic.ReplicaCount)
+        {
+            topic = topic with { WasReplicaCountLowered = command.ReplicaCount < topic.ReplicaCount };
+        }
+
+        return command.ReplicaCount is < 1 or > MetadataLimits.ReplicasMax
+            ? Refuse(
+                before,
+                ErrorCode.InvalidReplicaCount,
+                $"Topic '{command.Name}' cannot have {command.ReplicaCount} replicas: expected 1 to {MetadataLimits.ReplicasMax}.")
+            : Done(before with
+            {
+                Topics = before.Topics.SetItem(topic.Name, topic with { ReplicaCount = command.ReplicaCount }),
+            });
+    }
+
+    public static Applied Delete(MetadataSnapshot before, string name)
+    {
+        if (!before.Topics.TryGetValue(name, out var topic))
+        {
+            return RefuseUnknownTopic(before, name);
+        }
+
+        return Done(before with
+        {
+            Topics = before.Topics.Remove(name),
+            ByGroup = before.ByGroup.RemoveRange(topic.Partitions.Select(static partition => partition.Group)),
+            Subscriptions = before.Subscriptions.RemoveRange(
+                topic.Subscriptions.Where(subscription => subscription.Topic == name).Select(static subscription => subscription.Name)),
+        });
+    }
+
+    private static Applied? CheckPlacement(MetadataSnapshot before, CreateTopicCommand command)
+    {
+        if (command.PartitionCount is < 1 or > MetadataLimits.PartitionsPerTopicMax
+            || command.Placement.Length != command.PartitionCount)
+        {
+            return Refuse(
+                before,
+                ErrorCode.InvalidPartitionCount,
+                $"Topic '{command.Name}' cannot have {command.PartitionCount} partitions, of which "
+                + $"{command.Placement.Length} are placed: expected 1 to {MetadataLimits.PartitionsPerTopicMax}, all placed.");
+        }
+
+        for (var partition = 0; partition < command.Placement.Length; partition++)
+        {
+            var replicas = command.Placement[partition];
+            if (replicas.Length != command.ReplicaCount || !AssignmentRules.MayHold(before, replicas))
+            {
+                return Refuse(
+                    before,
+                    ErrorCode.InvalidReplicaCount,
+                    $"Partition {partition} of topic '{command.Name}' cannot be placed on brokers "
+                    + $"[{string.Join(", ", replicas)}]: expected {command.ReplicaCount} different ones (1 to "
+                    + $"{MetadataLimits.ReplicasMax}) of the registered [{string.Join(", ", before.Brokers.Keys)}].");
+            }
+        }
+
+        return null;
+    }
+
+    private static MetadataSnapshot WithTopic(
+        MetadataSnapshot before, CreateTopicCommand command, ImmutableArray<SubscriptionInfo> subscriptions)
+    {
+        var partitions = ImmutableArray.CreateBuilder<PartitionInfo>(command.Placement.Length);
+        var byGroup = before.ByGroup.ToBuilder();
+        var group = before.NextGroupId.Value;
+        foreach (var brokers in command.Placement)
+        {
+            var founders = ImmutableArray.CreateRange(brokers, static broker => new ReplicaId(broker));
+            var info = new PartitionInfo(
+                command.Name, partitions.Count, new GroupId(group++), before.Version, founders, founders)
+            {
+                Config = command.Config,
+                IsInternal = command.CreationId == InternalTopics.CreationId,
+                Subscriptions = subscriptions,
+                SubscriptionsAt = before.Version,
+            };
+            partitions.Add(info);
+            byGroup.Add(info.Group, info);
+        }
+
+        var topic = new TopicInfo(
+            command.Name, command.ReplicaCount, partitions.MoveToImmutable(), before.Version, command.CreationId)
+        {
+            Config = command.Config,
+        };
+        return before with
+        {
+            Topics = before.Topics.Add(topic.Name, topic),
+            ByGroup = byGroup.ToImmutable(),
+            NextGroupId = new GroupId(group),
+        };
+    }
+
+    private static MetadataSnapshot WithMore(
+        MetadataSnapshot before, TopicInfo topic, ImmutableArray<ImmutableArray<int>> placement)
+    {
+        var partitions = topic.Partitions.ToBuilder();
+        var byGroup = before.ByGroup.ToBuilder();
+        var group = before.NextGroupId.Value;
+        foreach (var brokers in placement)
+        {
+            var founders = ImmutableArray.CreateRange(brokers, static broker => new ReplicaId(broker));
+            var info = new PartitionInfo(
+                topic.Name, partitions.Count, new GroupId(group++), before.Version, founders, founders)
+            {
+                Config = topic.Config,
+                IsInternal = topic.IsInternal,
+                Subscriptions = topic.Subscriptions,
+                SubscriptionsAt = before.Version,
+            };
+            partitions.Add(info);
+            byGroup.Add(info.Group, info);
+        }
+
+        return before with
+        {
+            Topics = before.Topics.SetItem(topic.Name, topic with { Partitions = partitions.ToImmutable() }),
+            ByGroup = byGroup.ToImmutable(),
+            NextGroupId = new GroupId(group),
+        };
+    }
+}
