@@ -1,8 +1,6 @@
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Groups;
 
 namespace ClusterLog.Broker.Hosting;
 

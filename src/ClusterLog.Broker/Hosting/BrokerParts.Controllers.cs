@@ -6,7 +6,6 @@ using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
