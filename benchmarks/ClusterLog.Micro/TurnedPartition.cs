@@ -37,7 +37,7 @@ internal sealed class TurnedPartition : IDisposable, IMeterFactory, IReplicaTran
             TimeProvider.System,
             NullLoggerFactory.Instance);
         _shard = new Shard(0, ToServices(), new ShardInbox());
-        var partition = new Partition(_info);
+        var partition = new Partition(_info, new PartitionServices());
         partition.Replica = new Replica(
             _shard, _info.Group, new ReplicaId(1), _info.Founders, _storage.OpenLog(_info.Group), partition, new Random(1));
         _shard.Add(partition.Replica);

@@ -2,6 +2,7 @@ using System.Net;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -105,7 +106,7 @@ internal sealed class BrokerHost : IAsyncDisposable
         PayloadMemory? payloads = null)
     {
         var parts = await BrokerParts.StartAsync(options, loggers, time, diskLayer, payloads, cancellationToken);
-        var logger = loggers.CreateLogger<BrokerHost>();
+        var logger = loggers.CreateLogger(LogCategories.BrokerHost);
         var host = new BrokerHost(parts, logger);
         logger.BrokerStarted(
             options.BrokerId,

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -122,7 +123,7 @@ internal sealed partial class BrokerParts
         Mesh,
         Clean,
         Time,
-        loggers.CreateLogger<HorizonKeeper>());
+        loggers.CreateLogger(LogCategories.HorizonKeeper));
 
     private Compactor NewCompactor(ILoggerFactory loggers) => new(
         Options.Compaction,
@@ -133,7 +134,7 @@ internal sealed partial class BrokerParts
         Clean,
         HorizonTable,
         Time,
-        loggers.CreateLogger<Compactor>());
+        loggers.CreateLogger(LogCategories.Compactor));
 
     private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(
         Options.ToKeyIndexOptions(Storage.Engines[0].Directory),
@@ -141,7 +142,7 @@ internal sealed partial class BrokerParts
         () => Metadata.Snapshot,
         () => Shards,
         Time,
-        loggers.CreateLogger<KeyIndex>());
+        loggers.CreateLogger(LogCategories.KeyIndex));
 
     private void OnAssignmentReached(GroupId group, LogIndex assignedAt) => Reports.OnReached(group, assignedAt);
 

@@ -1,7 +1,9 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -72,9 +74,9 @@ internal sealed partial class BrokerParts
     {
         var reader = Clients.ColdFetches.Leases;
         var home = Storage.Engines[0];
-        var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger<Timetables>());
+        var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger(LogCategories.Timetables));
         timetables.Start();
-        Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger<QueueSorter>());
+        Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger(LogCategories.QueueSorter));
         Letters = new LetterBox(
             Shards,
             () => Metadata.Snapshot,
@@ -90,7 +92,7 @@ internal sealed partial class BrokerParts
             Leaders,
             () => Metadata.Snapshot,
             Time,
-            loggers.CreateLogger<DeadLetterCourier>());
+            loggers.CreateLogger(LogCategories.DeadLetterCourier));
     }
 
     /// <summary>Once shards and clients are there, and before peers may ask.</summary>
@@ -119,7 +121,9 @@ internal sealed partial class BrokerParts
     };
 
     private IPartitionMachine NewMachine(PartitionInfo partition) =>
-        partition.IsInternal ? new GroupCoordinator(partition, Groups) : new Partition(partition);
+        partition.IsInternal
+            ? new GroupCoordinator(partition, Groups)
+            : new Partition(partition, new PartitionServices { Horizons = HorizonTable, MessageIdArchive = MessageIds });
 
     private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
 

@@ -166,7 +166,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     private void Create(ILoggerFactory loggers, Func<IStorageDisk, IStorageDisk>? diskLayer)
     {
-        var logger = loggers.CreateLogger<BrokerHost>();
+        var logger = loggers.CreateLogger(LogCategories.BrokerHost);
         var meters = _meters.GetRequiredService<IMeterFactory>();
         Metrics = new BrokerMetrics(meters, Options.BrokerId);
         Exporter = new PrometheusExporter(meters);
@@ -188,9 +188,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         MessageIds = NewMessageIdArchive(logger);
         Shards = new ShardSet(Options.Shards, Options.Raft.TickInterval, NewShardServices(logger), Fail);
         Storage.OnDamageFound((group, damage) => Shards.Post(group, new DamageWork(group, damage)));
-        Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger<MetadataState>()), Time);
+        Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger(LogCategories.MetadataState)), Time);
         MetadataService = new MetadataService(
-            Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger<MetadataService>());
+            Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger(LogCategories.MetadataService));
         Groups = NewGroupServices();
         Health = new HealthMonitor(Shards, Storage, Keys, Time);
         Compactor = NewCompactor(loggers);
@@ -212,7 +212,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Leaders = Leaders,
         ColdReads = ColdReads,
         Applied = Keys,
-        Horizons = HorizonTable,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,
@@ -220,7 +219,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         QueueRecordsMax = QueueRecordsMax,
         BytesHeld = new ByteBudget(Options.Limits.BytesWaitingMax / HeldShare),
         MessageIdsInMemoryMax = Options.Limits.MessageIdsInMemoryMax,
-        MessageIdArchive = MessageIds,
         AsideBytesMax = Options.Limits.PeerFrameBytesMax / 4,
         OnDeadLetters = OnDeadLetters,
         OnToSort = OnToSort,
@@ -278,7 +276,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
     }
 
     private LeaderBalancer NewBalancer(ILoggerFactory loggers) =>
-        new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger<LeaderBalancer>());
+        new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger(LogCategories.LeaderBalancer));
 
     private void Fail(Exception reason) => Failure.TrySetResult(reason);
 

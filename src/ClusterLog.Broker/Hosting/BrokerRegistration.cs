@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -35,7 +36,7 @@ internal sealed class BrokerRegistration(
         try
         {
             var leaving = Task.CompletedTask;
-            await membership.EnterAsync(self, loggers.CreateLogger<Joiner>(), cancellationToken);
+            await membership.EnterAsync(self, loggers.CreateLogger(LogCategories.Joiner), cancellationToken);
             if (replicas.Manager is null)
             {
                 var identity = admission.Known ?? await admission.DecideAsync(cancellationToken);
@@ -55,7 +56,7 @@ internal sealed class BrokerRegistration(
         {
             if (!cancellationToken.IsCancellationRequested)
             {
-                loggers.CreateLogger<BrokerHost>().RegistrationFailed(self.BrokerId, exception);
+                loggers.CreateLogger(LogCategories.BrokerHost).RegistrationFailed(self.BrokerId, exception);
                 fail(exception);
             }
         }

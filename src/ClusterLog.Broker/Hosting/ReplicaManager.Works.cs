@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;

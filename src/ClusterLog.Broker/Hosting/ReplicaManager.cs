@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -46,8 +46,8 @@ internal sealed partial class ReplicaManager
     /// <summary>Whether the metadata is of today: what the disk gave back may be older, and show groups deleted since.</summary>
     public Func<bool> IsCurrent { get; init; } = static () => true;
 
-    /// <summary>Makes the state machine of a replica that is about to start; one of records unless set. Any shard's thread.</summary>
-    public Func<PartitionInfo, IPartitionMachine> MachineOf { get; init; } = static info => new Partition(info);
+    /// <summary>Makes the state machine of a replica that is about to start. Any shard's thread.</summary>
+    public required Func<PartitionInfo, IPartitionMachine> MachineOf { get; init; }
 
     /// <summary>Partitions whose only replica was here, and is lost. Any thread.</summary>
     public IReadOnlyCollection<string> Lost => [.. _lost.Values];

@@ -1,7 +1,8 @@
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -40,7 +41,7 @@ internal sealed class ReplicaSupervisor(
             storage,
             shards,
             randomOf,
-            loggers.CreateLogger<ReplicaManager>())
+            loggers.CreateLogger(LogCategories.ReplicaManager))
         {
             OnLost = repairer.OnLost,
             IsCurrent = () => metadata.IsCurrent,

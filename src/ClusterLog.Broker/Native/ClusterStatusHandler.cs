@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
-using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol.Batches;
 

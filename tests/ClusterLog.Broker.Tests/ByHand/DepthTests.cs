@@ -191,7 +191,7 @@ public sealed class DepthTests : IDisposable
         Start(new DepthLimits { Bytes = 4_000, Overflow = Overflow.DropOldest });
         Produce(100);
         _cluster.Tick();
-        Assert.InRange(_cluster[1].Partition(_info).BytesOf(new WaitingRecords(Waiting, HighWatermark - Waiting)), 3_000, 4_500);
+        Assert.InRange(_cluster[1].Partition(_info).Estimator.BytesOf(new WaitingRecords(Waiting, HighWatermark - Waiting)), 3_000, 4_500);
     }
 
     [Fact]

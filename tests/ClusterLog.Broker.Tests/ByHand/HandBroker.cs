@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
@@ -79,7 +80,8 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
     public Partition Partition(PartitionInfo info) => (Partition)Shard.Find(info.Group)!.Machine;
 
     /// <summary>Starts this broker's replica of a partition, or one that is new to the group.</summary>
-    public Replica Open(PartitionInfo info, uint incarnation = 0) => Open(new Partition(info), incarnation);
+    public Replica Open(PartitionInfo info, uint incarnation = 0) =>
+        Open(new Partition(info, new PartitionServices { MessageIdArchive = Archive }), incarnation);
 
     /// <summary>The same of a partition that another state machine belongs to.</summary>
     public Replica Open(IPartitionMachine partition, uint incarnation = 0)
@@ -163,7 +165,6 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         QueueRecordsMax = _cluster.QueueRecordsMax,
         AsideBytesMax = _cluster.AsideBytesMax,
         MessageIdsInMemoryMax = _cluster.MessageIdsInMemoryMax,
-        MessageIdArchive = Archive,
         Checkpoints = _cluster.Checkpoints,
         Logger = NullLogger.Instance,
         OnDeadLetters = (source, subscription) => OnDeadLetters(source, subscription),

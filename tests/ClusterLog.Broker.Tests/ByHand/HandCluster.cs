@@ -5,7 +5,6 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Broker.Tests.Foundation.Telemetry;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;

@@ -47,7 +47,7 @@ public sealed class HorizonTests : IDisposable
         Array.ForEach(Founders, id => Compact(id));
         Assert.Equal(["kept=v", "gone=nil"], Records(leader));
         Assert.True(Survey(leader, Founders));
-        Assert.Equal((0, 3), (Partition(leader).Horizon.Effective, Partition(leader).Horizon.Pending));
+        Assert.Equal((0, 3), (Partition(leader).Tombstones.Horizon.Effective, Partition(leader).Tombstones.Horizon.Pending));
         Array.ForEach(Founders, id => Compact(id));
         Assert.Equal(["kept=v", "gone=nil"], Records(leader));
         _cluster.Time.Advance(TimeSpan.FromMilliseconds(GraceMs));
@@ -70,7 +70,7 @@ public sealed class HorizonTests : IDisposable
         Assert.False(Survey(leader, others));
         Compact(others[1]);
         Assert.True(Survey(leader, others));
-        Assert.Equal(2, Partition(leader).Horizon.Pending);
+        Assert.Equal(2, Partition(leader).Tombstones.Horizon.Pending);
 
         // What is pending must be over before more can be.
         Put(leader, "other", "v");
@@ -78,7 +78,7 @@ public sealed class HorizonTests : IDisposable
         Assert.False(Survey(leader, others));
         _cluster.Tick((int)(GraceMs / 100));
         Assert.True(Survey(leader, others));
-        Assert.Equal((2, 3), (Partition(leader).Horizon.Effective, Partition(leader).Horizon.Pending));
+        Assert.Equal((2, 3), (Partition(leader).Tombstones.Horizon.Effective, Partition(leader).Tombstones.Horizon.Pending));
     }
 
     [Fact]
@@ -88,20 +88,20 @@ public sealed class HorizonTests : IDisposable
         Put(leader, "gone", "v");
         Put(leader, "gone", null);
         Array.ForEach(Founders, id => Compact(id));
-        var survey = Partition(leader).BeginSurvey(UnixNow)!;
-        Array.ForEach(Founders, id => survey.Add(new ReplicaId(id), Partition(id).CleanTo));
+        var survey = Partition(leader).Tombstones.BeginSurvey(UnixNow)!;
+        Array.ForEach(Founders, id => survey.Add(new ReplicaId(id), Partition(id).Tombstones.CleanTo));
         Assert.Equal(2, survey.CleanTo);
         _cluster.Start(4).Open(_info, incarnation: 9);
         Change(leader, MemberChange.AddLearner(new ReplicaId(4, 9)));
-        Assert.False(Partition(leader).EndSurvey(survey, UnixNow));
+        Assert.False(Partition(leader).Tombstones.EndSurvey(survey, UnixNow));
 
         // As long as it is not as the metadata wants it nothing is asked; then the new one counts, under its own name only.
-        Assert.Null(Partition(leader).BeginSurvey(UnixNow));
+        Assert.Null(Partition(leader).Tombstones.BeginSurvey(UnixNow));
         Change(leader, MemberChange.AddVoter(new ReplicaId(4, 9)));
-        Assert.Null(Partition(leader).BeginSurvey(UnixNow));
+        Assert.Null(Partition(leader).Tombstones.BeginSurvey(UnixNow));
         Partition(leader).Follow(_info with { Replicas = [.. _info.Replicas, new ReplicaId(4, 9)] });
         Assert.False(Survey(leader, Founders));
-        survey = Partition(leader).BeginSurvey(UnixNow)!;
+        survey = Partition(leader).Tombstones.BeginSurvey(UnixNow)!;
         Array.ForEach(Founders, id => survey.Add(new ReplicaId(id), 2));
         survey.Add(new ReplicaId(4, 8), 2);
         Assert.Null(survey.CleanTo);
@@ -118,7 +118,7 @@ public sealed class HorizonTests : IDisposable
         Assert.Equal(["k=old", "k=new"], Records(leader));
         Compact(leader);
         Assert.Equal(["k=new"], Records(leader));
-        Assert.Equal(2, Partition(leader).CleanTo);
+        Assert.Equal(2, Partition(leader).Tombstones.CleanTo);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class HorizonTests : IDisposable
         Change(_cluster.AwaitLeader(_info.Group).Id, MemberChange.AddLearner(new ReplicaId(4, 9)));
         _cluster.TickUntil(() => Partition(4).HighWatermark == 4);
         Assert.Equal(["other=w"], Records(4));
-        Assert.Equal(Partition(next).Horizon, Partition(4).Horizon);
+        Assert.Equal(Partition(next).Tombstones.Horizon, Partition(4).Tombstones.Horizon);
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class HorizonTests : IDisposable
         RecordBatchHeader.Seal(batch);
         Assert.Equal(ErrorCode.None, _cluster.Produce(leader, _info, batch).Code);
         Put(leader, "k", null);
-        Assert.Equal((3, 1), (Compact(leader).To, Partition(leader).CleanTo));
+        Assert.Equal((3, 1), (Compact(leader).To, Partition(leader).Tombstones.CleanTo));
         Assert.Equal(["k=of a later version", "k=nil"], Records(leader));
     }
 
@@ -239,7 +239,7 @@ public sealed class HorizonTests : IDisposable
         Put(leader, "gone", null);
         Array.ForEach(Founders, id => Compact(id));
         Assert.True(Survey(leader, Founders));
-        var horizon = Partition(leader).Horizon;
+        var horizon = Partition(leader).Tombstones.Horizon;
         for (var i = 0; i < 20; i++)
         {
             // Until a checkpoint has it, too.
@@ -249,9 +249,9 @@ public sealed class HorizonTests : IDisposable
 
         Array.ForEach(Founders, id => _cluster.Restart(id).Open(_info));
         leader = _cluster.AwaitLeader(_info.Group).Id;
-        Assert.All(Founders, id => Assert.Equal(horizon, Partition(id).Horizon));
-        Assert.Equal(0, Partition(leader).CleanTo);
-        Assert.Null(Partition(leader).BeginSurvey(UnixNow));
+        Assert.All(Founders, id => Assert.Equal(horizon, Partition(id).Tombstones.Horizon));
+        Assert.Equal(0, Partition(leader).Tombstones.CleanTo);
+        Assert.Null(Partition(leader).Tombstones.BeginSurvey(UnixNow));
     }
 
     [Fact]
@@ -308,10 +308,10 @@ public sealed class HorizonTests : IDisposable
         var log = storage.CompactionOf(_info.Group, new Unhurried())!;
         log.EndGrowing();
         _cluster.Settle();
-        var horizon = Partition(broker).Horizon.At(UnixNow, GraceMs);
+        var horizon = Partition(broker).Tombstones.Horizon.At(UnixNow, GraceMs);
         var compactor = new PartitionCompactor(new OffsetMap(1 << 16));
         var outcome = Run(broker, compactor.RunAsync(log, 0, horizon, CancellationToken.None));
-        Partition(broker).NoteClean(log.Life, outcome.CleanTo);
+        Partition(broker).Tombstones.NoteClean(log.Life, outcome.CleanTo);
         return outcome;
     }
 
@@ -327,17 +327,17 @@ public sealed class HorizonTests : IDisposable
 
     private bool Survey(int leader, int[] answering)
     {
-        if (Partition(leader).BeginSurvey(UnixNow) is not { } survey)
+        if (Partition(leader).Tombstones.BeginSurvey(UnixNow) is not { } survey)
         {
             return false;
         }
 
         foreach (var id in answering)
         {
-            survey.Add(_cluster[id].Replica(_info.Group).Identity, Partition(id).CleanTo);
+            survey.Add(_cluster[id].Replica(_info.Group).Identity, Partition(id).Tombstones.CleanTo);
         }
 
-        var isProposed = Partition(leader).EndSurvey(survey, UnixNow);
+        var isProposed = Partition(leader).Tombstones.EndSurvey(survey, UnixNow);
         _cluster.Tick(2);
         return isProposed;
     }

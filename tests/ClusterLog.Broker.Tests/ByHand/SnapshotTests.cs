@@ -84,7 +84,7 @@ public sealed class SnapshotTests : IDisposable
 
         _cluster.Heal(behind);
         var wait = new FetchWaiter(TimeProvider.System).Begin();
-        _cluster[behind].Partition(_info).AddWait(wait);
+        _cluster[behind].Partition(_info).Waits.Add(wait);
         var (ahead, caughtUp) = (_cluster[leader].Partition(_info), _cluster[behind].Partition(_info));
         _cluster.TickUntil(() => caughtUp.HighWatermark == ahead.HighWatermark && caughtUp.StartOffset == ahead.StartOffset);
         Assert.True(wait.IsOver);

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;

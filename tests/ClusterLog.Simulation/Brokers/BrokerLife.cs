@@ -7,6 +7,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Network;
@@ -98,8 +99,10 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
             new Rounds(this, BrokerStream.Horizons, keeper.RunOnceAsync),
         ];
+        var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive() };
         _manager = new ReplicaManager(_broker.Id, Directories, this, RandomOf, loggers.CreateLogger<ReplicaManager>())
         {
+            MachineOf = info => new Partition(info, partitions),
             OnLost = Repairer.OnLost,
             IsCurrent = () => Metadata.IsCurrent,
         };
@@ -232,7 +235,6 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Time = Time,
         Raft = _world.Settings.ToRaftOptions(),
         Checkpoints = _world.Settings.Checkpoints,
-        Horizons = _horizons,
         FeatureLevel = static () => FeatureLevel.Safeguards,
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
@@ -241,7 +243,6 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         OnDeadLetters = (group, subscription) => _courier.OnDead(group, subscription),
         Backlogs = _world.Settings.Backlogs,
         MessageIdsInMemoryMax = _world.Seed % 2 == 0 ? SimulatedArchive.IdsInMemoryMax : int.MaxValue,
-        MessageIdArchive = new SimulatedArchive(),
         OnToSort = (group, subscription) => _sorter.OnToSort(group, subscription),
         OnDueSoon = (group, subscription) => ReadAhead.OnDueSoon(group, subscription),
     };

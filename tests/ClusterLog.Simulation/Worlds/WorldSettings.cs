@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 

@@ -198,7 +198,7 @@ internal sealed partial class Compactor : IAsyncDisposable
 
         progress.Note(outcome, step);
         _clean.Set(group, progress.Life, outcome.CleanTo);
-        Counters.RunEnded(outcome, before, log.SealedBytes(0).All);
+        Counters.RunEnded(outcome.Superseded, outcome.Tombstones, before, log.SealedBytes(0).All);
         _logger.PartitionCompacted(
             partition,
             outcome.To,

@@ -13,9 +13,6 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// </summary>
 internal sealed class ReadAhead : IAsyncDisposable
 {
-    /// <summary>How long before their time records are read. It is more than workers wait at a time, whose questions start it.</summary>
-    public static readonly TimeSpan Lead = TimeSpan.FromSeconds(40);
-
     /// <summary>How long after their time they are kept, where there is room: workers may be behind.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromSeconds(20);
 

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -195,7 +195,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         if (_time.GetElapsedTime(_lagAt) >= LagInterval)
         {
             _lagAt = _time.GetTimestamp();
-            var shards = await _shards.AskAllAsync(ReplicationLag.Of);
+            var shards = await _shards.AskAllAsync(ReplicationSurvey.Of);
             _lag = shards.Aggregate(static (left, right) => left + right);
         }
     }

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Machines;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

@@ -1,5 +1,3 @@
-using ClusterLog.Broker.State.Metadata;
-
 namespace ClusterLog.Broker.Foundation.Features;
 
 /// <summary>
@@ -27,7 +25,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 14     topic id checks and resize flags (metadata commands 60 and 66); the file CLUSTER; append times and expiry (partition
 ///        commands 11 and 12); isolated leases; added partitions in group plans; partition probes between peers
 /// </code>
-/// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="Needed"/> for each
+/// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
 /// </summary>
 internal static class FeatureLevel
@@ -82,28 +80,4 @@ internal static class FeatureLevel
 
     /// <summary>What this program speaks.</summary>
     public static FeatureLevels Spoken { get; } = new(First, Safeguards);
-
-    /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
-    public static (int Level, string What) Needed(MetadataCommand command) => command switch
-    {
-        NameClusterCommand => (Joining, "giving the cluster an id"),
-        JoinBrokerCommand => (Joining, "taking a broker in"),
-        RemoveBrokerCommand => (Joining, "removing a broker"),
-        SetMetadataVotersCommand => (Joining, "choosing who votes on the metadata"),
-        CreateTopicCommand { CreationId: InternalTopics.CreationId } => (Groups, "having consumer groups"),
-        CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
-            (WideQueues, "overflow=drop-oldest of a topic"),
-        CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
-            (QueueControl, "limits of depth, cleanup=acked, and deduplication.window"),
-        CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (Settings, "max.record.bytes"),
-        AlterTopicCommand { IsWide: true } => (Settings, "changing durability or max.record.bytes"),
-        ReachDurabilityCommand => (Settings, "changing durability"),
-        CreatePatternSubscriptionCommand => (QueueControl, "a subscription to a pattern of topics"),
-        CreateSubscriptionCommand { Settings.Depth.IsSet: true } or AlterSubscriptionCommand { Change.Depth: not null } =>
-            (QueueControl, "limits of depth"),
-        CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
-            (Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
-        CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (Queues, "having subscriptions"),
-        _ => (First, string.Empty),
-    };
 }

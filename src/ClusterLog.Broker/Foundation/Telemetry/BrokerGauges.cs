@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Controllers.Surveys;
-
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <summary>

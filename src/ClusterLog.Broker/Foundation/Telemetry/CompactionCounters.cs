@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Controllers.Compaction;
-
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <summary>Figures of a broker's compaction since its start. One writer; any thread may read, each value on its own.</summary>
@@ -34,12 +32,12 @@ internal sealed class CompactionCounters
         set => Volatile.Write(ref _waitTicks, value.Ticks);
     }
 
-    public void RunEnded(CompactionOutcome outcome, long bytesBefore, long bytesAfter)
+    public void RunEnded(long superseded, long tombstones, long bytesBefore, long bytesAfter)
     {
         Volatile.Write(ref _runs, _runs + 1);
         Volatile.Write(ref _bytesBefore, _bytesBefore + bytesBefore);
         Volatile.Write(ref _bytesAfter, _bytesAfter + bytesAfter);
-        Volatile.Write(ref _superseded, _superseded + outcome.Superseded);
-        Volatile.Write(ref _tombstones, _tombstones + outcome.Tombstones);
+        Volatile.Write(ref _superseded, _superseded + superseded);
+        Volatile.Write(ref _tombstones, _tombstones + tombstones);
     }
 }

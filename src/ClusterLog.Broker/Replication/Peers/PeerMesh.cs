@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
@@ -42,7 +43,7 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
         ReadThrottle? throttle = null)
     {
         _options = options;
-        _logger = loggers.CreateLogger<PeerMesh>();
+        _logger = loggers.CreateLogger(LogCategories.PeerMesh);
         _context = new PeerMeshContext(options, events, time, _logger, payloads, throttle);
         _random = random;
         Counters = new PeerCounters();

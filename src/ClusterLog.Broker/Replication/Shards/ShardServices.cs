@@ -2,9 +2,6 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.State.MessageIds;
-using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -35,9 +32,6 @@ internal sealed class ShardServices
 
     /// <summary>What may be read from disk for replicas that are coming in; null for no limit.</summary>
     public CatchUpBudget? CatchUp { get; init; }
-
-    /// <summary>How far the partitions' deleted keys may go; for those who compact.</summary>
-    public HorizonTable Horizons { get; init; } = new();
 
     /// <summary>Gives the cluster's feature level, as far as this broker has heard.</summary>
     public Func<int> FeatureLevel { get; init; } = static () => Foundation.Features.FeatureLevel.First;
@@ -93,9 +87,6 @@ internal sealed class ShardServices
 
     /// <summary>How many message ids of a partition are in memory, about, where there is an archive.</summary>
     public int MessageIdsInMemoryMax { get; init; } = 100_000;
-
-    /// <summary>Has the others; null where all are in memory.</summary>
-    public IMessageIdArchive? MessageIdArchive { get; init; }
 
     /// <summary>Told, perhaps more than once, when every directory has failed: the broker cannot go on.</summary>
     public required Action<Exception> OnStorageFailed { get; init; }

@@ -1,5 +1,3 @@
-using ClusterLog.Broker.State.Partitions;
-
 namespace ClusterLog.Broker.State.MessageIds;
 
 /// <content>
@@ -22,12 +20,9 @@ internal sealed partial class MessageIdIndex
     // Until when any id there counts.
     private long _archivedUntil;
 
-    private IMessageIdArchive? Archive => Replica.Services.MessageIdArchive;
-
     /// <summary>Whether a batch can be judged now; where not, the partition gets it again.</summary>
     /// <param name="work">A batch, with ids or without.</param>
-    /// <param name="post">Brings it back to the partition; from any thread.</param>
-    public bool IsLookedUp(ProduceWork work, Action<ProduceWork> post)
+    public bool IsLookedUp(IMessageIdWork work)
     {
         if (work.Lookup is { } lookup && lookup.Index == this)
         {
@@ -58,7 +53,7 @@ internal sealed partial class MessageIdIndex
             (_askedAgain, _isAhead) = (_asked, false);
         }
 
-        Ask(work, post);
+        Ask(work);
         return false;
     }
 
@@ -72,23 +67,23 @@ internal sealed partial class MessageIdIndex
     public void OnAnswered() => _asking--;
 
     /// <summary>Whether a further id can be remembered.</summary>
-    public bool HasRoom => _table.Count < Replica.Services.MessageIdsInMemoryMax || Archive is not { IsFull: true };
+    public bool HasRoom => _table.Count < Replica.Services.MessageIdsInMemoryMax || _archive is not { IsFull: true };
 
-    private void Ask(ProduceWork work, Action<ProduceWork> post)
+    private void Ask(IMessageIdWork work)
     {
         _asking++;
         var (number, archivings) = (++_asked, _archivings);
-        Archive!.Find(Replica.Group, work.MessageIds ?? [], (places, life) =>
+        _archive!.Find(Replica.Group, work.MessageIds ?? [], (places, life) =>
         {
             work.Lookup = new MessageIdLookup(this, number, archivings, life, places);
-            post(work);
+            Replica.Post(work);
         });
     }
 
     private void MakeRoom()
     {
         var inMemoryMax = Replica.Services.MessageIdsInMemoryMax;
-        if (_table.Count <= inMemoryMax || Archive is not { } archive)
+        if (_table.Count <= inMemoryMax || _archive is not { } archive)
         {
             return;
         }

@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.MessageIds;
@@ -38,7 +37,7 @@ internal sealed partial class MessageIdIndex
         {
             _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + ProposalTimeoutMilliseconds };
             var clock = new MessageIdClockCommand(Span.ClockMs + nowMilliseconds - _clockAt, WindowMs);
-            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, PartitionCommandCodec.Encode(clock));
+            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, MessageIdClockCodec.Encode(clock));
         }
 
         CallWhenDue();

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -13,7 +13,8 @@ namespace ClusterLog.Broker.State.MessageIds;
 /// </summary>
 internal sealed partial class MessageIdIndex
 {
-    private readonly Partition _partition;
+    private readonly IPartitionMachine _partition;
+    private readonly IMessageIdArchive? _archive;
     private readonly MessageIdTable _table = new();
 
     // What this leader has appended and not applied yet.
@@ -22,9 +23,10 @@ internal sealed partial class MessageIdIndex
 
     /// <param name="partition">The partition.</param>
     /// <param name="span">What its state says.</param>
-    public MessageIdIndex(Partition partition, MessageIdSpan span)
+    /// <param name="archive">Holds the ids that do not fit in memory; null keeps all in memory.</param>
+    public MessageIdIndex(IPartitionMachine partition, MessageIdSpan span, IMessageIdArchive? archive)
     {
-        (_partition, Span, _knownTo) = (partition, span, span.From);
+        (_partition, Span, _knownTo, _archive) = (partition, span, span.From, archive);
     }
 
     /// <summary>What the partition's state says of the ids. Replicated.</summary>

@@ -1,5 +1,4 @@
 using System.Numerics;
-using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Raft;
 using FASTER.core;

@@ -13,7 +13,7 @@ internal static class FeatureGate
     /// </summary>
     public static MetadataResult? Refuse(MetadataCommand command, MetadataSnapshot snapshot)
     {
-        var (needed, what) = FeatureLevel.Needed(command);
+        var (needed, what) = Needed(command);
         return needed <= snapshot.FeatureLevel
             ? null
             : new MetadataResult(ErrorCode.FeatureLevelTooLow, Explain(needed, what, snapshot), snapshot.Version);
@@ -34,7 +34,7 @@ internal static class FeatureGate
 
     /// <summary>Whether every broker speaks the level that a command needs, so that the cluster comes to it by itself.</summary>
     public static bool IsAboutToRise(MetadataCommand command, MetadataSnapshot snapshot) =>
-        WhoDoesNotSpeak(snapshot, FeatureLevel.Needed(command).Level).Length == 0;
+        WhoDoesNotSpeak(snapshot, Needed(command).Level).Length == 0;
 
     /// <summary>Why the cluster has not come to a level yet, in words.</summary>
     public static string WhoHoldsBack(MetadataSnapshot snapshot, int level) =>
@@ -53,4 +53,28 @@ internal static class FeatureGate
 
     private static string Explain(int needed, string what, MetadataSnapshot snapshot) =>
         $"The cluster's feature level is {snapshot.FeatureLevel}, and {what} needs {needed}: {WhoHoldsBack(snapshot, needed)}.";
+
+    /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
+    public static (int Level, string What) Needed(MetadataCommand command) => command switch
+    {
+        NameClusterCommand => (FeatureLevel.Joining, "giving the cluster an id"),
+        JoinBrokerCommand => (FeatureLevel.Joining, "taking a broker in"),
+        RemoveBrokerCommand => (FeatureLevel.Joining, "removing a broker"),
+        SetMetadataVotersCommand => (FeatureLevel.Joining, "choosing who votes on the metadata"),
+        CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
+        CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
+            (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),
+        CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
+            (FeatureLevel.QueueControl, "limits of depth, cleanup=acked, and deduplication.window"),
+        CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (FeatureLevel.Settings, "max.record.bytes"),
+        AlterTopicCommand { IsWide: true } => (FeatureLevel.Settings, "changing durability or max.record.bytes"),
+        ReachDurabilityCommand => (FeatureLevel.Settings, "changing durability"),
+        CreatePatternSubscriptionCommand => (FeatureLevel.QueueControl, "a subscription to a pattern of topics"),
+        CreateSubscriptionCommand { Settings.Depth.IsSet: true } or AlterSubscriptionCommand { Change.Depth: not null } =>
+            (FeatureLevel.QueueControl, "limits of depth"),
+        CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
+            (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
+        CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
+        _ => (FeatureLevel.First, string.Empty),
+    };
 }

@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>
 /// The commands as MessagePack arrays that begin with their kind. They stand in logs for ever: never reuse a kind,
 /// append fields only at the end. A reader skips fields that it does not know. A kind that earlier versions do not know is
-/// proposed only from a feature level on: <see cref="Foundation.Features.FeatureLevel.Needed"/>.
+/// proposed only from a feature level on: <see cref="FeatureGate.Needed"/>.
 /// <code>
 /// 1 RegisterBroker       [1, brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, rack?]
 ///                        rack: absent where it is empty

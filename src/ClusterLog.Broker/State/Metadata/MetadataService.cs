@@ -31,7 +31,7 @@ internal sealed partial class MetadataService
         IPeerRequests peers,
         TimeProvider time,
         Random random,
-        ILogger<MetadataService> logger)
+        ILogger logger)
     {
         _options = options;
         _group = group;

@@ -14,7 +14,7 @@ internal sealed class MetadataState
     private readonly ILogger _logger;
     private MetadataSnapshot _snapshot = MetadataSnapshot.Empty;
 
-    public MetadataState(ILogger<MetadataState> logger) => _logger = logger;
+    public MetadataState(ILogger logger) => _logger = logger;
 
     /// <summary>The state after the last entry applied. Safe to read on any thread.</summary>
     public MetadataSnapshot Snapshot => Volatile.Read(ref _snapshot);

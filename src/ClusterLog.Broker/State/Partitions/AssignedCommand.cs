@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;

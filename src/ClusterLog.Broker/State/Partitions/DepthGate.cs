@@ -178,7 +178,7 @@ internal sealed class DepthGate(Partition partition)
 
     private bool IsFull(DepthLimits limits, AgeLimit? age, WaitingRecords waiting, long unixNow) => waiting.Count > 0
         && ((limits.Records != DepthLimits.Unlimited && waiting.Count >= limits.Records)
-            || (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) >= limits.Bytes)
+            || (limits.Bytes != DepthLimits.Unlimited && partition.Estimator.BytesOf(waiting) >= limits.Bytes)
             || (age is not null && age.IsExceeded(waiting.First, unixNow)));
 
     private long UnixNow => partition.UnixNow;

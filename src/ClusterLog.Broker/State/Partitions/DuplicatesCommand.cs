@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Machines;
+
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>

@@ -1,9 +1,12 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -11,24 +14,25 @@ namespace ClusterLog.Broker.State.Partitions;
 /// A partition's state machine: which offset comes next, what its producers have sent, a checksum over all that was
 /// applied, and the consumers that wait for more. Owned by the shard of its group.
 /// </summary>
-internal sealed partial class Partition : IPartitionMachine
+internal sealed partial class Partition : IPartitionMachine, IRetentionHost
 {
     private readonly PartitionRetention _retention;
     private readonly PartitionDurability _durability;
-    private ProducerTable _producers = new();
-    private Deduplication _deduplication;
-    private bool _isTrimDue;
+    private readonly BatchAppender _appender;
+    private readonly IMessageIdArchive? _archive;
     private long _announced;
     private LogIndex _notedAssignment;
 
-    public Partition(PartitionInfo address)
+    public Partition(PartitionInfo address, PartitionServices services)
     {
         Address = address;
-        _deduplication = new Deduplication(_producers);
+        _archive = services.MessageIdArchive;
         _retention = new PartitionRetention(this);
         _durability = new PartitionDurability(this);
-        _parked = new Parking<ProduceWork>(Produce);
-        _gate = new DepthGate(this);
+        _appender = new BatchAppender(this);
+        Trimmer = new PartitionTrimmer(this);
+        Tombstones = new HorizonTracker(this, services.Horizons);
+        Estimator = new RecordEstimator(this);
         (Ages, Delays) = (new RecordAges(this), new DelayIndex(this));
     }
 
@@ -48,7 +52,7 @@ internal sealed partial class Partition : IPartitionMachine
 
         _durability.LookSoon();
         _queues?.OnChanged();
-        _gate.Configure();
+        _appender.Configure();
         Ages.Configure();
     }
 
@@ -62,11 +66,26 @@ internal sealed partial class Partition : IPartitionMachine
             _durability.Start(value.Log.LastIndex);
             _retention.Configure();
             _messageIds?.Start();
-            PublishHorizon();
-            _gate.Configure();
+            Tombstones.Publish();
+            _appender.Configure();
             Ages.Configure();
         }
     } = null!;
+
+    public PartitionTrimmer Trimmer { get; }
+
+    public HorizonTracker Tombstones { get; }
+
+    public RecordEstimator Estimator { get; }
+
+    public FetchWaitList Waits { get; } = new();
+
+    public RecordAges Ages { get; }
+
+    public DelayIndex Delays { get; private set; }
+
+    /// <summary>Whether this replica leads, knows all that was committed, and is not about to hand over.</summary>
+    public bool IsServing => Replica is { IsReadyToServe: true, IsBeingHandedOver: false };
 
     /// <inheritdoc/>
     public CheckpointPace CheckpointPace => _retention.Pace.Checkpoints;
@@ -74,8 +93,14 @@ internal sealed partial class Partition : IPartitionMachine
     /// <summary>The offset after the last committed record: consumers see what lies below.</summary>
     public long HighWatermark { get; private set; }
 
-    /// <summary>The oldest offset that has not been trimmed. Replicated: the same on all replicas at the same entry.</summary>
-    public long StartOffset { get; private set; }
+    /// <inheritdoc cref="PartitionTrimmer.StartOffset"/>
+    public long StartOffset => Trimmer.StartOffset;
+
+    /// <inheritdoc cref="PartitionTrimmer.ExpiredTo"/>
+    public long ExpiredTo => Trimmer.ExpiredTo;
+
+    /// <summary>The oldest offset that consumers can read.</summary>
+    public long FirstOffset => Math.Max(FirstWorkOffset, ExpiredTo);
 
     /// <summary>
     /// The oldest offset that workers can read. On a replica that began with another's snapshot the log itself may start
@@ -104,67 +129,24 @@ internal sealed partial class Partition : IPartitionMachine
     /// <inheritdoc/>
     public bool MayHaveLost => _durability.MayHaveLost;
 
-    /// <summary>Step 8: judges a batch, gives it its offset and term, and proposes it.</summary>
-    public void Produce(ProduceWork work)
+    /// <inheritdoc/>
+    public bool HasParked => _appender.HasParked || _queues is { HasRequests: true };
+
+    /// <inheritdoc cref="BatchAppender.Produce"/>
+    public void Produce(ProduceWork work) => _appender.Produce(work);
+
+    /// <inheritdoc/>
+    public void ServeParked(long nowMilliseconds)
     {
-        if (!IsServing)
-        {
-            ParkOrRedirect(work);
-            return;
-        }
-
-        if ((work.MessageIds is not null || _messageIds is not null) && !IsReadyFor(work))
-        {
-            return;
-        }
-
-        var check = _deduplication.Check(work.Header);
-        if (check.Code != ErrorCode.None)
-        {
-            _gate.Refuse(work, check);
-        }
-        else if (check.Pending is { IsAnswered: false } pending)
-        {
-            pending.AddRetry(work);
-        }
-        else if (check.IsDuplicate && check.Pending is null)
-        {
-            work.BaseOffset = check.BaseOffset;
-            work.IsDuplicate = true;
-            if (work.MessageIds is { } ids)
-            {
-                Recall(work, ids, check.SkippedCount);
-            }
-
-            work.Complete();
-        }
-        else if (check.IsDuplicate)
-        {
-            // The first copy timed out, or was acknowledged by the leader alone; whether it will be committed is open.
-            work.Fail(ErrorCode.RequestTimedOut, $"The first copy of this batch in {Address} is not committed yet.");
-        }
-        else
-        {
-            Append(work);
-        }
+        _appender.ServeParked(nowMilliseconds);
+        _queues?.Propose(nowMilliseconds);
     }
 
     /// <inheritdoc/>
-    public void Apply(LogEntry entry)
-    {
-        switch (entry.Kind)
-        {
-            case EntryKind.Data:
-                ApplyBatch(entry);
-                break;
-            case EntryKind.Command:
-                ApplyCommand(entry);
-                break;
-            default:
-                // Raft's own.
-                break;
-        }
-    }
+    public void ProposeStart(Proposal proposal, long startOffset) => Trimmer.ProposeStart(proposal, startOffset);
+
+    /// <inheritdoc/>
+    public void TrimLog(PartitionLog log) => Trimmer.TrimLog(log);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Capture() =>
@@ -173,8 +155,8 @@ internal sealed partial class Partition : IPartitionMachine
             StartOffset,
             Checksum,
             SizeBytes,
-            _producers,
-            Horizon,
+            _appender.Producers,
+            Tombstones.Horizon,
             _notedAssignment,
             _durability.Noted,
             _queues?.Table,
@@ -196,30 +178,26 @@ internal sealed partial class Partition : IPartitionMachine
                 + $"found one that ends at {state.HighWatermark}.");
         }
 
-        (HighWatermark, StartOffset, Checksum, SizeBytes, _producers, Horizon, _notedAssignment, _, _, DeliveriesFrom, _) = state;
+        (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
+        Trimmer.Restore(state.StartOffset, state.ExpiredTo);
         _durability.Restore(state.Durability);
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
-        (ExpiredTo, Ages.Times, Delays) = (state.ExpiredTo, state.AppendTimes, new DelayIndex(this));
-        _deduplication = new Deduplication(_producers);
-        PublishHorizon();
+        (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
+        _appender.Restore(state.Producers);
+        Tombstones.Restore(state.Horizon);
     }
 
     /// <inheritdoc/>
     public void OnApplied()
     {
-        if (_isTrimDue)
-        {
-            _isTrimDue = false;
-            Trim();
-        }
-
+        Trimmer.OnApplied();
         _retention.OnApplied();
         if (HighWatermark > _announced)
         {
             // Commands are nothing to read.
             _announced = HighWatermark;
-            WakeWaiters();
+            Waits.WakeAll();
         }
 
         _queues?.OnApplied();
@@ -228,12 +206,11 @@ internal sealed partial class Partition : IPartitionMachine
     /// <inheritdoc/>
     public void OnLeaderChanged(ReplicaId leader, bool leads)
     {
-        // What was appended and not committed belongs to a term in which this replica led, if it did.
-        _deduplication.Clear();
+        _appender.OnLeaderChanged();
         _retention.OnLeaderChanged(leads);
         Ages.OnLeaderChanged();
         _durability.LookSoon();
-        WakeWaiters();
+        Waits.WakeAll();
         _queues?.OnLeaderChanged();
         _messageIds?.OnLeaderChanged();
     }
@@ -252,33 +229,7 @@ internal sealed partial class Partition : IPartitionMachine
     public void OnStopped()
     {
         ServeParked(Replica.NowMilliseconds);
-        WakeWaiters();
+        Waits.WakeAll();
         _queues?.OnLeaderChanged();
-    }
-
-    private void ApplyBatch(LogEntry entry)
-    {
-        var batch = entry.Payload.Span;
-        if (!RecordBatchHeader.TryRead(batch, out var header))
-        {
-            throw new InvalidDataException($"{Address}: entry {entry.Index} holds {batch.Length} bytes that are no record batch.");
-        }
-
-        CountArrivals(header.OffsetCount, header.MaxTimestamp);
-        Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
-        SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
-        Checksum = Crc32C.Append(Checksum, identity);
-        _retention.Count(batch.Length);
-        Delays.OnApplied(entry, header);
-        HighWatermark = entry.NextOffset;
-        var producedCount = header.Attributes.HasDeliveries ? ApplyDeliveries(entry, header) : header.OffsetCount;
-        if (header.ProducerId >= 0)
-        {
-            _producers.Append(
-                header.ProducerId,
-                header.ProducerEpoch,
-                new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset, producedCount - header.OffsetCount));
-            _deduplication.OnCommitted(header.ProducerId);
-        }
     }
 }

@@ -1,4 +1,6 @@
-using System.Buffers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
@@ -16,13 +18,12 @@ namespace ClusterLog.Broker.State.Partitions;
 /// 3 Assigned   [3, metadataEntry]
 /// 4 Durability [4, metadataEntry, durability]
 /// 5 Queues     <see cref="QueueCommandCodec"/>
-/// 6 MessageIdClock [6, clockMs, keepMs]
+/// 6 MessageIdClock <see cref="MessageIdClockCodec"/>
 /// 7 Duplicates [7, producerId, epoch, baseSequence, recordCount, baseOffset]
-/// 8 Free       [8, [gap, count ...]]
-/// 11, 12       <see cref="RetentionCodec"/>
+/// 8, 11, 12    <see cref="RetentionCodec"/>
 /// </code>
 /// </summary>
-internal static partial class PartitionCommandCodec
+internal static class PartitionCommandCodec
 {
     private const int Trim = 1;
     private const int TrimFieldCount = 2;
@@ -32,16 +33,26 @@ internal static partial class PartitionCommandCodec
     private const int AssignedFieldCount = 2;
     private const int DurabilityKind = 4;
     private const int DurabilityFieldCount = 3;
+    private const int Duplicates = 7;
+    private const int DuplicatesFieldCount = 6;
 
-    public static ReadOnlyMemory<byte> Encode(TrimCommand command) => Encode(Trim, command.StartOffset);
+    public static ReadOnlyMemory<byte> Encode(TrimCommand command) => CommandFields.Encode(Trim, command.StartOffset);
 
     public static ReadOnlyMemory<byte> Encode(CleanedCommand command) =>
-        Encode(Cleaned, command.Offset, command.UnixMilliseconds);
+        CommandFields.Encode(Cleaned, command.Offset, command.UnixMilliseconds);
 
-    public static ReadOnlyMemory<byte> Encode(AssignedCommand command) => Encode(Assigned, checked((long)command.At.Value));
+    public static ReadOnlyMemory<byte> Encode(AssignedCommand command) => CommandFields.Encode(Assigned, checked((long)command.At.Value));
 
     public static ReadOnlyMemory<byte> Encode(DurabilityCommand command) =>
-        Encode(DurabilityKind, checked((long)command.At.Value), (long)command.Durability);
+        CommandFields.Encode(DurabilityKind, checked((long)command.At.Value), (long)command.Durability);
+
+    public static ReadOnlyMemory<byte> Encode(DuplicatesCommand command) => CommandFields.Encode(
+        Duplicates,
+        command.ProducerId,
+        command.Epoch,
+        command.Batch.BaseSequence,
+        command.Batch.RecordCount,
+        command.Batch.BaseOffset);
 
     /// <summary>Whether these bytes say that they are a <see cref="DurabilityCommand"/>; reads no further.</summary>
     public static bool IsOfDurability(ReadOnlyMemory<byte> bytes)
@@ -63,11 +74,12 @@ internal static partial class PartitionCommandCodec
             return queues;
         }
 
-        if (kind is MessageIdClock or Duplicates or Free or RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind)
+        if (kind is MessageIdClockCodec.Kind or Duplicates
+            or RetentionCodec.FreeKind or RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind)
         {
-            IPartitionCommand command = kind == MessageIdClock ? ReadMessageIdClock(ref reader, count)
+            IPartitionCommand command = kind == MessageIdClockCodec.Kind ? MessageIdClockCodec.Read(ref reader, count)
                 : kind == Duplicates ? ReadDuplicates(ref reader, count)
-                : kind == Free ? ReadFree(ref reader, count)
+                : kind == RetentionCodec.FreeKind ? RetentionCodec.ReadFree(ref reader, count)
                 : RetentionCodec.ReadCommand(ref reader, kind, count);
             error = reader.Error;
             return reader.Ok ? command : null;
@@ -88,8 +100,8 @@ internal static partial class PartitionCommandCodec
                 $"kind {kind} with {count}");
         }
 
-        var first = ReadNumber(ref reader, kind is Assigned or DurabilityKind ? "an entry" : "an offset");
-        var second = known > 2 ? ReadNumber(ref reader, kind == Cleaned ? "a time" : "a durability") : 0;
+        var first = CommandFields.ReadNumber(ref reader, kind is Assigned or DurabilityKind ? "an entry" : "an offset");
+        var second = known > 2 ? CommandFields.ReadNumber(ref reader, kind == Cleaned ? "a time" : "a durability") : 0;
         if (reader.Ok && kind == DurabilityKind && (first < 1 || second > (long)Durability.Memory))
         {
             reader.Fail("an entry of at least 1 and a durability of 0 or 1", $"{first} and {second}");
@@ -108,30 +120,17 @@ internal static partial class PartitionCommandCodec
             : new TrimCommand(first);
     }
 
-    /// <summary>Encodes a command whose fields are all numbers.</summary>
-    public static ReadOnlyMemory<byte> Encode(int kind, params ReadOnlySpan<long> fields)
+    private static DuplicatesCommand ReadDuplicates(ref WireReader reader, int count)
     {
-        var output = new ArrayBufferWriter<byte>(initialCapacity: 24);
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(1 + fields.Length);
-        writer.Write(kind);
-        foreach (var field in fields)
+        StateFields.Require(ref reader, count, DuplicatesFieldCount, "a batch of duplicates");
+        var (producer, epoch) = (CommandFields.ReadNumber(ref reader, "a producer"), reader.ReadInt32());
+        var batch = new AppendedBatch(reader.ReadInt32(), reader.ReadInt32(), CommandFields.ReadNumber(ref reader, "an offset"));
+        if (reader.Ok && (epoch < 0 || batch.BaseSequence < 0 || batch.RecordCount < 1))
         {
-            writer.Write(field);
+            reader.Fail("an epoch and a sequence of at least 0 and 1 or more records", $"epoch {epoch} and {batch}");
         }
 
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private static long ReadNumber(ref WireReader reader, string what)
-    {
-        var number = reader.ReadInt64();
-        if (reader.Ok && number < 0)
-        {
-            reader.Fail($"{what} of at least 0", $"{number}");
-        }
-
-        return number;
+        StateFields.SkipRest(ref reader, count, DuplicatesFieldCount);
+        return new DuplicatesCommand(producer, epoch, batch);
     }
 }

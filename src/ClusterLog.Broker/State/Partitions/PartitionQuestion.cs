@@ -62,7 +62,7 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     {
         if (wait is { } begun)
         {
-            partition.AddWait(begun);
+            partition.Waits.Add(begun);
         }
     }
 

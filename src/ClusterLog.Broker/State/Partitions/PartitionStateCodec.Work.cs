@@ -36,7 +36,7 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithRetention)
         {
-            RetentionCodec.WriteState(ref writer, state);
+            RetentionCodec.WriteState(ref writer, state.ExpiredTo, state.AppendTimes);
         }
     }
 
@@ -78,7 +78,8 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithRetention)
         {
-            state = RetentionCodec.ReadState(ref reader, state);
+            var (expiredTo, times) = RetentionCodec.ReadState(ref reader, state.HighWatermark);
+            state = state with { ExpiredTo = expiredTo, AppendTimes = times };
             known = FieldCountWithRetention;
         }
 

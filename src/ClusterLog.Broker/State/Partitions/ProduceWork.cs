@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// One batch on its way through its partition's shard (steps 8 to 13): the work that proposes it, and the proposal that
 /// waits for its commit. Whoever has posted it does not touch it again: it may be used for another batch.
 /// </summary>
-internal sealed class ProduceWork : Proposal, IShardWork
+internal sealed class ProduceWork : Proposal, IMessageIdWork
 {
     // Null once it is answered: the reply may be another request's from then on.
     private IProduceReply? _reply;

@@ -39,7 +39,7 @@ internal sealed class TrimWork(PartitionInfo address, long startOffset) : Propos
 
         shard.Touch(replica);
         _partition = (Partition)replica.Machine;
-        _partition.ProposeTrim(this);
+        _partition.Trimmer.ProposeTrim(this);
     }
 
     /// <inheritdoc/>

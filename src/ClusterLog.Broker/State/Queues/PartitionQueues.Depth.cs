@@ -1,5 +1,4 @@
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
@@ -39,8 +38,6 @@ internal sealed partial class PartitionQueues
     /// wait for it any more.
     /// </summary>
     public bool IsGoingBack => Replica.Applied < _goesBackAt;
-
-    private QueueShedder Shedder => field ??= new QueueShedder(_partition);
 
     /// <summary>The ranges behind <see cref="DoneTo"/> that every subscription is done with, also those that have no queue yet.</summary>
     public List<(long First, long End)> FindDoneBehind() => Table.FindDone(
@@ -90,7 +87,7 @@ internal sealed partial class PartitionQueues
                 deepest = new ReportedBacklog(
                     subscription.Name,
                     count,
-                    count > 0 ? Math.Min(_partition.TimeAt(first) ?? -1, UnixNow) : -1,
+                    count > 0 ? Math.Min(_partition.Estimator.TimeAt(first) ?? -1, UnixNow) : -1,
                     trend.GrowthPerSecond,
                     trend.MillisecondsFor(count) ?? -1);
             }
@@ -100,7 +97,7 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>Has this called again when a queue that drops its oldest records has any to drop.</summary>
-    public void LookForExcess() => Shedder.Schedule();
+    public void LookForExcess() => _shedder.Schedule();
 
     /// <inheritdoc cref="QueueTable.Expire"/>
     public void Expire(LogIndex subscription, IEnumerable<(long First, long End)> ranges)

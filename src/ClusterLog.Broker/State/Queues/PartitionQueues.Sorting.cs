@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Delays;
@@ -16,7 +15,7 @@ internal sealed partial class PartitionQueues
     private readonly Dictionary<LogIndex, Backlog> _backlogs = [];
     private SortingShare _share;
 
-    private long Soon => UnixNow + (long)ReadAhead.Lead.TotalMilliseconds;
+    private long Soon => UnixNow + (long)DueSoon.Lead.TotalMilliseconds;
 
     /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
     public long DelayedOf(LogIndex subscription) =>
@@ -67,7 +66,7 @@ internal sealed partial class PartitionQueues
         return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
     }
 
-    /// <summary>The records of a subscription that are due within <see cref="ReadAhead.Lead"/>; null for none.</summary>
+    /// <summary>The records of a subscription that are due within <see cref="DueSoon.Lead"/>; null for none.</summary>
     public DueSoon? FindDueSoon(LogIndex subscription) =>
         _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
         && backlog.Delayed.FindDue(UnixNow, Soon, queue.Aside) is { Count: > 0 } records

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -17,14 +16,16 @@ internal sealed partial class PartitionQueues
     /// <summary>An entry with so many changes takes no further request in; the next one does.</summary>
     public const int ChangesMax = 10_000;
 
-    private readonly Partition _partition;
+    private readonly IQueueHost _partition;
+    private readonly IQueueShedder _shedder;
     private readonly Parking<QueueWork> _parked;
     private readonly Queue<QueueWork> _requests = new();
     private UnattendedProposal? _closing;
 
-    public PartitionQueues(Partition partition)
+    public PartitionQueues(IQueueHost partition, IQueueShedder shedder)
     {
         _partition = partition;
+        _shedder = shedder;
         _parked = new Parking<QueueWork>(Add);
         _share = SortingShare.Among(partition.Address.Subscriptions.Length);
     }
@@ -50,7 +51,7 @@ internal sealed partial class PartitionQueues
 
     /// <summary>The queues of a partition, where a shard's replica leads it and serves; else null.</summary>
     public static PartitionQueues? LedOn(Shard shard, GroupId group) =>
-        shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition } ? partition.Queues : null;
+        shard.Find(group) is { IsReadyToServe: true, Machine: IQueueHost partition } ? partition.Queues : null;
 
     /// <summary>The state was replaced by one that was captured.</summary>
     public void Restore(QueueTable table)
@@ -120,7 +121,7 @@ internal sealed partial class PartitionQueues
     /// <summary>Where this replica leads: drops the queues whose subscriptions are deleted.</summary>
     public void OnDue(long nowMilliseconds)
     {
-        Shedder.Shed();
+        _shedder.Shed();
         QueueChange[] gone = [.. Table.Queues.Where(queue => IsGone(queue.Subscription)).Select(static queue => new CloseChange(queue.Subscription))];
         if (gone.Length == 0 || !Replica.Leads)
         {

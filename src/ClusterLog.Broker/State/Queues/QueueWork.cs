@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -26,7 +25,7 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
 
     public void Run(Shard shard)
     {
-        if (shard.Find(Address.Group) is not { Machine: Partition partition } replica)
+        if (shard.Find(Address.Group) is not { Machine: IQueueHost partition } replica)
         {
             Fail(ErrorCode.NotLeader, $"This broker holds no replica of {Address}.");
             return;

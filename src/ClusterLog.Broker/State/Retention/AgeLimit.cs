@@ -1,5 +1,4 @@
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
@@ -7,7 +6,7 @@ namespace ClusterLog.Broker.State.Retention;
 
 /// <summary>Decides whether a <c>depth.age</c> that rejects or holds batches is exceeded. Owned by the group's shard.</summary>
 /// <param name="subscription">Whose limit it is; null for the topic's.</param>
-internal sealed class AgeLimit(Partition partition, SubscriptionInfo? subscription, long limitMs)
+internal sealed class AgeLimit(IRetentionHost partition, SubscriptionInfo? subscription, long limitMs)
 {
     /// <summary>How long a result is reused. It is needed for every batch, and takes a pass over all scheduled work.</summary>
     private const long CacheMilliseconds = 1_000;

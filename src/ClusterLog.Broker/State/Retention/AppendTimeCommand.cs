@@ -1,4 +1,4 @@
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Machines;
 
 namespace ClusterLog.Broker.State.Retention;
 

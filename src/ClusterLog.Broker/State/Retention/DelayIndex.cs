@@ -1,4 +1,4 @@
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// Finds a partition's delayed records. It is derived from the log, which it reads once, and only as far as a limit has reached. So it
 /// needs no worker or subscription, and covers records stored by any version. Owned by the group's shard.
 /// </summary>
-internal sealed class DelayIndex(Partition partition)
+internal sealed class DelayIndex(IRetentionHost partition)
 {
     private const int ReadBytesMax = 1 << 20;
 
@@ -31,7 +31,7 @@ internal sealed class DelayIndex(Partition partition)
 
     /// <summary>
     /// Ascending ranges that cover the records of an offset range which are due at or after a time. Records still to be read from disk
-    /// are included; the partition's <see cref="Partition.OnDue"/> runs when they have been read.
+    /// are included; the partition's <see cref="IStateMachine.OnDue"/> runs when they have been read.
     /// </summary>
     public IEnumerable<(long First, long End)> DueSince(long first, long end, long since)
     {

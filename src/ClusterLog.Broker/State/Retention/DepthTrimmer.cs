@@ -1,5 +1,4 @@
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 
 namespace ClusterLog.Broker.State.Retention;
 
@@ -7,7 +6,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// Finds where a partition must start to meet its topic's <c>depth.records</c> and <c>depth.bytes</c> with <c>overflow=drop-oldest</c>.
 /// Unlike <c>retention.bytes</c> it counts what is in no segment yet, so that small limits hold too. Owned by the group's shard.
 /// </summary>
-internal sealed class DepthTrimmer(Partition partition)
+internal sealed class DepthTrimmer(IRetentionHost partition)
 {
     private (long End, long Start) _weighed;
 
@@ -30,7 +29,7 @@ internal sealed class DepthTrimmer(Partition partition)
     /// <summary>The first offset from which on what is committed may fit. The last batch stays, however large it is.</summary>
     private long StartByBytes(long end)
     {
-        var start = partition.PassExcess(partition.Freed.KeptBackwards(partition.StartOffset, end), Limits.Bytes);
-        return start == 0 ? 0 : Math.Min(partition.BatchAt(start - 1).End, partition.BatchAt(end - 1).First);
+        var start = partition.Estimator.PassExcess(partition.Freed.KeptBackwards(partition.StartOffset, end), Limits.Bytes);
+        return start == 0 ? 0 : Math.Min(partition.Estimator.BatchAt(start - 1).End, partition.Estimator.BatchAt(end - 1).First);
     }
 }

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
@@ -11,7 +10,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// Has records freed that all subscriptions are done with, where the partition's start cannot pass them since an earlier one is not done.
 /// As for the start, they must have been done at two looks of the same leader. Owned by the group's shard.
 /// </summary>
-internal sealed class DoneSweeper(Partition partition)
+internal sealed class DoneSweeper(IRetentionHost partition)
 {
     /// <summary>The most ranges of one command; the others follow with the next looks.</summary>
     private const int RangesMax = 10_000;
@@ -41,7 +40,7 @@ internal sealed class DoneSweeper(Partition partition)
         if (command.Ranges.Count > 0 && _proposal is not { IsAnswered: false })
         {
             _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds };
-            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, PartitionCommandCodec.Encode(command));
+            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(command));
         }
     }
 }

@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
@@ -10,7 +9,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// Proposes the deletion of what exceeds a topic's limits: a trim up to the first <see cref="ScheduledWork"/>, and an
 /// <see cref="ExpireCommand"/> for the rest. One for each term of leadership; owned by the group's shard.
 /// </summary>
-internal sealed class ExcessDeleter(Partition partition)
+internal sealed class ExcessDeleter(IRetentionHost partition)
 {
     private const long RetryMilliseconds = 1_000;
 

@@ -1,11 +1,11 @@
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Retention;
 
 /// <summary>Deletes records that exceed a limit but lie between <see cref="ScheduledWork"/>, where a trim cannot reach them.</summary>
 /// <param name="Subscription">The subscription that drops them; zero to delete them from the partition.</param>
-/// <param name="End">The offset that the limit has reached. For the partition, the new <see cref="Partition.ExpiredTo"/>.</param>
+/// <param name="End">The offset that the limit has reached. For the partition, the new <see cref="IRetentionHost.ExpiredTo"/>.</param>
 /// <param name="Ranges">The records to delete: ascending, below <paramref name="End"/>.</param>
 internal sealed record ExpireCommand(LogIndex Subscription, long End, IReadOnlyList<(long First, long End)> Ranges) : IPartitionCommand
 {

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 
 namespace ClusterLog.Broker.State.Retention;
 
@@ -10,7 +9,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// partition that nobody writes to costs nothing until then. Where records go once they are done, it looks a little after that.
 /// Owned by the group's shard.
 /// </summary>
-internal sealed class PartitionRetention(Partition partition)
+internal sealed class PartitionRetention(IRetentionHost partition)
 {
     /// <summary>How long a trim waits for its commit before another may be proposed.</summary>
     public const long TrimTimeoutMilliseconds = 10_000;

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
@@ -10,7 +9,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// <summary>
 /// Enforces <c>overflow=drop-oldest</c> of a partition's subscriptions, sparing <see cref="ScheduledWork"/>. Owned by the group's shard.
 /// </summary>
-internal sealed class QueueShedder(Partition partition)
+internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 {
     /// <summary>Minimum time to the next check after one that dropped nothing.</summary>
     private const long RecheckMilliseconds = 1_000;
@@ -104,14 +103,14 @@ internal sealed class QueueShedder(Partition partition)
         var cutoff = Excess.CutoffOf(limits.AgeMs, partition.UnixNow);
         var excess = new Excess(0, cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(waiting.First, cutoff) : 0, cutoff);
         var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
-        if (limits.Bytes != DepthLimits.Unlimited && partition.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
+        if (limits.Bytes != DepthLimits.Unlimited && partition.Estimator.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
         {
             if (partition.Address.Config.DeletesAcked || !partition.Freed.IsEmpty)
             {
                 // Dropped records are deleted here, and those that wait may be far smaller than the average.
-                var ranges = Queues.Table.Find(subscription.Id)?.WaitingBackwards(partition.HighWatermark, Partition.RangesWeighedMax)
+                var ranges = Queues.Table.Find(subscription.Id)?.WaitingBackwards(partition.HighWatermark, RecordEstimator.RangesWeighedMax)
                     ?? partition.Freed.KeptBackwards(waiting.First, partition.HighWatermark);
-                excess = excess with { BySize = partition.PassExcess(ranges, limits.Bytes) };
+                excess = excess with { BySize = partition.Estimator.PassExcess(ranges, limits.Bytes) };
             }
             else
             {

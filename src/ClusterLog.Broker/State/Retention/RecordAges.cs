@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Retention;
@@ -10,7 +9,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// partition has an age limit or a backdated batch, its leader logs <see cref="AppendTimes"/>. Records stored before that age by their
 /// timestamps, but from the first mark at the latest. Owned by the group's shard.
 /// </summary>
-internal sealed class RecordAges(Partition partition)
+internal sealed class RecordAges(IRetentionHost partition)
 {
     private const long Never = long.MaxValue;
     private const int MarksPerLimit = 20;
@@ -119,7 +118,7 @@ internal sealed class RecordAges(Partition partition)
     {
         var now = partition.UnixNow;
         var appended = Times?.TimeAt(offset, now);
-        return offset < TrackedFrom && partition.TimeAt(offset) is { } timestamp
+        return offset < TrackedFrom && partition.Estimator.TimeAt(offset) is { } timestamp
             ? Math.Max(0, Math.Min(timestamp, appended ?? now))
             : appended;
     }
@@ -128,7 +127,7 @@ internal sealed class RecordAges(Partition partition)
     public long SkipOlder(long offset, long cutoff)
     {
         var end = SkipAppendedBefore(offset, cutoff);
-        return end < TrackedFrom ? Math.Min(TrackedFrom, partition.PassOlder(end, cutoff)) : end;
+        return end < TrackedFrom ? Math.Min(TrackedFrom, partition.Estimator.PassOlder(end, cutoff)) : end;
     }
 
     /// <summary>Like <see cref="SkipOlder"/>, but never trusts a timestamp.</summary>

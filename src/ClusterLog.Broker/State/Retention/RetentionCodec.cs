@@ -1,6 +1,7 @@
 using System.Buffers;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -8,8 +9,10 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Retention;
 
 /// <summary>
-/// Retention's commands, and its field of the partition's state. Written from <see cref="Foundation.Features.FeatureLevel.Safeguards"/> on.
+/// Retention's commands, and its field of the partition's state. All but Free are written from
+/// <see cref="FeatureLevel.Safeguards"/> on.
 /// <code>
+///  8 Free        [8, [gap, count ...]]
 /// 11 AppendTime  [11, trackedFrom, at]
 /// 12 Expire      [12, subscription, end, [gap, count ...]]
 /// state          [expiredTo, trackedFrom or nil, [end, at ...]]
@@ -17,15 +20,17 @@ namespace ClusterLog.Broker.State.Retention;
 /// </summary>
 internal static class RetentionCodec
 {
+    public const int FreeKind = 8;
     public const int AppendTimeKind = 11;
     public const int ExpireKind = 12;
 
+    private const int FreeFieldCount = 2;
     private const int AppendTimeFieldCount = 3;
     private const int ExpireFieldCount = 4;
     private const int StateFieldCount = 3;
 
     public static ReadOnlyMemory<byte> Encode(AppendTimeCommand command) =>
-        PartitionCommandCodec.Encode(AppendTimeKind, command.TrackedFrom, command.At);
+        CommandFields.Encode(AppendTimeKind, command.TrackedFrom, command.At);
 
     public static ReadOnlyMemory<byte> Encode(ExpireCommand command)
     {
@@ -38,6 +43,25 @@ internal static class RetentionCodec
         QueueRangesCodec.Write(ref writer, command.Ranges, start: 0);
         writer.Flush();
         return output.WrittenMemory;
+    }
+
+    public static ReadOnlyMemory<byte> Encode(FreeCommand command)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(FreeFieldCount);
+        writer.Write(FreeKind);
+        QueueRangesCodec.Write(ref writer, command.Ranges, start: 0);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    public static FreeCommand ReadFree(ref WireReader reader, int count)
+    {
+        StateFields.Require(ref reader, count, FreeFieldCount, "records to be freed");
+        var command = new FreeCommand(QueueRangesCodec.ReadKept(ref reader, start: 0, end: long.MaxValue));
+        StateFields.SkipRest(ref reader, count, FreeFieldCount);
+        return command;
     }
 
     /// <summary>Reads the fields after the kind.</summary>
@@ -53,11 +77,11 @@ internal static class RetentionCodec
         return command;
     }
 
-    public static void WriteState(ref WireWriter writer, in PartitionState state)
+    public static void WriteState(ref WireWriter writer, long expiredTo, AppendTimes? times)
     {
         writer.WriteArrayHeader(StateFieldCount);
-        writer.Write(state.ExpiredTo);
-        if (state.AppendTimes is { } times)
+        writer.Write(expiredTo);
+        if (times is not null)
         {
             writer.Write(times.TrackedFrom);
         }
@@ -66,7 +90,7 @@ internal static class RetentionCodec
             writer.WriteNil();
         }
 
-        var marks = state.AppendTimes?.Marks ?? [];
+        var marks = times?.Marks ?? [];
         writer.WriteArrayHeader(2 * marks.Count);
         foreach (var (end, at) in marks)
         {
@@ -75,12 +99,12 @@ internal static class RetentionCodec
         }
     }
 
-    public static PartitionState ReadState(ref WireReader reader, in PartitionState state)
+    public static (long ExpiredTo, AppendTimes? Times) ReadState(ref WireReader reader, long highWatermark)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, StateFieldCount, "the retention state");
-        var expiredTo = ReadNumber(ref reader, max: state.HighWatermark);
-        var times = reader.TryReadNil() ? null : new AppendTimes(ReadNumber(ref reader, max: state.HighWatermark));
+        var expiredTo = ReadNumber(ref reader, max: highWatermark);
+        var times = reader.TryReadNil() ? null : new AppendTimes(ReadNumber(ref reader, max: highWatermark));
         var numbers = reader.ReadArrayHeader();
         var marksMax = times is null ? 0 : AppendTimes.MarksMax;
         if (numbers % 2 != 0 || numbers > 2 * marksMax)
@@ -90,12 +114,12 @@ internal static class RetentionCodec
 
         for (var end = 0L; numbers > 0 && reader.Ok; numbers -= 2)
         {
-            end = ReadNumber(ref reader, end, state.HighWatermark);
+            end = ReadNumber(ref reader, end, highWatermark);
             times!.Add(end, ReadNumber(ref reader));
         }
 
         StateFields.SkipRest(ref reader, count, StateFieldCount);
-        return state with { ExpiredTo = expiredTo, AppendTimes = times };
+        return (expiredTo, times);
     }
 
     private static long ReadNumber(ref WireReader reader, long min = 0, long max = long.MaxValue)

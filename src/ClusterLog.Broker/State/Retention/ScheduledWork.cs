@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
@@ -29,7 +28,7 @@ internal static class ScheduledWork
 
     /// <summary>The records of an excess, from an offset on, that must not be deleted.</summary>
     /// <param name="subscription">Whose limit it is; zero for the topic's.</param>
-    public static List<(long First, long End)> FindSpared(Partition partition, LogIndex subscription, long first, Excess excess)
+    public static List<(long First, long End)> FindSpared(IRetentionHost partition, LogIndex subscription, long first, Excess excess)
     {
         var sizeCutoff = Math.Max(excess.Cutoff, partition.UnixNow - SizeGraceMilliseconds);
         return
@@ -42,16 +41,16 @@ internal static class ScheduledWork
     /// <summary>The records of a range that must not block producers by their age.</summary>
     /// <inheritdoc cref="FindSpared"/>
     public static IEnumerable<(long First, long End)> FindNotOverdue(
-        Partition partition, LogIndex subscription, long first, long end, long cutoff) =>
+        IRetentionHost partition, LogIndex subscription, long first, long end, long cutoff) =>
         Find(partition, subscription, first, end, cutoff, Rule.BlockByAge);
 
     /// <summary>The records that are deleted, or that every subscription is done with.</summary>
-    public static IEnumerable<(long First, long End)> FindDone(Partition partition) => partition.Address.ServedSubscriptions.IsEmpty
+    public static IEnumerable<(long First, long End)> FindDone(IRetentionHost partition) => partition.Address.ServedSubscriptions.IsEmpty
         ? partition.Freed.Ranges
         : partition.Queues.FindDoneBehind().Append((-1, partition.Queues.DoneTo)).Concat(partition.Freed.Ranges).Order();
 
     private static IEnumerable<(long First, long End)> Find(
-        Partition partition, LogIndex subscription, long first, long end, long cutoff, Rule rule)
+        IRetentionHost partition, LogIndex subscription, long first, long end, long cutoff, Rule rule)
     {
         if (first >= end || partition.Address.Config.RefuseQueues() is not null)
         {

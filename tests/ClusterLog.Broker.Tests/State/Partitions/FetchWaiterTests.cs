@@ -83,10 +83,10 @@ public sealed class FetchWaiterTests
         var partition = cluster.AwaitLeader(info.Group).Partition(info);
         for (var i = 0; i < 1_000; i++)
         {
-            partition.AddWait(_waiter.Begin());
+            partition.Waits.Add(_waiter.Begin());
         }
 
-        Assert.InRange(partition.WaitCount, 1, 16);
+        Assert.InRange(partition.Waits.Count, 1, 16);
     }
 
     private void Rest() => _waiter.Rest(_owner, Second, CancellationToken.None);

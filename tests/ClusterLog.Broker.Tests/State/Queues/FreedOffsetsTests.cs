@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -64,7 +65,7 @@ public sealed class FreedOffsetsTests
     [Fact]
     public void Command_HasItsGoldenBytes()
     {
-        var bytes = PartitionCommandCodec.Encode(new FreeCommand([(1, 10), (12, 20)]));
+        var bytes = RetentionCodec.Encode(new FreeCommand([(1, 10), (12, 20)]));
         Assert.Equal("92089401090208", Convert.ToHexStringLower(bytes.Span));
         Assert.Equal([(1, 10), (12, 20)], Assert.IsType<FreeCommand>(PartitionCommandCodec.Decode(bytes, out _)).Ranges);
         Assert.Null(PartitionCommandCodec.Decode(Convert.FromHexString("9208920100"), out _));

@@ -172,7 +172,7 @@ public sealed class ScheduledWorkTests : IDisposable
 
         hand.Cluster.Heal(3);
         hand.AwaitKept();
-        Assert.True(hand.Cluster[3].Partition(HandSurvivors.Letters).TimeAt(0) >= diedAt);
+        Assert.True(hand.Cluster[3].Partition(HandSurvivors.Letters).Estimator.TimeAt(0) >= diedAt);
     }
 
     // Offset 0 backs off for an hour, offset 1 is redriven. Returns when the first is due.

@@ -54,7 +54,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
         var groups = CleanQuestion.DecodeRequest(request)
             ?? throw new InvalidDataException($"The question of broker {peer.Value} about clean replicas cannot be read.");
         var answers = await Task.WhenAll(groups.Select(group => LookAsync<CleanAnswer?>(
-            group, partition => new CleanAnswer(group, partition.Replica.Identity, partition.CleanTo))));
+            group, partition => new CleanAnswer(group, partition.Replica.Identity, partition.Tombstones.CleanTo))));
         return CleanQuestion.EncodeResponse(answers.OfType<CleanAnswer>().ToArray());
     }
 
@@ -62,7 +62,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     internal async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         var surveys = await Task.WhenAll(Groups().Select(group => LookAsync(
-            group, partition => partition.BeginSurvey(UnixNow()))));
+            group, partition => partition.Tombstones.BeginSurvey(UnixNow()))));
         var round = new HorizonRound(surveys.OfType<HorizonSurvey>());
         foreach (var (broker, groups) in round.Questions())
         {
@@ -71,7 +71,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
 
         foreach (var survey in round.Complete())
         {
-            if (await LookAsync(survey.Partition.Group, partition => partition.EndSurvey(survey, UnixNow())))
+            if (await LookAsync(survey.Partition.Group, partition => partition.Tombstones.EndSurvey(survey, UnixNow())))
             {
                 _logger.HorizonProposed(survey.Partition, survey.CleanTo);
             }
@@ -136,7 +136,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
             }
 
             shard.Touch(replica);
-            partition.NoteClean(clean.Life, clean.CleanTo);
+            partition.Tombstones.NoteClean(clean.Life, clean.CleanTo);
             _answer.TrySetResult(look(partition));
         }
 

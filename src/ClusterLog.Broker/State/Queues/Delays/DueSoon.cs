@@ -9,6 +9,9 @@ namespace ClusterLog.Broker.State.Queues.Delays;
 /// <param name="RecordBytes">What a record of the partition has, on average.</param>
 internal sealed record DueSoon(PartitionInfo Partition, List<SortedRecord> Records, long RecordBytes)
 {
+    /// <summary>How long before their time records are read. It is more than workers wait at a time, whose questions start it.</summary>
+    public static readonly TimeSpan Lead = TimeSpan.FromSeconds(40);
+
     /// <summary>What an excerpt has for a record beside the record itself, about.</summary>
     private const int OverheadBytes = 16;
 

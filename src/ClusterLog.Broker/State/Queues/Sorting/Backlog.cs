@@ -1,4 +1,5 @@
 using System.Numerics;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Protocol.Batches;

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Foundation.Options;
+
 namespace ClusterLog.Broker.State.Queues.Sorting;
 
 /// <summary>

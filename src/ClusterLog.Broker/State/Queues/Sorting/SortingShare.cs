@@ -1,4 +1,5 @@
 using System.Numerics;
+using ClusterLog.Broker.Foundation.Options;
 
 namespace ClusterLog.Broker.State.Queues.Sorting;
 

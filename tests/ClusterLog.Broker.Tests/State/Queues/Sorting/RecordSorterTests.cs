@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Broker.Tests.ByHand;

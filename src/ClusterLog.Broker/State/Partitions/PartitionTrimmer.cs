@@ -8,20 +8,24 @@ using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <content>Where the partition begins: who asks for it, what the command does, and what it frees.</content>
-internal sealed partial class Partition
+/// <summary>Owns a partition's start offset: proposes and applies trims, and cuts the log. Owned by the group's shard.</summary>
+internal sealed class PartitionTrimmer(Partition partition)
 {
+    private bool _isTrimDue;
+
+    /// <summary>The oldest offset that has not been trimmed. Replicated: the same on all replicas at the same entry.</summary>
+    public long StartOffset { get; private set; }
+
     /// <summary>
     /// How far retention has come while <see cref="ScheduledWork"/> keeps <see cref="StartOffset"/> behind; else 0. Replicated.
     /// </summary>
     public long ExpiredTo { get; private set; }
 
-    /// <summary>The oldest offset that consumers can read.</summary>
-    public long FirstOffset => Math.Max(FirstWorkOffset, ExpiredTo);
+    private Replica Replica => partition.Replica;
 
-    public RecordAges Ages { get; }
+    private PartitionInfo Address => partition.Address;
 
-    public DelayIndex Delays { get; private set; }
+    public void Restore(long startOffset, long expiredTo) => (StartOffset, ExpiredTo) = (startOffset, expiredTo);
 
     /// <summary>Judges a trim and proposes it.</summary>
     public void ProposeTrim(TrimWork work)
@@ -32,11 +36,11 @@ internal sealed partial class Partition
                 Replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
                 $"{Address} is led by broker {Replica.Leader} in term {Replica.Term}.");
         }
-        else if (work.StartOffset > HighWatermark)
+        else if (work.StartOffset > partition.HighWatermark)
         {
             work.Fail(
                 ErrorCode.OffsetOutOfRange,
-                $"{Address} holds offsets {FirstOffset} to {HighWatermark - 1}; asked to begin at {work.StartOffset}.");
+                $"{Address} holds offsets {partition.FirstOffset} to {partition.HighWatermark - 1}; asked to begin at {work.StartOffset}.");
         }
         else if (work.StartOffset <= StartOffset)
         {
@@ -55,7 +59,7 @@ internal sealed partial class Partition
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Deletes the part of the log that is no longer needed.</summary>
     /// <remarks>
     /// Whole checkpoints only: the log goes on behind one that lies at or before the start offset. What is between the
     /// two stays on disk until a checkpoint has come closer, and is read by nobody.
@@ -66,7 +70,7 @@ internal sealed partial class Partition
         {
             // Message ids are read from the log after a restart, so their batches stay on disk as far as retention.bytes allows.
             var config = Address.Config;
-            var idsFrom = config.DeduplicationMs == 0 ? StartOffset : MessageIdsFrom;
+            var idsFrom = config.DeduplicationMs == 0 ? StartOffset : partition.MessageIdsFrom;
             if (idsFrom < StartOffset && config.RetentionBytes != TopicConfig.Unlimited)
             {
                 idsFrom = Math.Max(idsFrom, log.OffsetOfLastBytes(config.RetentionBytes));
@@ -76,36 +80,46 @@ internal sealed partial class Partition
         }
     }
 
-    private void Trim()
+    public void Apply(TrimCommand trim)
     {
-        Replica.Trim();
-        if (StartOffset == HighWatermark && Replica.Log.FirstOffset < StartOffset)
-        {
-            // Everything is deleted, and perhaps nothing more will come: no later checkpoint would let it go.
-            Replica.SaveCheckpoint();
-        }
-    }
-
-    private void ApplyTrim(TrimCommand trim)
-    {
-        var start = Math.Min(trim.StartOffset, HighWatermark);
+        var start = Math.Min(trim.StartOffset, partition.HighWatermark);
         if (start > StartOffset)
         {
             StartOffset = start;
             _isTrimDue = true;
-            _queues?.OnTrimmed(start);
-            Ages.Times?.TrimTo(start);
+            partition.ExistingQueues?.OnTrimmed(start);
+            partition.Ages.Times?.TrimTo(start);
             ExpiredTo = ExpiredTo > start ? ExpiredTo : 0;
         }
     }
 
-    private void ApplyExpire(ExpireCommand expire)
+    public void Apply(ExpireCommand expire)
     {
-        var end = Math.Min(expire.End, HighWatermark);
+        var end = Math.Min(expire.End, partition.HighWatermark);
         if (end > StartOffset)
         {
             ExpiredTo = expire.Subscription == LogIndex.Zero ? Math.Max(ExpiredTo, end) : ExpiredTo;
-            Queues.Expire(expire.Subscription, OffsetRanges.Intersect(expire.Ranges, [(StartOffset, end)]));
+            partition.Queues.Expire(expire.Subscription, OffsetRanges.Intersect(expire.Ranges, [(StartOffset, end)]));
+        }
+    }
+
+    /// <summary>Schedules a cut if the log was kept only for message ids that have now expired.</summary>
+    public void OnMessageIdsExpired(long from, long to) => _isTrimDue |= from < StartOffset && to > from;
+
+    /// <summary>Cuts the log if the entries just applied allow it.</summary>
+    public void OnApplied()
+    {
+        if (!_isTrimDue)
+        {
+            return;
+        }
+
+        _isTrimDue = false;
+        Replica.Trim();
+        if (StartOffset == partition.HighWatermark && Replica.Log.FirstOffset < StartOffset)
+        {
+            // Everything is deleted, and perhaps nothing more will come: no later checkpoint would let it go.
+            Replica.SaveCheckpoint();
         }
     }
 }

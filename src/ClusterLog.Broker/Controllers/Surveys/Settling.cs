@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 
-namespace ClusterLog.Broker.Hosting;
+namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>
 /// Whether groups that have no leader, or are behind it, keep a broker from being ready. One writer; read from any thread.

@@ -1,4 +1,6 @@
-namespace ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Broker.State.Queues.Sorting;
+
+namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
 /// How many records a <see cref="Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again,

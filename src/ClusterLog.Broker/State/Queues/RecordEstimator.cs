@@ -1,19 +1,22 @@
-using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.State.Partitions;
+namespace ClusterLog.Broker.State.Queues;
 
-/// <content>
-/// How large and how old records are, for those who bound what waits. Looked up without reading from disk, and so about: what is not in
-/// memory is known by its segment's index.
-/// </content>
-internal sealed partial class Partition
+/// <summary>
+/// Estimates the size and age of a partition's records without reading from disk: records that are not in memory are
+/// known by their segment's index. Owned by the group's shard.
+/// </summary>
+internal sealed class RecordEstimator(IQueueHost partition)
 {
     /// <summary>The most ranges of records that are weighed at one look, which comes with each commit. Others count for nothing.</summary>
     public const int RangesWeighedMax = 256;
 
-    private readonly DepthGate _gate;
     private readonly List<LogEntry> _found = [];
+
+    private Replica Replica => partition.Replica;
+
+    private FreedOffsets Freed => partition.Freed;
 
     /// <summary>The bytes of records that wait, as large as those from the first of them on are on average.</summary>
     public long BytesOf(WaitingRecords waiting)
@@ -62,8 +65,8 @@ internal sealed partial class Partition
     {
         var end = !TryFind(offset, out var entry) ? Replica.Log.OffsetOfOlderThan(unixMilliseconds, offset)
             : entry is null || entry.MaxTimestamp >= unixMilliseconds ? offset
-            : Replica.Log.FindInMemoryByTimestamp(unixMilliseconds, offset, Replica.Applied)?.BaseOffset ?? HighWatermark;
-        return Math.Max(offset, Math.Min(end, HighWatermark));
+            : Replica.Log.FindInMemoryByTimestamp(unixMilliseconds, offset, Replica.Applied)?.BaseOffset ?? partition.HighWatermark;
+        return Math.Max(offset, Math.Min(end, partition.HighWatermark));
     }
 
     /// <summary>
@@ -71,7 +74,7 @@ internal sealed partial class Partition
     /// have all of them still; but for no more than the files have.
     /// </summary>
     private long BytesFrom(long offset) => offset < Freed.End
-        ? Math.Min((Freed.CountKept(offset, Freed.End) * Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End), Replica.Log.BytesFrom(offset))
+        ? Math.Min((Freed.CountKept(offset, Freed.End) * partition.Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End), Replica.Log.BytesFrom(offset))
         : Replica.Log.BytesFrom(offset);
 
     /// <summary>Finds the batch with an offset, null where none is committed; false where it is not in memory.</summary>

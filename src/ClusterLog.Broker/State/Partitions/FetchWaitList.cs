@@ -1,7 +1,7 @@
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <content>Consumers that wait for more.</content>
-internal sealed partial class Partition
+/// <summary>The fetches that wait for new records of one partition. Owned by the group's shard.</summary>
+internal sealed class FetchWaitList
 {
     private const int WaitsBeforePruningMin = 16;
 
@@ -9,10 +9,10 @@ internal sealed partial class Partition
     private int _waitsBeforePruning = WaitsBeforePruningMin;
 
     /// <summary>How many waits it lists, those among them that are over and not dropped yet.</summary>
-    public int WaitCount => _waits.Count;
+    public int Count => _waits.Count;
 
     /// <summary>Adds someone to be woken once there is more to read, or leadership moves.</summary>
-    public void AddWait(FetchWait wait)
+    public void Add(FetchWait wait)
     {
         if (_waits.Count >= _waitsBeforePruning)
         {
@@ -24,7 +24,7 @@ internal sealed partial class Partition
         _waits.Add(wait);
     }
 
-    private void WakeWaiters()
+    public void WakeAll()
     {
         foreach (var wait in _waits)
         {

@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Partitions;
+namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>What an entry of kind Command in a partition's group says.</summary>
 internal interface IPartitionCommand;

@@ -1,7 +1,6 @@
-using ClusterLog.Broker.State.Keys;
 using FASTER.core;
 
-namespace ClusterLog.Broker.Controllers.Compaction.Keys;
+namespace ClusterLog.Broker.State.Keys;
 
 /// <summary>Reads of stores whose values may be in memory or in files.</summary>
 internal static class StoreReads

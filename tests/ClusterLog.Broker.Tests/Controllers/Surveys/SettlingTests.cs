@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.ByHand;
 
-namespace ClusterLog.Broker.Tests.Hosting;
+namespace ClusterLog.Broker.Tests.Controllers.Surveys;
 
 /// <summary>For how long a few groups keep a broker from being ready.</summary>
 public sealed class SettlingTests

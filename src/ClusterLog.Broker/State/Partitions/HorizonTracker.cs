@@ -4,11 +4,11 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <content>
-/// Up to where the marks of deleted keys may go: what this replica has done for that, what the group has agreed on, and how
-/// its leader brings the two together. Every member is asked how far it is clean; the least of the answers is proposed.
-/// </content>
-internal sealed partial class Partition
+/// <summary>
+/// Tracks the offset below which a partition's tombstones may be removed. The leader asks every member how far it has
+/// compacted and proposes the minimum. Owned by the group's shard.
+/// </summary>
+internal sealed class HorizonTracker(Partition partition, HorizonTable published)
 {
     /// <summary>How long a proposal waits for its commit before another may follow.</summary>
     private const long CleanedTimeoutMilliseconds = 10_000;
@@ -23,6 +23,10 @@ internal sealed partial class Partition
     /// for good, as long as it is this replica. Not replicated, and found anew after a start.
     /// </summary>
     public long CleanTo { get; private set; }
+
+    private Replica Replica => partition.Replica;
+
+    private PartitionInfo Address => partition.Address;
 
     /// <summary>
     /// A run of compaction has left segments clean up to an offset. What memory holds below it may not be, and goes: it
@@ -62,12 +66,12 @@ internal sealed partial class Partition
             || !MayMoveHorizon(unixNow)
             || Replica.Term != survey.Term
             || Replica.ConfigurationIndex != survey.ConfigurationIndex
-            || Math.Min(offset, HighWatermark) <= Horizon.Pending)
+            || Math.Min(offset, partition.HighWatermark) <= Horizon.Pending)
         {
             return false;
         }
 
-        var command = new CleanedCommand(Math.Min(offset, HighWatermark), unixNow);
+        var command = new CleanedCommand(Math.Min(offset, partition.HighWatermark), unixNow);
         _cleaned = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + CleanedTimeoutMilliseconds };
         Replica.Propose(
             _cleaned, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, PartitionCommandCodec.Encode(command));
@@ -86,18 +90,24 @@ internal sealed partial class Partition
         && Horizon.IsMature(unixNow, Address.Config.TombstoneGraceMs)
         && (_cleaned is null || _cleaned.IsAnswered);
 
-    private void ApplyCleaned(CleanedCommand cleaned)
+    public void Apply(CleanedCommand cleaned)
     {
-        Horizon = Horizon.After(cleaned with { Offset = Math.Min(cleaned.Offset, HighWatermark) });
-        PublishHorizon();
+        Horizon = Horizon.After(cleaned with { Offset = Math.Min(cleaned.Offset, partition.HighWatermark) });
+        Publish();
+    }
+
+    public void Restore(TombstoneHorizon horizon)
+    {
+        Horizon = horizon;
+        Publish();
     }
 
     // Those who compact read it on threads of their own. There is no replica yet while it takes up its first state.
-    private void PublishHorizon()
+    public void Publish()
     {
         if (Replica is not null && Horizon != default)
         {
-            Replica.Services.Horizons.Set(Replica.Group, Horizon);
+            published.Set(Replica.Group, Horizon);
         }
     }
 }

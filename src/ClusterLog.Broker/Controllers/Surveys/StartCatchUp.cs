@@ -3,7 +3,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.Hosting;
+namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>
 /// After a start: asks the leader of each group that this broker has a replica of how far it has committed, and waits until

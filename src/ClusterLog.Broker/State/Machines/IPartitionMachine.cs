@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 
-namespace ClusterLog.Broker.State.Partitions;
+namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>The state machine of a partition that the metadata has placed: one of records, or one of the brokers' own.</summary>
 internal interface IPartitionMachine : IStateMachine

@@ -1,0 +1,267 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Keys;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// The produce path of one partition: checks sequences, message ids and depth limits, then proposes the batch.
+/// Owned by the group's shard.
+/// </summary>
+internal sealed class BatchAppender
+{
+    private readonly Partition _partition;
+    private readonly Parking<ProduceWork> _parked;
+    private readonly DepthGate _gate;
+    private Deduplication _deduplication;
+
+    public BatchAppender(Partition partition)
+    {
+        _partition = partition;
+        _parked = new Parking<ProduceWork>(Produce);
+        _gate = new DepthGate(partition);
+        _deduplication = new Deduplication(Producers);
+    }
+
+    /// <summary>The committed sequences of idempotent producers. Replicated.</summary>
+    public ProducerTable Producers { get; private set; } = new();
+
+    public bool HasParked => !_parked.IsEmpty || _gate.IsHolding;
+
+    private Replica Replica => _partition.Replica;
+
+    private PartitionInfo Address => _partition.Address;
+
+    private MessageIdIndex MessageIds => _partition.MessageIds;
+
+    /// <summary>Step 8: judges a batch, gives it its offset and term, and proposes it.</summary>
+    public void Produce(ProduceWork work)
+    {
+        if (!_partition.IsServing)
+        {
+            ParkOrRedirect(work);
+            return;
+        }
+
+        if ((work.MessageIds is not null || _partition.ExistingMessageIds is not null) && !IsReadyFor(work))
+        {
+            return;
+        }
+
+        var check = _deduplication.Check(work.Header);
+        if (check.Code != ErrorCode.None)
+        {
+            _gate.Refuse(work, check);
+        }
+        else if (check.Pending is { IsAnswered: false } pending)
+        {
+            pending.AddRetry(work);
+        }
+        else if (check.IsDuplicate && check.Pending is null)
+        {
+            work.BaseOffset = check.BaseOffset;
+            work.IsDuplicate = true;
+            if (work.MessageIds is { } ids)
+            {
+                Recall(work, ids, check.SkippedCount);
+            }
+
+            work.Complete();
+        }
+        else if (check.IsDuplicate)
+        {
+            // The first copy timed out, or was acknowledged by the leader alone; whether it will be committed is open.
+            work.Fail(ErrorCode.RequestTimedOut, $"The first copy of this batch in {Address} is not committed yet.");
+        }
+        else
+        {
+            Append(work);
+        }
+    }
+
+    /// <summary>Retries the batches that wait for room or for a leader.</summary>
+    public void ServeParked(long nowMilliseconds)
+    {
+        _partition.ExistingMessageIds?.ServeHeld(true);
+        _gate.Serve(nowMilliseconds);
+        _partition.ExistingMessageIds?.ServeHeld(false);
+        _parked.Serve(Replica, Address, nowMilliseconds);
+    }
+
+    /// <summary>Reloads the depth limits.</summary>
+    public void Configure() => _gate.Configure();
+
+    public void Restore(ProducerTable producers) => (Producers, _deduplication) = (producers, new Deduplication(producers));
+
+    /// <summary>Forgets the uncommitted batches, which belong to an earlier term.</summary>
+    public void OnLeaderChanged() => _deduplication.Clear();
+
+    /// <summary>Records a committed batch of an idempotent producer.</summary>
+    public void OnCommitted(long producerId, int epoch, AppendedBatch batch)
+    {
+        Producers.Append(producerId, epoch, batch);
+        _deduplication.OnCommitted(producerId);
+    }
+
+    private void ParkOrRedirect(ProduceWork work)
+    {
+        if (!_parked.TryPark(Replica, work))
+        {
+            var leader = Replica.Leader;
+            work.Redirect($"{Address} is led by broker {leader} in term {Replica.Term}.", leader, Replica.Term);
+        }
+    }
+
+    /// <summary>Whether a batch can be judged: all ids are known, and what of them is in files.</summary>
+    private bool IsReadyFor(ProduceWork work)
+    {
+        if (!MessageIds.IsLookedUp(work))
+        {
+            return false;
+        }
+
+        if (work.MessageIds is not null && !MessageIds.IsWhole)
+        {
+            work.Fail(ErrorCode.LeaderNotAvailable, $"The leader of {Address} still reads which message ids there are.");
+        }
+        else if (work.MessageIds is not null && !MessageIds.HasRoom)
+        {
+            work.Fail(ErrorCode.TooManyRequests, "This broker remembers as many message ids as it may (Limits.MessageIdsMax).");
+        }
+
+        return !work.IsAnswered;
+    }
+
+    /// <summary>A batch comes again, whose records are perhaps not where they would be without the ids of others.</summary>
+    private void Recall(ProduceWork work, KeyDigest[] ids, int skippedCount)
+    {
+        if (work.BaseOffset >= 0 && MessageIds.Recall(ids, work.Archived, work.BaseOffset, skippedCount) is { } offsets)
+        {
+            work.Offsets = offsets;
+        }
+        else
+        {
+            work.BaseOffset = -1;
+        }
+    }
+
+    private void Append(ProduceWork work)
+    {
+        if (work.IsAnswered)
+        {
+            // Whoever waited has been told that it is not written, and its memory may be another's.
+            return;
+        }
+
+        if (work.TooLarge is { } tooLarge)
+        {
+            work.Fail(ErrorCode.RecordTooLarge, tooLarge);
+            return;
+        }
+
+        if (!_gate.TryPass(work))
+        {
+            return;
+        }
+
+        if (work.MessageIds is { } ids)
+        {
+            AppendDistinct(work, ids);
+        }
+        else if (TryPropose(work, work.Batch, work.Header.RecordCount))
+        {
+            OnAppended(work);
+        }
+    }
+
+    private bool TryPropose(ProduceWork work, Memory<byte> batch, int recordCount)
+    {
+        work.BaseOffset = Replica.Log.NextOffset;
+        RecordBatchHeader.PatchBaseOffset(batch.Span, work.BaseOffset);
+        RecordBatchHeader.PatchTerm(batch.Span, Replica.Term.Value);
+        _partition.Ages.OnAppending(work.BaseOffset, work.Header.MaxTimestamp);
+        Replica.Propose(work, EntryKind.Data, recordCount, work.Header.MaxTimestamp, batch);
+        if (!work.IsAnswered && !work.Header.Attributes.HasDeliveries)
+        {
+            _partition.ExistingQueues?.OnAppended(recordCount, batch.Length);
+        }
+
+        return !work.IsAnswered;
+    }
+
+    private void OnAppended(ProduceWork work)
+    {
+        _deduplication.OnAppended(work);
+        if (work.Acks == Acks.None)
+        {
+            work.Complete();
+        }
+    }
+
+    /// <summary>Stores what is new of a batch. Where nothing is, only its sequences go on, and without any nothing is written.</summary>
+    private void AppendDistinct(ProduceWork work, KeyDigest[] ids)
+    {
+        var baseOffset = Replica.Log.NextOffset;
+        var verdict = MessageIds.Judge(ids, work.Archived, baseOffset);
+        work.Offsets = verdict.Offsets;
+        if (verdict.StoredCount == 0)
+        {
+            SkipDuplicates(work, baseOffset);
+            return;
+        }
+
+        var batch = work.Batch;
+        if (verdict.StoredCount < ids.Length)
+        {
+            // On the shard's thread, since what follows depends on it; a producer that sends new records beside old ones is rare.
+            var taken = DistinctBatch.TryMake(work.Batch, verdict.IsStored, out var distinct);
+            if (!taken.IsValid)
+            {
+                work.Fail(taken.Error, $"{Address}: {taken.Message}");
+            }
+
+            batch = distinct;
+        }
+
+        if (!work.IsAnswered && TryPropose(work, batch, verdict.StoredCount))
+        {
+            MessageIds.OnAppended(
+                Replica.Term,
+                baseOffset,
+                verdict.StoredCount == ids.Length ? ids : [.. ids.Where((_, record) => verdict.IsStored(record))]);
+            OnAppended(work);
+        }
+        else
+        {
+            MessageIds.TakeBack(ids, baseOffset);
+        }
+    }
+
+    private void SkipDuplicates(ProduceWork work, long baseOffset)
+    {
+        (work.BaseOffset, work.IsDuplicate) = (baseOffset, true);
+        var header = work.Header;
+        if (header.ProducerId < 0 && Array.TrueForAll(work.Offsets, offset => MessageIdVerdict.OffsetOf(offset) < _partition.HighWatermark))
+        {
+            work.Complete();
+            return;
+        }
+
+        // An entry behind those of the first ones: when it is committed, so are they. Without sequences it is one that changes nothing.
+        var command = header.ProducerId < 0
+            ? PartitionCommandCodec.Encode(new TrimCommand(_partition.StartOffset))
+            : PartitionCommandCodec.Encode(new DuplicatesCommand(
+                header.ProducerId,
+                header.ProducerEpoch,
+                new AppendedBatch(header.BaseSequence, header.RecordCount, baseOffset)));
+        Replica.Propose(work, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
+        if (!work.IsAnswered)
+        {
+            OnAppended(work);
+        }
+    }
+}

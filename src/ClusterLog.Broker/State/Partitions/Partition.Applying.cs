@@ -1,0 +1,133 @@
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <content>Applies committed entries.</content>
+internal sealed partial class Partition
+{
+    /// <inheritdoc/>
+    public void Apply(LogEntry entry)
+    {
+        switch (entry.Kind)
+        {
+            case EntryKind.Data:
+                ApplyBatch(entry);
+                break;
+            case EntryKind.Command:
+                ApplyCommand(entry);
+                break;
+            default:
+                // Raft's own.
+                break;
+        }
+    }
+
+    private void ApplyBatch(LogEntry entry)
+    {
+        var batch = entry.Payload.Span;
+        if (!RecordBatchHeader.TryRead(batch, out var header))
+        {
+            throw new InvalidDataException($"{Address}: entry {entry.Index} holds {batch.Length} bytes that are no record batch.");
+        }
+
+        CountArrivals(header.OffsetCount, header.MaxTimestamp);
+        Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
+        SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
+        Checksum = Crc32C.Append(Checksum, identity);
+        _retention.Count(batch.Length);
+        Delays.OnApplied(entry, header);
+        HighWatermark = entry.NextOffset;
+        var producedCount = header.Attributes.HasDeliveries ? ApplyDeliveries(entry, header) : header.OffsetCount;
+        if (header.ProducerId >= 0)
+        {
+            _appender.OnCommitted(
+                header.ProducerId,
+                header.ProducerEpoch,
+                new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset, producedCount - header.OffsetCount));
+        }
+    }
+
+    /// <summary>Takes what a committed batch says beside its records.</summary>
+    /// <returns>How many records its producer had sent.</returns>
+    private int ApplyDeliveries(LogEntry entry, in RecordBatchHeader header)
+    {
+        if (!DeliveryBlock.MayHaveMessageIds(entry.Payload.Span, header))
+        {
+            DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
+            return header.OffsetCount;
+        }
+
+        if (!DeliveryBlock.TryRead(entry.Payload.Span, header, out var block, out var problem))
+        {
+            throw new InvalidDataException($"{Address}: of entry {entry.Index} {problem}.");
+        }
+
+        if (block.IsAboutDelivery)
+        {
+            DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
+        }
+
+        if (block.HasMessageIds)
+        {
+            MessageIds.Apply(entry, header, block);
+        }
+
+        return Math.Max(block.ProducedCount, header.OffsetCount);
+    }
+
+    private void CountArrivals(int records, long timestamp)
+    {
+        if (!Address.Subscriptions.IsEmpty)
+        {
+            (_arrivals ??= new ArrivalRate()).Add(records, timestamp, UnixNow);
+        }
+    }
+
+    private void ApplyCommand(LogEntry entry)
+    {
+        switch (PartitionCommandCodec.Decode(entry.Payload, out var error))
+        {
+            case TrimCommand trim:
+                Trimmer.Apply(trim);
+                break;
+            case CleanedCommand cleaned:
+                Tombstones.Apply(cleaned);
+                break;
+            case AssignedCommand assigned:
+                _notedAssignment = LogIndex.Max(_notedAssignment, assigned.At);
+                break;
+            case DurabilityCommand durability:
+                _durability.Apply(durability);
+                break;
+            case QueueCommand queues:
+                Queues.Apply(entry, queues);
+                break;
+            case FreeCommand free:
+                Queues.Table.Free(free.Ranges, Queues.Bounds);
+                break;
+            case MessageIdClockCommand clock:
+                var idsFrom = MessageIdsFrom;
+                MessageIds.Apply(clock);
+                Trimmer.OnMessageIdsExpired(idsFrom, MessageIdsFrom);
+                break;
+            case AppendTimeCommand mark:
+                Ages.Apply(mark);
+                break;
+            case ExpireCommand expire:
+                Trimmer.Apply(expire);
+                break;
+            case DuplicatesCommand duplicates:
+                _appender.OnCommitted(
+                    duplicates.ProducerId, duplicates.Epoch, duplicates.Batch with { SkippedCount = duplicates.Batch.RecordCount });
+                break;
+            default:
+                // To pass over what cannot be read would make this replica differ from those that can.
+                throw new InvalidDataException(
+                    $"{Address}: entry {entry.Index} is no command that this version knows: {error}");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <content>The state that is created on first use: queues and message ids.</content>
+internal sealed partial class Partition
+{
+    private PartitionQueues? _queues;
+    private ArrivalRate? _arrivals;
+    private MessageIdIndex? _messageIds;
+
+    /// <summary>
+    /// The offset of the first batch that says how its records are to be delivered, as not before some time; <see cref="long.MaxValue"/>
+    /// before there is any. From there on no record is handed out as work that nobody has looked at. Replicated.
+    /// </summary>
+    public long DeliveriesFrom { get; private set; } = long.MaxValue;
+
+    /// <summary>Made when they are first needed: most partitions have none.</summary>
+    public PartitionQueues Queues => _queues ??= new PartitionQueues(this, new QueueShedder(this));
+
+    /// <summary><see cref="Queues"/> if it exists, without creating it.</summary>
+    public PartitionQueues? ExistingQueues => _queues;
+
+    /// <summary>The queues that exist, without creating <see cref="Queues"/>.</summary>
+    public IReadOnlyCollection<PartitionQueue> OpenQueues => _queues?.Table.Queues ?? [];
+
+    /// <summary>The records behind the start that are deleted: all subscriptions were done with them, or they expired. Replicated.</summary>
+    public FreedOffsets Freed => _queues?.Table.Freed ?? FreedOffsets.None;
+
+    /// <summary>
+    /// Below this offset they may be taken out of the log. Not where message ids count still, which are read from there after a start.
+    /// </summary>
+    public long ThinnableTo => Math.Min(MessageIdsFrom, Math.Max(StartOffset, Freed.End));
+
+    /// <summary>How many records have come in the last minute, while there were subscriptions.</summary>
+    public long ProducedLastMinute => _arrivals?.LastMinute(UnixNow) ?? 0;
+
+    /// <summary>The time of day, in Unix milliseconds.</summary>
+    public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Whether any message id is still within the deduplication window.</summary>
+    public bool HasMessageIds => Address.Config.DeduplicationMs > 0 && _messageIds is { Span.IsEmpty: false };
+
+    /// <summary>Made when the first id comes: most partitions have none.</summary>
+    public MessageIdIndex MessageIds => _messageIds ??= Begin(new MessageIdSpan());
+
+    /// <summary>The index if it exists, without creating it.</summary>
+    public MessageIdIndex? ExistingMessageIds => _messageIds;
+
+    /// <summary>The first offset whose message id is still needed; <see cref="long.MaxValue"/> for none.</summary>
+    public long MessageIdsFrom => _messageIds?.Span is { IsEmpty: false } ids ? ids.From : long.MaxValue;
+
+    private void RestoreQueues(QueueTable? table)
+    {
+        if (table is not null || _queues is not null)
+        {
+            Queues.Restore(table ?? new QueueTable());
+        }
+    }
+
+    private void RestoreMessageIds(MessageIdSpan? span)
+    {
+        if (span is not null || _messageIds is not null)
+        {
+            _messageIds = Begin(span ?? new MessageIdSpan());
+        }
+    }
+
+    private MessageIdIndex Begin(MessageIdSpan span)
+    {
+        var index = new MessageIdIndex(this, span, _archive);
+        if (Replica is not null)
+        {
+            index.Start();
+        }
+
+        return index;
+    }
+}

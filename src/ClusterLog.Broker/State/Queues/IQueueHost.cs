@@ -1,0 +1,38 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>What queues read of their partition. Used on the group's shard only.</summary>
+internal interface IQueueHost
+{
+    PartitionInfo Address { get; }
+
+    Replica Replica { get; }
+
+    /// <summary>Created on first use.</summary>
+    PartitionQueues Queues { get; }
+
+    RecordEstimator Estimator { get; }
+
+    /// <summary>Whether this replica leads and accepts proposals.</summary>
+    bool IsServing { get; }
+
+    /// <summary>The oldest offset that is not trimmed.</summary>
+    long StartOffset { get; }
+
+    /// <summary>The offset after the last committed record.</summary>
+    long HighWatermark { get; }
+
+    /// <summary>The deleted records above the start offset.</summary>
+    FreedOffsets Freed { get; }
+
+    /// <summary>The offset of the first batch with delivery options; <see cref="long.MaxValue"/> for none.</summary>
+    long DeliveriesFrom { get; }
+
+    /// <summary>The total size of all applied batches.</summary>
+    long SizeBytes { get; }
+
+    /// <summary>The current time in Unix milliseconds.</summary>
+    long UnixNow { get; }
+}

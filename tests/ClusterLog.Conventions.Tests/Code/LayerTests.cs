@@ -1,0 +1,70 @@
+using ClusterLog.Conventions.Tests.Sources;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace ClusterLog.Conventions.Tests.Code;
+
+public class LayerTests
+{
+    private const string Root = "";
+
+    [Fact]
+    public void Broker_IsLayered() => AssertLayered(
+        "ClusterLog.Broker", ["Foundation", "Replication", "State", "Controllers", "Services", "Native", "Hosting"]);
+
+    [Fact]
+    public void Storage_IsLayered() => AssertLayered(
+        "ClusterLog.Storage",
+        [
+            "Foundation", "Disk", "Records", "Payloads", "Directories", "Segments", "Checkpoints", "Wal", "Flushing",
+            "Compaction", "Damage", "Scrubbing", "Checking", Root,
+        ]);
+
+    [Fact]
+    public void BrokerLogCategories_DoNotFollowNamespaces() => Report.None(
+        "Use LogCategories, so that moving a type does not break operators' log filters:",
+        from file in SourceFile.All
+        where file.Project == "ClusterLog.Broker"
+        from name in file.Nodes<GenericNameSyntax>()
+        where name.Identifier.Text is "CreateLogger" or "ILogger"
+        select file.At(name));
+
+    [Theory]
+    [InlineData("object Get() => typeof(Upper);", true)]
+    [InlineData("int Get() => Upper.Limit;", true)]
+    [InlineData("int Get() => 1.Twice();", true)]
+    [InlineData("int Get(int Upper) => Upper;", false)]
+    [InlineData("/** <see cref=\"Upper\"/> */ int Get() => 1;", false)]
+    public void FindUpwardUses_CountsOnlyBoundReferences(string member, bool isUse)
+    {
+        var graph = new FolderGraph(
+            SourceFile.FromText("src/P/Low/Lower.cs", $"class Lower {{ {member} }}"),
+            SourceFile.FromText(
+                "src/P/High/Upper.cs",
+                "static class Upper { public const int Limit = 1; public static int Twice(this int n) => 2 * n; static Lower L; }"));
+
+        Assert.Equal(isUse, graph.FindUpwardUses("Low", "High").Any());
+    }
+
+    [Fact]
+    public void FindCyclicUses_ThreeSubfolders_ReportsOnlyTheCycle()
+    {
+        var graph = new FolderGraph(Uses("A", "B"), Uses("B", "C"), Uses("C", "A"), Uses("D", "A"));
+
+        Assert.Equal(
+            ["src/P/L/A/A.cs:1: B of L/B/", "src/P/L/B/B.cs:1: C of L/C/", "src/P/L/C/C.cs:1: A of L/A/"],
+            graph.FindCyclicUses().Order());
+
+        static SourceFile Uses(string from, string to) => SourceFile.FromText($"src/P/L/{from}/{from}.cs", $"class {from}({to} x);");
+    }
+
+    private static void AssertLayered(string project, string[] lowestFirst)
+    {
+        Report.None(
+            "Every file belongs to a layer:",
+            SourceFile.All.Where(file => file.Project == project && !lowestFirst.Contains(FolderGraph.LayerOf(file))).Select(file => file.Path));
+
+        var graph = FolderGraph.Of(project);
+        Report.None("A layer uses only the layers below it:", graph.FindUpwardUses(lowestFirst));
+        Report.None("The folders of a layer form no cycle:", graph.FindCyclicUses());
+    }
+}
