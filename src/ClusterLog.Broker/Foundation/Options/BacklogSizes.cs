@@ -1,9 +1,7 @@
-using ClusterLog.Broker.State.Queues.Sorting;
-
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
-/// How many records a <see cref="Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again,
+/// How many records a <see cref="State.Queues.Sorting.Backlog"/> has in memory at most, 40 to 50 bytes for each. Of what has no room the log is read again,
 /// or the timetable on disk. Each is at least 4.
 /// </summary>
 internal sealed record BacklogSizes

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -6,7 +5,7 @@ namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
 /// Everything that an operator sets for one broker. Each option says its unit, default and bounds, and whether it is
-/// the cluster's (the same on every broker) or the node's. Checked whole by <see cref="BrokerOptionsValidator"/>;
+/// the cluster's (the same on every broker) or the node's. Checked whole by <see cref="Hosting.BrokerOptionsValidator"/>;
 /// not changed after the broker has started.
 /// </summary>
 internal sealed class BrokerOptions

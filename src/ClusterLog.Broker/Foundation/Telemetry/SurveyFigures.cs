@@ -1,8 +1,6 @@
-using ClusterLog.Broker.Controllers.Surveys;
-
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
-/// <summary>What a scrape shows and nobody counts all the time; see <see cref="MetricsSurvey"/>.</summary>
+/// <summary>What a scrape shows and nobody counts all the time; see <see cref="Controllers.Surveys.MetricsSurvey"/>.</summary>
 internal sealed record SurveyFigures
 {
     public static SurveyFigures None { get; } = new();

@@ -1,13 +1,12 @@
 using System.Buffers;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// The command of kind 5 in a partition's log (<see cref="PartitionCommandCodec"/>). It stands there for ever: never reuse a
+/// The command of kind 5 in a partition's log (<see cref="State.Partitions.PartitionCommandCodec"/>). It stands there for ever: never reuse a
 /// kind of change, append fields only at the end. A reader skips fields that it does not know, and refuses kinds that it does not.
 /// <code>
 /// [5, unixMilliseconds, [change ...], [note ...]?]

@@ -1,8 +1,6 @@
-using ClusterLog.Broker.Controllers.Queues;
-
 namespace ClusterLog.Broker.State.Queues;
 
-/// <summary>What one step of a queue's loop in <see cref="QueueLoops"/> came to.</summary>
+/// <summary>What one step of a queue's loop in <see cref="Controllers.Queues.QueueLoops"/> came to.</summary>
 internal enum QueueStep
 {
     /// <summary>There was nothing to do.</summary>
