@@ -38,6 +38,14 @@ internal sealed class MetadataProposer
     public async Task<(MetadataResult Result, bool MayBeRepeated)> ProposeAsync(
         MetadataCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        // A restarted broker replays old feature levels, which must neither refuse a command nor drop its guard.
+        if (!_group.HasCaughtUp
+            && _group.Snapshot.FeatureLevel < Math.Max(FeatureGate.Needed(command).Level, command.Guard is null ? 0 : FeatureLevel.Safeguards))
+        {
+            throw new BrokerException(
+                ErrorCode.MetadataNotAvailable, "This broker is still loading the cluster's metadata.", (int)_options.RetryDelay.TotalMilliseconds);
+        }
+
         // An earlier version may lead, and could not even read it.
         if (FeatureGate.Refuse(command, _group.Snapshot) is { } early)
         {
@@ -89,7 +97,9 @@ internal sealed class MetadataProposer
     {
         if (FeatureGate.Refuse(command, _group.Snapshot) is { } early)
         {
-            return MetadataAttempt.Done(early);
+            return _group.HasCaughtUp
+                ? MetadataAttempt.Done(early)
+                : MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "the leader is still loading the metadata", outcomeUnknown: false);
         }
 
         var (ready, refusal) = MetadataPreparation.Prepare(command, _group.Snapshot, _options);

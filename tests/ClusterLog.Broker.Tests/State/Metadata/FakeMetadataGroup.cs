@@ -16,7 +16,7 @@ internal sealed class FakeMetadataGroup : IMetadataGroup
 
     public ReplicaId Leader { get; set; }
 
-    public bool HasCaughtUp => true;
+    public bool HasCaughtUp { get; set; } = true;
 
     public bool IsLeader { get; set; }
 

@@ -80,6 +80,17 @@ public sealed class MetadataServiceTests
         Assert.True(error.RetryAfterMs > 0);
     }
 
+    [Theory]
+    [InlineData(false, ErrorCode.MetadataNotAvailable)]
+    [InlineData(true, ErrorCode.FeatureLevelTooLow)]
+    public async Task Change_AboveTheKnownLevel_IsTransientUntilCaughtUp(bool hasCaughtUp, ErrorCode expected)
+    {
+        (_group.IsLeader, _group.HasCaughtUp) = (true, hasCaughtUp);
+        var error = await Assert.ThrowsAsync<BrokerException>(() => Service().DeleteSubscriptionAsync("s", Long, Token));
+        var forwarded = await Service().OnRequestAsync(new ReplicaId(2), MetadataForward.EncodeRequest(new DeleteSubscriptionCommand("s")), Token);
+        Assert.Equal((expected, expected), (error.Code, MetadataForward.DecodeResponse(forwarded, out _)!.Error));
+    }
+
     [Fact]
     public async Task CreateTopic_OnAFollower_IsDoneByTheLeader()
     {
