@@ -5,7 +5,7 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.State.Queues;
 
-/// <summary>What docs/queues.md says is refused, as callers of the .NET client meet it with a real broker.</summary>
+/// <summary>What docs/guides/queues says is refused, as callers of the .NET client meet it with a real broker.</summary>
 public sealed class BadInputTests(DefaultBroker broker) : IClassFixture<DefaultBroker>
 {
     private static readonly TimeSpan TooLong = TimeSpan.FromHours(12) + TimeSpan.FromMilliseconds(1);
