@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.MessageIds;

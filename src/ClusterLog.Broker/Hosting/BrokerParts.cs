@@ -9,6 +9,7 @@ using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage;

@@ -1,10 +1,8 @@
 using System.Buffers;
-using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.State.Queues;
-using ClusterLog.Broker.State.Watching;
+using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
@@ -24,7 +22,6 @@ internal sealed class ClientConnection
     private long _partialFrameSince;
     private long _partialFrameBytes;
     private long _lastFrameAt;
-    private MetadataWatch? _watch;
 
     public ClientConnection(ConnectionContext transport, RequestDispatcher dispatcher, ClientServices services)
     {
@@ -36,7 +33,7 @@ internal sealed class ClientConnection
             limits.RequestsInFlightPerConnectionMax,
             Math.Min(limits.ConnectionBytesInFlightMax, limits.ReplyBytesBufferedMax));
         Replies = new ReplyWriter(transport.Transport.Output, Window, services.Time);
-        ProduceShare = new(services.ProduceWindow);
+        Caller = new(transport.RemoteEndPoint, services.ProduceWindow, transport.ConnectionClosed);
         SpareRequests = new(limits.RequestsInFlightPerConnectionMax);
         _connectedAt = services.Time.GetTimestamp();
         _lastFrameAt = _connectedAt;
@@ -48,8 +45,7 @@ internal sealed class ClientConnection
 
     public ReplyWriter Replies { get; }
 
-    /// <summary>Its batches among those of all connections.</summary>
-    public ProduceShare ProduceShare { get; }
+    public Caller Caller { get; }
 
     /// <summary>Requests of this connection whose replies have been written.</summary>
     public Spares<ClientRequest> SpareRequests { get; }
@@ -58,26 +54,6 @@ internal sealed class ClientConnection
     public CancellationToken Closed => _transport.ConnectionClosed;
 
     public string Name => $"{_transport.ConnectionId} from {_transport.RemoteEndPoint}";
-
-    /// <summary>Where the client connects from, without its port.</summary>
-    public string Host => _transport.RemoteEndPoint switch
-    {
-        IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped => mapped.Address.MapToIPv4().ToString(),
-        IPEndPoint remote => remote.Address.ToString(),
-        { } other => $"{other}",
-        null => string.Empty,
-    };
-
-    /// <summary>Whether responses carry cluster and topic ids.</summary>
-    public bool WantsIds { get; set; }
-
-    /// <summary>What the client has called itself.</summary>
-    public string ClientName { get; set; } = string.Empty;
-
-    /// <summary>Who has the records that it is given, for those who trace them.</summary>
-    public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);
-
-    public HeldSuspects Suspects { get; } = new();
 
     /// <summary>True where the broker has as many connections as it may: the first request is told so.</summary>
     public bool IsOneTooMany { get; init; }
@@ -106,9 +82,6 @@ internal sealed class ClientConnection
             await Window.WhenEmptyAsync();
         }
     }
-
-    /// <summary>A connection waits for changes of the metadata once: whoever did so before is answered.</summary>
-    public void HoldWatch(MetadataWatch? watch) => Interlocked.Exchange(ref _watch, watch)?.Wake();
 
     /// <summary>Closes the connection when the client has been silent, or has not taken its replies, for too long.</summary>
     public void CheckDeadlines(long now)
@@ -170,7 +143,7 @@ internal sealed class ClientConnection
             input.AdvanceTo(buffer.Start, buffer.End);
 
             // Between frames, before the time of the next one counts.
-            await (takenBytes > 0 ? ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
+            await (takenBytes > 0 ? Caller.ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;
@@ -224,7 +197,7 @@ internal sealed class ClientConnection
         if (!room.IsCompleted)
         {
             // What would wait for minutes must not take the place of what is to be done now.
-            HoldWatch(null);
+            Caller.HoldWatch(null);
         }
 
         return room;

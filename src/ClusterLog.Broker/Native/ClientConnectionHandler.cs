@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 

@@ -1,9 +1,9 @@
-using System.Diagnostics;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Native;
@@ -13,19 +13,15 @@ namespace ClusterLog.Broker.Native;
 /// Answered exactly once, by any thread. A produce or a fetch is not touched after that, but by the writer of its reply:
 /// the object is used again, for a later request of the same connection.
 /// </summary>
-internal sealed class ClientRequest
+internal sealed class ClientRequest : ServiceRequest
 {
-    /// <summary>What a client is told to wait when replies hold as many bytes as they may.</summary>
-    private const int BusyRetryMs = 50;
-
-    private Activity? _span;
-    private TimeSpan _waited;
+    private SuccessReply<ProduceResponse>? _produced;
+    private SuccessReply<FetchResponse>? _fetched;
     private long _windowBytes;
-    private long _heldBytes;
-    private IDisposable? _held;
     private bool _isToBeReused;
 
     public ClientRequest(ClientConnection connection, in RequestHeader header, long startedAt)
+        : base(connection.Caller, connection.Services)
     {
         Connection = connection;
         Begin(header, startedAt);
@@ -36,18 +32,9 @@ internal sealed class ClientRequest
 
     public RequestHeader Header { get; private set; }
 
-    /// <summary>The time stamp at which its frame was complete.</summary>
-    public long StartedAt { get; private set; }
-
-    /// <summary>What answers it, where it is a produce request.</summary>
-    public ProduceReply ProduceReply => field ??= new ProduceReply(this);
-
     public uint CorrelationId => Header.CorrelationId;
 
-    public string ApiName => ApiRegistry.Find(Header.Api)?.Name ?? "unknown";
-
-    /// <summary>Its span in the trace that it names; null where there is none.</summary>
-    public Activity? Span => _span;
+    public override string ApiName => ApiRegistry.Find(Header.Api)?.Name ?? "unknown";
 
     /// <summary>What the request holds of its connection's window, in bytes.</summary>
     public long WindowBytes => _windowBytes;
@@ -61,7 +48,7 @@ internal sealed class ClientRequest
     }
 
     /// <summary>Makes the request weigh in its connection's window until its reply is written.</summary>
-    public void Weigh(long bytes)
+    public override void Weigh(long bytes)
     {
         _windowBytes += bytes;
         Connection.Window.AddBytes(bytes);
@@ -74,7 +61,7 @@ internal sealed class ClientRequest
     /// It waits for something that later requests of the same connection may bring about, as workers' do: they must not wait for
     /// it. Before it is answered; to repeat it does nothing.
     /// </summary>
-    public void Shelve()
+    public override void Shelve()
     {
         if (!IsShelved)
         {
@@ -84,41 +71,10 @@ internal sealed class ClientRequest
         }
     }
 
-    /// <summary>Takes what a reply holds of the broker's memory until it is written; false where that is too much.</summary>
-    public bool TryHold(long bytes)
+    public override void Release()
     {
-        if (!Connection.Services.BytesBuffered.TryTake(bytes))
-        {
-            return false;
-        }
-
-        _heldBytes += bytes;
-        return true;
-    }
-
-    /// <summary>As <see cref="TryHold"/>, for records.</summary>
-    /// <exception cref="BrokerException">TooManyRequests: it would be too much.</exception>
-    public void HoldRecords(long bytes)
-    {
-        if (!TryHold(bytes))
-        {
-            var services = Connection.Services;
-            throw new BrokerException(
-                ErrorCode.TooManyRequests,
-                $"Clients have not taken {services.BytesBuffered.Taken} bytes of this broker's replies; the limit BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
-                BusyRetryMs);
-        }
-    }
-
-    /// <summary>Keeps the memory that the reply is made of until that is sent. Once.</summary>
-    public void Hold(IDisposable memory) => _held = memory;
-
-    /// <summary>The reply is written, or never will be: gives back what it held. Once.</summary>
-    public void Release()
-    {
-        Connection.Services.BytesBuffered.Give(_heldBytes);
-        _held?.Dispose();
-        _held = null;
+        _fetched?.Response = default;
+        base.Release();
     }
 
     /// <summary>It has been released and has left the window: the caller is the last who had it.</summary>
@@ -130,30 +86,10 @@ internal sealed class ClientRequest
         }
     }
 
-    /// <summary>
-    /// Waits until there is something to answer with, or the time is up: then what is there is the answer. That is no part of the
-    /// time that the request takes.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The client is gone.</exception>
-    public async Task WaitForNewsAsync(Task news, TimeSpan time)
-    {
-        var since = Connection.Services.Time.GetTimestamp();
-        try
-        {
-            await news.WaitAsync(time, Connection.Services.Time, Connection.Closed);
-        }
-        catch (TimeoutException)
-        {
-            // There was no news.
-        }
-        finally
-        {
-            HasWaited(since);
-        }
-    }
+    public override void Complete(in ProduceResult result) =>
+        SucceedWith(ref _produced, new(result.BaseOffset, result.Duplicate) { Backlog = result.Backlog, Offsets = result.Offsets });
 
-    /// <summary>It has waited for news from a time stamp until now: that is no part of the time that it takes.</summary>
-    public void HasWaited(long since) => _waited += Connection.Services.Time.GetElapsedTime(since);
+    public override void Complete(IReadOnlyList<FetchedPartition> partitions) => SucceedWith(ref _fetched, new(partitions));
 
     public void Succeed<TResponse>(TResponse response)
         where TResponse : IWireFields<TResponse> => SucceedWith(new SuccessReply<TResponse>(this, response));
@@ -166,7 +102,7 @@ internal sealed class ClientRequest
     }
 
     /// <param name="leader">Who takes such requests, where another broker does and it is known.</param>
-    public void Fail(ErrorCode code, string message, int retryAfterMs = 0, LeaderHint? leader = null)
+    public override void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default)
     {
         // Each client that leaves has a request that waits for news: nothing has failed then.
         if (code != ErrorCode.ShuttingDown || !Connection.Closed.IsCancellationRequested)
@@ -180,23 +116,36 @@ internal sealed class ClientRequest
         }
 
         End(code, message);
-        Connection.Replies.Add(new ErrorReply(this, code, message, retryAfterMs, leader));
+        var hint = Services.OtherBroker(leader.Replica) is { } broker
+            ? new LeaderHint(broker.BrokerId, leader.Term.Value, broker.ClientHost, broker.ClientPort)
+            : null;
+        Connection.Replies.Add(new ErrorReply(this, code, message, retryAfterMs, hint));
+    }
+
+    protected override void LogFault(Exception exception) => Services.Logger.RequestFaulted(ApiName, CorrelationId, Connection.Name, exception);
+
+    private void SucceedWith<TResponse>(ref SuccessReply<TResponse>? reused, TResponse response)
+        where TResponse : IWireFields<TResponse>
+    {
+        reused ??= new(this, response);
+        reused.Response = response;
+        SucceedWith(reused);
     }
 
     private void Begin(in RequestHeader header, long startedAt)
     {
         (Header, StartedAt, IsShelved) = (header, startedAt, false);
-        (_waited, _windowBytes, _heldBytes) = (TimeSpan.Zero, 0, 0);
+        _windowBytes = 0;
         _isToBeReused = header.Api is ApiKey.Produce or ApiKey.Fetch;
-        _span = RequestTracing.Start(header, Connection.Services.Options.BrokerId);
+        Span = RequestTracing.Start(header, Connection.Services.Options.BrokerId);
     }
 
     private void End(ErrorCode code, string message)
     {
-        Connection.Services.Metrics.RequestEnded(ApiName, Connection.Services.Time.GetElapsedTime(StartedAt) - _waited);
-        if (_span is not null)
+        Connection.Services.Metrics.RequestEnded(ApiName, Connection.Services.Time.GetElapsedTime(StartedAt) - Waited);
+        if (Span is not null)
         {
-            RequestTracing.End(_span, code, message);
+            RequestTracing.End(Span, code, message);
         }
     }
 }

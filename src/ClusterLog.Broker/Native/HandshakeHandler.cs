@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Native;
@@ -9,8 +10,8 @@ internal sealed class HandshakeHandler(ClientServices services)
     public void Handle(ClientRequest request, HandshakeRequest body)
     {
         request.Connection.HasShakenHands = true;
-        request.Connection.ClientName = body.ClientName;
-        request.Connection.WantsIds = body.WantsIds;
+        request.Caller.ClientName = body.ClientName;
+        request.Caller.WantsIds = body.WantsIds;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
         request.Succeed(new HandshakeResponse(

@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.Native;
 /// <summary>An answer on its way out of a connection; encoded only when its turn to be written has come.</summary>
 internal abstract class Reply(ClientRequest request)
 {
-    public ClientRequest Request { get; protected set; } = request;
+    public ClientRequest Request { get; } = request;
 
     public abstract void Write(IBufferWriter<byte> output, FrameBuffer scratch);
 }
@@ -17,8 +17,10 @@ internal abstract class Reply(ClientRequest request)
 internal sealed class SuccessReply<TResponse>(ClientRequest request, TResponse response) : Reply(request)
     where TResponse : IWireFields<TResponse>
 {
+    public TResponse Response { get; set; } = response;
+
     public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
-        ResponseFrame.Write(output, scratch, Request.CorrelationId, response);
+        ResponseFrame.Write(output, scratch, Request.CorrelationId, Response);
 }
 
 /// <summary>The answer of a request that failed.</summary>

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Text;
@@ -6,7 +5,7 @@ using MessagePack;
 
 namespace ClusterLog.Broker.Native;
 
-/// <summary>What a client is told when its request cannot be read, or its handler throws.</summary>
+/// <summary>What a client is told when its request cannot be read.</summary>
 internal static class RequestFailures
 {
     /// <summary>Answers a request whose body cannot be read.</summary>
@@ -25,25 +24,4 @@ internal static class RequestFailures
             + $"and no topic, group or subscription name {ProtocolLimits.TopicNameLengthMax}.",
         _ => $"a value is {value.Length} bytes long; the limit is {value.Limit} bytes.",
     });
-
-    /// <summary>Answers the request with the error that an exception stands for.</summary>
-    public static void FailWith(this ClientRequest request, Exception exception)
-    {
-        var services = request.Connection.Services;
-        switch (exception)
-        {
-            case BrokerException refusal:
-                request.Fail(
-                    refusal.Code, refusal.Message, refusal.RetryAfterMs, services.HintOf(refusal.Leader.Replica, refusal.Leader.Term));
-                break;
-            case OperationCanceledException:
-                request.Fail(ErrorCode.ShuttingDown, "The broker or the connection is closing.");
-                break;
-            default:
-                // A fault of ours: the client hears that there was one, the log says which.
-                services.Logger.RequestFaulted(request.ApiName, request.CorrelationId, request.Connection.Name, exception);
-                request.Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {request.ApiName}.");
-                break;
-        }
-    }
 }

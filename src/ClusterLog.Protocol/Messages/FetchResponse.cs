@@ -9,7 +9,7 @@ namespace ClusterLog.Protocol.Messages;
 /// partitions  array of FetchedPartition  in the order of the request
 /// </code>
 /// </remarks>
-internal sealed record FetchResponse(IReadOnlyList<FetchedPartition> Partitions) : IWireFields<FetchResponse>
+internal readonly record struct FetchResponse(IReadOnlyList<FetchedPartition> Partitions) : IWireFields<FetchResponse>
 {
     /// <inheritdoc/>
     public static int FieldCount => 1;

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Testing;

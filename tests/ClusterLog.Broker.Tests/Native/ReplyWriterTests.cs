@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Frames;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;

@@ -6,19 +6,19 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.State.Groups;
 
 /// <summary>Keeps how far a group has come.</summary>
-internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsetsRequest request)
-    : GroupWork<CommitOffsetsResponse>(coordinator)
+internal sealed class CommitOffsetsWork(PartitionInfo coordinator, string groupName, string memberId, IReadOnlyList<OffsetToCommit> wanted)
+    : GroupWork<IReadOnlyList<OffsetOutcome>>(coordinator)
 {
     private ErrorCode[] _outcomes = [];
 
     public override void ServeBy(GroupCoordinator machine)
     {
-        var group = machine.Find(request.Group);
-        _outcomes = new ErrorCode[request.Offsets.Count];
+        var group = machine.Find(groupName);
+        _outcomes = new ErrorCode[wanted.Count];
         var offsets = ImmutableArray.CreateBuilder<CommittedOffset>(_outcomes.Length);
         for (var i = 0; i < _outcomes.Length; i++)
         {
-            var asked = request.Offsets[i];
+            var asked = wanted[i];
             (_outcomes[i], var createdAt) = Find(asked, group, machine.Metadata);
             if (_outcomes[i] == ErrorCode.None)
             {
@@ -28,7 +28,7 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsets
         }
 
         machine.Propose(
-            this, new CommitCommand(request.Group, request.MemberId, machine.UnixNow, machine.Limits, offsets.ToImmutable()));
+            this, new CommitCommand(groupName, memberId, machine.UnixNow, machine.Limits, offsets.ToImmutable()));
     }
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsets
     /// </summary>
     private (ErrorCode Error, long CreatedAt) Find(OffsetToCommit asked, ConsumerGroup? group, MetadataSnapshot snapshot)
     {
-        if (request.MemberId.Length > 0 && group?.FindPartition(asked.Topic, asked.Partition) is { } known)
+        if (memberId.Length > 0 && group?.FindPartition(asked.Topic, asked.Partition) is { } known)
         {
             return (ErrorCode.None, known.Topic.CreatedAt);
         }
@@ -47,12 +47,12 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, CommitOffsets
             : (ErrorCode.None, (long)topic.CreatedAt.Value);
     }
 
-    protected override CommitOffsetsResponse ToAnswer(GroupResult result)
+    protected override IReadOnlyList<OffsetOutcome> ToAnswer(GroupResult result)
     {
         var next = 0;
-        return new CommitOffsetsResponse([.. request.Offsets.Select((asked, i) => new OffsetOutcome(
+        return [.. wanted.Select((asked, i) => new OffsetOutcome(
             asked.Topic,
             asked.Partition,
-            _outcomes[i] == ErrorCode.None ? result.Partitions[next++] : _outcomes[i]))]);
+            _outcomes[i] == ErrorCode.None ? result.Partitions[next++] : _outcomes[i]))];
     }
 }

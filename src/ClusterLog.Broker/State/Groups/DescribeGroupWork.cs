@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -9,7 +8,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// Reads a group so that it holds everything that was committed before the question, also where this leader has been replaced and
 /// does not know it yet.
 /// </summary>
-internal sealed class DescribeGroupWork(PartitionInfo coordinator, string group) : GroupWork<DescribeGroupResponse>(coordinator)
+internal sealed class DescribeGroupWork(PartitionInfo coordinator, string group) : GroupWork<GroupDetails>(coordinator)
 {
     /// <summary>Whether offsets carry topic ids.</summary>
     public bool WantsIds { get; init; }
@@ -17,7 +16,7 @@ internal sealed class DescribeGroupWork(PartitionInfo coordinator, string group)
     public override void ServeBy(GroupCoordinator machine) =>
         machine.Replica.RequestRead(new ConfirmedRead(this) { DeadlineMilliseconds = DeadlineMilliseconds });
 
-    protected override DescribeGroupResponse ToAnswer(GroupResult result) =>
+    protected override GroupDetails ToAnswer(GroupResult result) =>
         throw new InvalidOperationException("A description is read and not proposed.");
 
     private void Read()

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -7,7 +8,7 @@ namespace ClusterLog.Broker.State.Groups;
 internal static class GroupDescription
 {
     /// <summary>Its members by id, and its offsets by topic and partition.</summary>
-    public static DescribeGroupResponse Of(ConsumerGroup group, MetadataSnapshot? metadata = null) => new(
+    public static GroupDetails Of(ConsumerGroup group, MetadataSnapshot? metadata = null) => new(
         group.State,
         group.Epoch,
         [.. group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal).Select(Describe)],
@@ -22,7 +23,7 @@ internal static class GroupDescription
             })]);
 
     /// <summary>All that a member may consume.</summary>
-    public static GroupHeartbeatResponse AssignmentOf(Member member, MetadataSnapshot? metadata = null) => new(
+    public static MemberAssignment AssignmentOf(Member member, MetadataSnapshot? metadata = null) => new(
         member.Epoch,
         [.. InOrder(member)
             .Where(partition => partition.RevokedAt == 0 && IdOf(partition.Topic, metadata) is not null)
@@ -65,3 +66,7 @@ internal static class GroupDescription
             .Select(static numbers => new TopicPartitions(numbers.Key, [.. numbers])),
     ];
 }
+
+internal sealed record GroupDetails(GroupState State, long Epoch, IReadOnlyList<GroupMember> Members, IReadOnlyList<GroupOffset> Offsets);
+
+internal sealed record MemberAssignment(long MemberEpoch, IReadOnlyList<AssignedPartition> Assignment);

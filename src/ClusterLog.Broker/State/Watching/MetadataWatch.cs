@@ -1,5 +1,3 @@
-using ClusterLog.Protocol.Messages;
-
 namespace ClusterLog.Broker.State.Watching;
 
 /// <summary>One client's question of what has changed, and its wait for the answer. Safe to use from any thread.</summary>
@@ -10,12 +8,12 @@ internal sealed class MetadataWatch
 
     private readonly TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public MetadataWatch(WatchMetadataRequest request)
+    public MetadataWatch(long source, long since, IReadOnlyList<string>? topics, IReadOnlyList<string> newTopics, int maxWaitMs)
     {
-        (Source, Since) = (request.Source, request.Since);
-        Topics = request.Topics?.ToHashSet(StringComparer.Ordinal);
-        NewTopics = request.NewTopics.ToHashSet(StringComparer.Ordinal);
-        MaxWait = TimeSpan.FromMilliseconds(Math.Max(0, request.MaxWaitMs));
+        (Source, Since) = (source, since);
+        Topics = topics?.ToHashSet(StringComparer.Ordinal);
+        NewTopics = newTopics.ToHashSet(StringComparer.Ordinal);
+        MaxWait = TimeSpan.FromMilliseconds(Math.Max(0, maxWaitMs));
     }
 
     /// <summary>Who gave the last answer.</summary>

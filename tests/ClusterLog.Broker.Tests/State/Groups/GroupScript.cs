@@ -81,7 +81,7 @@ internal sealed class GroupScript
     /// <summary>What a member may consume, in order.</summary>
     public string Assigned(string id) => string.Join(' ', AnswerOf(id).Assignment.Select(static granted => $"{granted.Topic}/{granted.Partition}"));
 
-    public GroupHeartbeatResponse AnswerOf(string id) => GroupDescription.AssignmentOf(Group.Members[id]);
+    public MemberAssignment AnswerOf(string id) => GroupDescription.AssignmentOf(Group.Members[id]);
 
     public AssignedPartition Grant(string id, int partition) =>
         AnswerOf(id).Assignment.Single(granted => granted.Partition == partition);

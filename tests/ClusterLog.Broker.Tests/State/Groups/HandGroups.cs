@@ -86,7 +86,7 @@ internal sealed class HandGroups : IDisposable
     public HeartbeatAnswer Look(Heartbeat heartbeat) => Ask(new HeartbeatWork(Info, heartbeat) { DeadlineMilliseconds = long.MaxValue });
 
     /// <summary>A heartbeat that is not to wait; answered once the log has what it says.</summary>
-    public GroupHeartbeatResponse Beat(string id, long epoch = 0, string owned = "", string instance = "")
+    public MemberAssignment Beat(string id, long epoch = 0, string owned = "", string instance = "")
     {
         var heartbeat = Heartbeat(id, epoch, owned, instance: instance);
         var answer = Look(heartbeat);
@@ -130,13 +130,13 @@ internal sealed class HandGroups : IDisposable
         Cluster.Settle();
     }
 
-    public DescribeGroupResponse Describe() => Ask(new DescribeGroupWork(Info, "g") { DeadlineMilliseconds = long.MaxValue });
+    public GroupDetails Describe() => Ask(new DescribeGroupWork(Info, "g") { DeadlineMilliseconds = long.MaxValue });
 
     public ErrorCode Commit(string id, int partition, long epoch, long offset) => Assert.Single(Ask(new CommitOffsetsWork(
-        Info, new CommitOffsetsRequest("g", id, 0, [new OffsetToCommit("t", partition, epoch, offset, "")]))
+        Info, "g", id, [new OffsetToCommit("t", partition, epoch, offset, "")])
     {
         DeadlineMilliseconds = long.MaxValue,
-    }).Partitions).Error;
+    })).Error;
 
     public void Dispose() => Cluster.Dispose();
 }

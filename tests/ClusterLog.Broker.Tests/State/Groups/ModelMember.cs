@@ -26,7 +26,7 @@ internal sealed class ModelMember(string id, string instance)
         .Select(static topic => new TopicPartitions(topic.Key, [.. topic.Select(static owned => owned.Partition)]))], 0);
 
     /// <summary>Acts on an answer, unless it has acted on a later one.</summary>
-    public void Hear(GroupHeartbeatResponse answer)
+    public void Hear(MemberAssignment answer)
     {
         if (answer.MemberEpoch <= _epoch)
         {

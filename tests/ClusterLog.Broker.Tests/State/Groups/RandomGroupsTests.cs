@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.State.Groups;
 
@@ -48,7 +47,7 @@ public sealed class RandomGroupsTests
         private readonly GroupScript _script = new();
         private readonly List<ModelMember> _members = [];
         private readonly List<(ModelMember Member, Heartbeat Heartbeat)> _heartbeats = [];
-        private readonly List<(ModelMember Member, GroupHeartbeatResponse Answer)> _answers = [];
+        private readonly List<(ModelMember Member, MemberAssignment Answer)> _answers = [];
         private readonly List<PlanCommand> _plans = [];
         private readonly Dictionary<(string, int), long> _grants = [];
         private readonly Dictionary<(string, long), long> _topics = [];

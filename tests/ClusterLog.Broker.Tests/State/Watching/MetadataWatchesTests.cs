@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Testing;
 
@@ -94,7 +93,7 @@ public sealed class MetadataWatchesTests : IAsyncDisposable
     [Fact]
     public void AnAnswerOfAnotherLife_OfAHigherVersion_CountsForNothing()
     {
-        var stranger = new MetadataWatch(new WatchMetadataRequest(Source + 1, 1_000, ["logs"], [], 0));
+        var stranger = new MetadataWatch(Source + 1, 1_000, ["logs"], [], 0);
         var changes = _watches.ReadOrWait(stranger);
         Assert.Equal((true, "logs 0"), (changes?.IsWhole, WatchedMetadata.Text(changes!)));
     }
@@ -106,7 +105,7 @@ public sealed class MetadataWatchesTests : IAsyncDisposable
         _metadata.Create("new", partitions: 2);
         _watches.OnSnapshot(_metadata.Snapshot);
         var version = _watches.Read(waiting).Version;
-        var first = new MetadataWatch(new WatchMetadataRequest(Source, version, ["logs"], ["new"], 0));
+        var first = new MetadataWatch(Source, version, ["logs"], ["new"], 0);
         Assert.Equal("new 0 1", WatchedMetadata.Text(_watches.ReadOrWait(first)!));
         Assert.False(waiting.Woken.IsCompleted);
         _time.Advance(MetadataWatches.GatherTime);
@@ -120,15 +119,15 @@ public sealed class MetadataWatchesTests : IAsyncDisposable
         var waiting = Wait("logs");
         _watches.Stop();
         Assert.True(waiting.Woken.IsCompleted);
-        Assert.NotNull(_watches.ReadOrWait(new MetadataWatch(new(Source, _watches.Read(waiting).Version, ["logs"], [], 1_000))));
+        Assert.NotNull(_watches.ReadOrWait(new MetadataWatch(Source, _watches.Read(waiting).Version, ["logs"], [], 1_000)));
     }
 
     /// <summary>Someone who knows all there is, and waits for more.</summary>
     private MetadataWatch Wait(string? topic)
     {
         string[]? topics = topic is null ? null : [topic];
-        var version = _watches.Read(new MetadataWatch(new WatchMetadataRequest(0, 0, topics, [], 0))).Version;
-        var watch = new MetadataWatch(new WatchMetadataRequest(Source, version, topics, [], 1_000));
+        var version = _watches.Read(new MetadataWatch(0, 0, topics, [], 0)).Version;
+        var watch = new MetadataWatch(Source, version, topics, [], 1_000);
         Assert.Null(_watches.ReadOrWait(watch));
         return watch;
     }

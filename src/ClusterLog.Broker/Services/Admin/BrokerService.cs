@@ -1,0 +1,67 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Lists, drains and removes brokers. Any broker takes these: the metadata service finds the controller.</summary>
+internal sealed class BrokerService(ClientServices services)
+{
+    public async Task AlterAsync(ServiceRequest request, int brokerId, BrokerState state, int timeoutMs)
+    {
+        await services.MetadataService.SetBrokerStateAsync(
+            brokerId, state, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+    }
+
+    public async Task RemoveAsync(ServiceRequest request, int brokerId, int timeoutMs)
+    {
+        await services.MetadataService.RemoveBrokerAsync(
+            brokerId, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+    }
+
+    public BrokerListing List(ServiceRequest request)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        var replicas = new Dictionary<int, int>();
+        var leaders = new Dictionary<int, int>();
+        foreach (var partition in snapshot.ByGroup.Values)
+        {
+            foreach (var replica in partition.Replicas)
+            {
+                replicas[replica.Value] = replicas.GetValueOrDefault(replica.Value) + 1;
+            }
+
+            var leader = services.Leaders.LeaderOf(partition.Group).Leader.Value;
+            leaders[leader] = leaders.GetValueOrDefault(leader) + 1;
+        }
+
+        return new BrokerListing(
+            snapshot.ClusterId,
+            services.Metadata.Leader.Value,
+            (long)snapshot.Version.Value,
+            [.. snapshot.Brokers.Values.Select(broker => Describe(
+                snapshot,
+                broker,
+                replicas.GetValueOrDefault(broker.BrokerId),
+                leaders.GetValueOrDefault(broker.BrokerId)))],
+            snapshot.FeatureLevel);
+    }
+
+    private ListedBroker Describe(MetadataSnapshot snapshot, BrokerInfo broker, int replicas, int leaders) => new(
+        broker.BrokerId,
+        broker.ClientHost,
+        broker.ClientPort,
+        broker.PeerAddress,
+        broker.Rack,
+        (int)broker.State,
+        broker.Program,
+        replicas,
+        leaders,
+        snapshot.ClusterId == 0 || snapshot.MetadataVoters.Contains(broker.BrokerId),
+        broker.BrokerId == services.Options.BrokerId || services.Peers.IsConnected(new ReplicaId(broker.BrokerId)),
+        broker.Levels.Lowest,
+        broker.Levels.Highest);
+}
+
+internal sealed record BrokerListing(long ClusterId, int ControllerId, long Version, IReadOnlyList<ListedBroker> Brokers, int FeatureLevel);

@@ -1,0 +1,108 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Watching;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>
+/// Tells a client which brokers and topics there are, and who leads what, from what this broker knows: all at once, or what
+/// changes, as soon as it does.
+/// </summary>
+internal sealed class DiscoveryService(ClientServices services)
+{
+    /// <summary>What a client is told to wait when the broker keeps as much for clients as it may.</summary>
+    private const int BusyRetryMs = 1_000;
+
+    /// <summary>Describes the topics of a subscription if one is named, else the given topics; null means all.</summary>
+    public ClusterView Describe(ServiceRequest request, IReadOnlyList<string>? topics, string subscription)
+    {
+        services.RequireCaughtUp();
+        var snapshot = services.Metadata.Snapshot;
+        if (subscription.Length > 0)
+        {
+            return SubscribedTopics.TryFind(snapshot, subscription, out var found) is { } refusal
+                ? throw refusal
+                : Describe(snapshot, snapshot.Brokers.Values, found.Select(topic => Describe(request, topic, topic.Partitions)));
+        }
+
+        // Each name once, however often it is asked for: a short request must not make a huge answer.
+        var names = topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot);
+        return Describe(snapshot, snapshot.Brokers.Values, names.Select(name =>
+            snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name)));
+    }
+
+    /// <summary>Answers once there is something that the client does not know, or its time is up.</summary>
+    public async Task<(long Source, long Version, bool IsWhole, ClusterView View)> WatchAsync(ServiceRequest request, MetadataWatch watch)
+    {
+        services.RequireCaughtUp();
+        var changes = services.Watches.ReadOrWait(watch) ?? await WaitAsync(request, watch);
+        if (services.IsStopping)
+        {
+            throw new BrokerException(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
+        }
+
+        return (services.Watches.Source, changes.Version, changes.IsWhole, Describe(
+            changes.Snapshot,
+            changes.HasBrokers ? changes.Snapshot.Brokers.Values : [],
+            changes.Topics.Select(change =>
+                change.Info is { } topic
+                    ? Describe(request, topic, change.Partitions) with { CreatedAt = (long)topic.CreatedAt.Value }
+                    : Missing(change.Name))));
+    }
+
+    private async Task<MetadataChanges> WaitAsync(ServiceRequest request, MetadataWatch watch)
+    {
+        var limit = services.Options.Limits.WatchWaitMax;
+        try
+        {
+            if (!request.TryHold(watch.SizeBytes))
+            {
+                throw new BrokerException(
+                    ErrorCode.TooManyRequests,
+                    $"What clients make this broker keep has reached the limit BytesBufferedMax, {services.Options.Limits.BytesBufferedMax} bytes.",
+                    BusyRetryMs);
+            }
+
+            request.Caller.HoldWatch(watch);
+            await request.WaitForNewsAsync(watch.Woken, watch.MaxWait < limit ? watch.MaxWait : limit);
+        }
+        finally
+        {
+            services.Watches.Leave(watch);
+        }
+
+        return services.Watches.Read(watch);
+    }
+
+    private ClusterView Describe(
+        MetadataSnapshot snapshot, IEnumerable<BrokerInfo> brokers, IEnumerable<MetadataTopic> topics) => new(
+            snapshot.ClusterId,
+            services.Metadata.Leader.Value,
+            (long)snapshot.Version.Value,
+            [.. brokers.Select(static broker => new MetadataBroker(broker.BrokerId, broker.ClientHost, broker.ClientPort))],
+            [.. topics]);
+
+    private static IEnumerable<string> NamesOf(MetadataSnapshot snapshot) => snapshot.Topics.Values
+        .Where(static topic => !topic.IsInternal)
+        .Select(static topic => topic.Name)
+        .Order(StringComparer.Ordinal);
+
+    private MetadataTopic Describe(ServiceRequest request, TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
+        new(topic.Name, ErrorCode.None, topic.ReplicaCount, [.. partitions.Select(partition =>
+        {
+            var (leader, term) = services.Leaders.LeaderOf(partition.Group);
+            return new MetadataPartition(
+                partition.Partition, leader.Value, term.Value, [.. partition.Replicas.Select(replica => replica.Value)]);
+        })])
+        {
+            TopicId = request.Caller.WantsIds ? topic.Id : Guid.Empty,
+        };
+
+    private static MetadataTopic Missing(string name) => new(name, ErrorCode.UnknownTopic, 0, []);
+}
+
+internal sealed record ClusterView(
+    long ClusterId, int ControllerId, long Version, IReadOnlyList<MetadataBroker> Brokers, IReadOnlyList<MetadataTopic> Topics);

@@ -1,0 +1,120 @@
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Moves partitions, and tells how far they are. Any broker takes these: the metadata service finds the controller.</summary>
+internal sealed class MoveService(ClientServices services)
+{
+    public async Task<(int[] Brokers, bool IsMoving)> MoveAsync(
+        ServiceRequest request, string topic, int number, IReadOnlyList<int> brokers, int timeoutMs)
+    {
+        if (services.Metadata.Snapshot.FindPlaced(topic, number) is not { } partition)
+        {
+            var (code, message) = services.Metadata.UnknownPartition(topic, number);
+            throw new BrokerException(code, message);
+        }
+
+        MetadataCommand command = brokers.Count == 0
+            ? new CancelMoveCommand(partition.Group)
+            : new AssignReplicasCommand(partition.Group, [.. brokers])
+            {
+                AskedAt = services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            };
+        var snapshot = await services.MetadataService.ChangeAsync(
+            command, $"{partition} is assigned", services.AdminTimeout(timeoutMs), request.Caller.Closed);
+        var assigned = snapshot.ByGroup.GetValueOrDefault(partition.Group) ?? partition;
+        return (Brokers(assigned), assigned.IsMoving);
+    }
+
+    public async Task<MovingPartition[]> ListAsync(ServiceRequest request)
+    {
+        var moving = MovePlanner.InOrder(services.Metadata.Snapshot).Where(static partition => partition.IsMoving);
+        return await Task.WhenAll(moving.Select(DescribeAsync));
+    }
+
+    public async Task<MovingPartition[]> RebalanceAsync(ServiceRequest request, bool execute, int timeoutMs)
+    {
+        var snapshot = execute
+            ? await services.MetadataService.ChangeAsync(
+                new SetRebalancingCommand(true), "The rebalancing has begun", services.AdminTimeout(timeoutMs), request.Caller.Closed)
+            : services.Metadata.Snapshot;
+        var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
+        return [.. RebalancePlan.Compute(snapshot, reachable).Select(static move => new MovingPartition(
+            move.Partition.Topic, move.Partition.Partition, Brokers(move.Partition), [.. move.Brokers], 0, 0, []))];
+    }
+
+    public async Task<TopicInfo> ResizeAsync(
+        ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
+    {
+        var timeout = services.AdminTimeout(timeoutMs);
+        var add = new AddPartitionsCommand(name, partitions, []) { Guard = TopicGuard.Of(name, topicId) };
+
+        // First, so that a refused request does not change the replica count either.
+        add = force ? add : await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        if (replicas != 0)
+        {
+            await services.MetadataService.ChangeAsync(
+                new SetReplicaCountCommand(name, replicas) { Guard = TopicGuard.Of(name, topicId) },
+                $"Topic '{name}' is to have {replicas} replicas of each partition",
+                timeout,
+                request.Caller.Closed);
+        }
+
+        if (partitions != 0)
+        {
+            await services.MetadataService.ChangeAsync(
+                add,
+                $"Topic '{name}' has {partitions} partitions",
+                timeout,
+                request.Caller.Closed);
+        }
+
+        return await services.MetadataService.WaitForLeadersAsync(name, timeout, request.Caller.Closed);
+    }
+
+    private static int[] Brokers(PartitionInfo partition) => [.. partition.Replicas.Select(static replica => replica.Value)];
+
+    private bool IsReachable(int broker) =>
+        broker == services.Options.BrokerId || services.Peers.IsConnected(new ReplicaId(broker));
+
+    private async Task<MovingPartition> DescribeAsync(PartitionInfo partition)
+    {
+        var learners = await services.Shards.AskAsync(
+            partition.Group, shard => shard.Find(partition.Group) is { Leads: true } leader ? Learners(leader, partition) : null);
+        return new MovingPartition(
+            partition.Topic,
+            partition.Partition,
+            partition.MovesFrom,
+            Brokers(partition),
+            partition.MovingSince,
+            learners is null ? 0 : services.Options.BrokerId,
+            learners ?? []);
+    }
+
+    /// <summary>Those that are to vote and do not yet, as their leader sees them.</summary>
+    private static List<LearningReplica> Learners(Replica leader, PartitionInfo partition)
+    {
+        var (first, last) = (leader.Log.FirstIndex.Value, leader.Log.LastIndex.Value);
+        var entries = Math.Max(1, last + 1 - Math.Min(first, last));
+        var learners = new List<LearningReplica>();
+        foreach (var replica in partition.Replicas)
+        {
+            if (!leader.Configuration.IsVoter(replica))
+            {
+                var match = leader.Configuration.Contains(replica) ? leader.Progress(replica).Match.Value : 0;
+                var behind = last - Math.Min(last, Math.Max(match, first - Math.Min(first, 1)));
+                learners.Add(new LearningReplica(
+                    replica.Value, (long)behind, (long)((double)leader.Log.StoredBytes * behind / entries)));
+            }
+        }
+
+        return learners;
+    }
+}

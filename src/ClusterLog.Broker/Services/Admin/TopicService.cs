@@ -1,0 +1,68 @@
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Creates, alters, deletes and describes topics. Any broker takes these: the metadata service finds the controller.</summary>
+internal sealed class TopicService(ClientServices services)
+{
+    public async Task<TopicInfo> CreateAsync(
+        ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
+    {
+        var config = TopicConfigText.Parse(settings);
+        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        return await services.MetadataService.CreateTopicAsync(
+            name,
+            partitions,
+            replicas,
+            config,
+            services.AdminTimeout(timeoutMs),
+            request.Caller.Closed);
+    }
+
+    public async Task<TopicConfig> AlterAsync(
+        ServiceRequest request, string name, Guid topicId, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
+    {
+        var change = TopicConfigText.ParseChange(settings);
+        TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        await ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        return await services.MetadataService.AlterTopicAsync(
+            name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
+    }
+
+    public async Task DeleteAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
+    {
+        await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
+    }
+
+    public async Task<(TopicInfo Topic, DescribedPartition[] Partitions)> DescribeAsync(ServiceRequest request, string name)
+    {
+        if (!services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic))
+        {
+            var (code, message) = services.Metadata.UnknownPartition(name, partition: 0);
+            throw new BrokerException(code, message);
+        }
+
+        return (topic, await Task.WhenAll(topic.Partitions.Select(DescribeAsync)));
+    }
+
+    private async Task<DescribedPartition> DescribeAsync(PartitionInfo partition)
+    {
+        var (leader, term) = services.Leaders.LeaderOf(partition.Group);
+        var (earliest, latest) = await services.Shards.AskAsync(partition.Group, shard =>
+            shard.Find(partition.Group)?.Machine is Partition state
+                ? (state.FirstOffset, state.HighWatermark)
+                : (-1L, -1L));
+        return new DescribedPartition(
+            partition.Partition,
+            leader.Value,
+            term.Value,
+            [.. partition.Replicas.Select(replica => replica.Value)],
+            earliest,
+            latest);
+    }
+}

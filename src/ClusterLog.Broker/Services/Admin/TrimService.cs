@@ -1,0 +1,30 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Deletes the oldest records of a partition on request.</summary>
+internal sealed class TrimService(ClientServices services)
+{
+    public async Task<long> TrimAsync(ServiceRequest request, PartitionKey target, long offset, int timeoutMs)
+    {
+        if (offset < 0)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
+        }
+
+        // This lookup does not find internal topics.
+        var partition = services.FindPartition(target);
+        var work = new TrimWork(partition, offset)
+        {
+            DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
+        };
+        if (!services.Shards.Post(partition.Group, work))
+        {
+            work.Abandon();
+        }
+
+        return await work.Done;
+    }
+}

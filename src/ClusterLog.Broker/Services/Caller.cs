@@ -1,0 +1,40 @@
+using System.Net;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Watching;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>Who calls the services, and the state that they keep for it. One per connection, of any protocol.</summary>
+internal sealed class Caller(EndPoint? address, ProduceWindow window, CancellationToken closed)
+{
+    private MetadataWatch? _watch;
+
+    /// <summary>Cancelled when the client is gone.</summary>
+    public CancellationToken Closed => closed;
+
+    /// <summary>Its batches among those of all connections.</summary>
+    public ProduceShare ProduceShare { get; } = new(window);
+
+    /// <summary>Where the client connects from, without its port.</summary>
+    public string Host => address switch
+    {
+        IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped => mapped.Address.MapToIPv4().ToString(),
+        IPEndPoint remote => remote.Address.ToString(),
+        { } other => $"{other}",
+        null => string.Empty,
+    };
+
+    /// <summary>Whether responses carry cluster and topic ids.</summary>
+    public bool WantsIds { get; set; }
+
+    /// <summary>What the client has called itself.</summary>
+    public string ClientName { get; set; } = string.Empty;
+
+    /// <summary>Who has the records that it is given, for those who trace them.</summary>
+    public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);
+
+    public HeldSuspects Suspects { get; } = new();
+
+    /// <summary>A connection waits for changes of the metadata once: whoever did so before is answered.</summary>
+    public void HoldWatch(MetadataWatch? watch) => Interlocked.Exchange(ref _watch, watch)?.Wake();
+}

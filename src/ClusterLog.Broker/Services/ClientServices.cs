@@ -1,0 +1,133 @@
+using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Watching;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Payloads;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>What the handlers of client requests share. Everything in it is safe to use from any thread.</summary>
+internal sealed class ClientServices
+{
+    /// <summary>What a client is told to wait for a broker that has just started.</summary>
+    private const int StartRetryMs = 100;
+
+    public required BrokerOptions Options { get; init; }
+
+    public required ShardSet Shards { get; init; }
+
+    public required IMetadataGroup Metadata { get; init; }
+
+    public required MetadataService MetadataService { get; init; }
+
+    public required LeaderTable Leaders { get; init; }
+
+    /// <summary>Clients that wait for changes of the metadata and of leaders.</summary>
+    public required MetadataWatches Watches { get; init; }
+
+    public required PeerMesh Peers { get; init; }
+
+    public required StorageSet Storage { get; init; }
+
+    /// <summary>Slows down the reading of connections that bring much.</summary>
+    public required ReadThrottle Throttle { get; init; }
+
+    /// <summary>Has producers take turns once enough batches are under way.</summary>
+    public required ProduceWindow ProduceWindow { get; init; }
+
+    /// <summary>Where batches come in.</summary>
+    public required PayloadMemory Payloads { get; init; }
+
+    public required BrokerMetrics Metrics { get; init; }
+
+    /// <summary>What comes into each topic and goes out of it.</summary>
+    public TrafficTable Traffic { get; } = new();
+
+    /// <summary>Bytes of produce requests accepted and not answered.</summary>
+    public required ByteBudget BytesWaiting { get; init; }
+
+    /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
+    public required ByteBudget BytesBuffered { get; init; }
+
+    public required ColdFetches ColdFetches { get; init; }
+
+    /// <summary>Has delayed records that are due soon.</summary>
+    public required ReadAhead ReadAhead { get; init; }
+
+    public required KeyIndex Keys { get; init; }
+
+    public required GroupServices Groups { get; init; }
+
+    /// <summary>The source of randomness for works on the shard of a group, to be used on its thread alone.</summary>
+    public required Func<GroupId, Random> RandomOf { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    /// <summary>How the broker is.</summary>
+    public HealthMonitor? Health { get; init; }
+
+    /// <summary>When the broker started, as a time stamp.</summary>
+    public required long StartedAt { get; init; }
+
+    public long UptimeMs => (long)Time.GetElapsedTime(StartedAt).TotalMilliseconds;
+
+    /// <summary>True once the broker has begun to stop: new work is refused with ShuttingDown.</summary>
+    public bool IsStopping { get; set; }
+
+    /// <summary>Makes a probe for the current feature level.</summary>
+    public PartitionProbe NewProbe() => new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel);
+
+    /// <summary>The broker of a replica, if it is known and is not this one.</summary>
+    public BrokerInfo? OtherBroker(ReplicaId replica) =>
+        replica.Value == Options.BrokerId ? null : Metadata.Snapshot.Brokers.GetValueOrDefault(replica.Value);
+
+    /// <exception cref="BrokerException">MetadataNotAvailable: the metadata may be older than before this broker's restart.</exception>
+    public void RequireCaughtUp()
+    {
+        if (!Metadata.HasCaughtUp)
+        {
+            throw new BrokerException(
+                ErrorCode.MetadataNotAvailable, $"Broker {Options.BrokerId} has just started and does not know the topics yet.", StartRetryMs);
+        }
+    }
+
+    /// <exception cref="BrokerException">There is no such partition, or its topic is internal.</exception>
+    public PartitionInfo FindPartition(PartitionKey key)
+    {
+        if (Metadata.Snapshot.FindPartition(key.Topic, key.Partition, key.TopicId) is { } partition)
+        {
+            return partition;
+        }
+
+        var (code, message) = Metadata.UnknownPartition(key.Topic, key.Partition, key.TopicId);
+        throw new BrokerException(code, message);
+    }
+
+    /// <summary>The timeout of an administrative request; 0 or less means the default.</summary>
+    public TimeSpan AdminTimeout(int milliseconds) => milliseconds <= 0 ? Options.Topics.CreateTimeout : TimeSpan.FromMilliseconds(milliseconds);
+
+    /// <summary>How long a request waits for its commit, in milliseconds.</summary>
+    /// <param name="asked">What the client wants; 0 or less where it does not say.</param>
+    public long CommitTimeout(int asked)
+    {
+        var most = (long)Options.Limits.ProduceTimeoutMax.TotalMilliseconds;
+        return asked <= 0 ? Math.Min(QueueWork.CommitMilliseconds, most) : Math.Min(asked, most);
+    }
+}

@@ -1,0 +1,91 @@
+using System.Buffers;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Services.Fetching;
+
+/// <summary>
+/// The reply of a <see cref="Fetch"/> while it grows, partition by partition, and until it is sent. One thread at a time.
+/// </summary>
+internal sealed class FetchAnswer
+{
+    private readonly List<FetchedPartition> _partitions = [];
+    private int _bytesMax;
+    private int _bytesLeft;
+
+    public IReadOnlyList<FetchedPartition> Partitions => _partitions;
+
+    /// <summary>How many partitions are in it.</summary>
+    public int Count => _partitions.Count;
+
+    /// <summary>Of all its batches.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>For further batches; none, or less, once it is full.</summary>
+    public int BytesLeft => _bytesLeft;
+
+    /// <summary>Whether any of its partitions has an error.</summary>
+    public bool HasError { get; private set; }
+
+    /// <summary>Empties it, and makes room for so many bytes of batches.</summary>
+    public void Reset(int bytesMax)
+    {
+        _partitions.Clear();
+        (_bytesMax, _bytesLeft, Bytes, HasError) = (bytesMax, bytesMax, 0, false);
+    }
+
+    /// <summary>Adds the next partition, with as many of its batches as fit.</summary>
+    public void Add(FetchPlace place)
+    {
+        var partition = place.Fill(ref _bytesLeft, isFirst: _bytesLeft == _bytesMax);
+        _partitions.Add(partition);
+        Bytes += SizeBytes(partition.Batches);
+        HasError |= partition.Error != ErrorCode.None;
+    }
+
+    /// <summary>It is full: further partitions get no batches.</summary>
+    public void Close() => _bytesLeft = 0;
+
+    /// <summary>It goes out: counts its records and its errors.</summary>
+    public void Report(ClientServices services, string api)
+    {
+        foreach (var partition in _partitions)
+        {
+            if (partition.Error != ErrorCode.None)
+            {
+                services.Metrics.RequestFailed(api, partition.Error.ToString());
+            }
+
+            if (partition.Batches.Count > 0)
+            {
+                var (records, bytes) = (RecordCount(partition.Batches), SizeBytes(partition.Batches));
+                services.Metrics.Fetched(partition.Batches.Count, records, bytes);
+                services.Traffic.Of(partition.Topic).Fetched(records, bytes);
+            }
+        }
+    }
+
+    private static long SizeBytes(IReadOnlyList<ReadOnlySequence<byte>> batches)
+    {
+        var bytes = 0L;
+        for (var i = 0; i < batches.Count; i++)
+        {
+            bytes += batches[i].Length;
+        }
+
+        return bytes;
+    }
+
+    private static long RecordCount(IReadOnlyList<ReadOnlySequence<byte>> batches)
+    {
+        var records = 0L;
+        for (var i = 0; i < batches.Count; i++)
+        {
+            // An entry's payload is one piece.
+            records += RecordBatchHeader.TryRead(batches[i].FirstSpan, out var header) ? header.RecordCount : 0;
+        }
+
+        return records;
+    }
+}

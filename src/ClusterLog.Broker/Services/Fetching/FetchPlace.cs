@@ -1,0 +1,149 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Segments;
+
+namespace ClusterLog.Broker.Services.Fetching;
+
+/// <summary>
+/// One partition's place in a <see cref="Fetch"/>: the work that asks its shard, and room for what that says. From when it is asked,
+/// or sent to the disk, until it has called <paramref name="answered"/>, which it does once for each, its fetch must not touch it.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Clear gives back all that it holds, and it is used again after that.")]
+internal sealed class FetchPlace(ClientServices services, Action answered) : IShardWork
+{
+    /// <summary>About what an empty one takes, with its part of the lists of its fetch.</summary>
+    private const int EmptyBytes = 640;
+
+    /// <summary>About what room for one entry takes: in the list, among the batches, and in the hold.</summary>
+    private const int EntryBytes = 48;
+
+    private readonly List<LogEntry> _entries = [];
+    private readonly List<ReadOnlySequence<byte>> _batches = [];
+    private readonly PayloadHold _held = new();
+    private FetchPartition _wanted;
+    private PartitionInfo? _partition;
+    private PartitionQuestion _question;
+    private PartitionRead _read;
+    private Exception? _failure;
+
+    /// <summary>Whether its records are on disk only, and not read yet.</summary>
+    public bool IsCold => _read.Cold is not null;
+
+    /// <summary>About how much memory it keeps when it is clear.</summary>
+    public long RoomBytes => EmptyBytes + ((long)EntryBytes * Math.Max(_entries.Capacity, _batches.Capacity));
+
+    /// <summary>Posts the question to the partition's shard.</summary>
+    /// <param name="partition">Null where there is no such partition.</param>
+    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait)
+    {
+        (_wanted, _partition) = (wanted, partition);
+        if (partition is null)
+        {
+            var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
+            _read = PartitionRead.Failed(code, message);
+            answered();
+            return;
+        }
+
+        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait);
+        if (!services.Shards.Post(partition.Group, this))
+        {
+            throw new BrokerException(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Run(Shard shard)
+    {
+        try
+        {
+            _read = _question.ReadOn(shard, _entries, _held);
+        }
+        catch (Exception exception)
+        {
+            // The consumer hears of it; a failed read changes nothing in the partition.
+            _failure = exception;
+        }
+
+        answered();
+    }
+
+    /// <inheritdoc/>
+    public void Abandon()
+    {
+        _read = _question.Abandoned();
+        answered();
+    }
+
+    /// <summary>Reads from segments what has left memory. The task never fails: <see cref="Fill"/> throws instead.</summary>
+    /// <param name="memory">Gets the memory that the entries lie in.</param>
+    public async Task ReadColdAsync(int bytesLeft, ReadBuffers memory)
+    {
+        var cold = _read.Cold!;
+        _read = _read with { Cold = null };
+        try
+        {
+            var entries = await services.ColdFetches.ReadAsync(
+                _partition!, () => cold.ReadFromOffset(_wanted.Offset, _read.UpTo, Math.Min(bytesLeft, _wanted.MaxBytes), memory));
+            _read = _read with { Entries = entries };
+        }
+        catch (Exception exception)
+        {
+            // The consumer hears of it.
+            _failure = exception;
+        }
+
+        answered();
+    }
+
+    /// <summary>
+    /// Takes whole batches up to the bytes left; the first of all is taken whatever its size. One that does not fit ends the answer: each
+    /// further partition might be read from disk only to find the same. Throws what the read has thrown.
+    /// </summary>
+    /// <returns>Its part of the response, which lives until <see cref="Clear"/>.</returns>
+    public FetchedPartition Fill(ref int bytesLeft, bool isFirst)
+    {
+        if (_failure is not null)
+        {
+            ExceptionDispatchInfo.Throw(_failure);
+        }
+
+        var count = bytesLeft > 0 ? _read.Entries.Count : 0;
+        for (var i = 0; i < count; i++)
+        {
+            var entry = _read.Entries[i];
+            if (entry.Kind != EntryKind.Data)
+            {
+                continue;
+            }
+
+            bytesLeft -= entry.Payload.Length;
+            if (bytesLeft < 0 && !(isFirst && _batches.Count == 0))
+            {
+                break;
+            }
+
+            _batches.Add(new ReadOnlySequence<byte>(entry.Payload));
+        }
+
+        return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches);
+    }
+
+    /// <summary>Gives back the payloads, and keeps nothing but room.</summary>
+    public void Clear()
+    {
+        _held.Clear();
+        _entries.Clear();
+        _batches.Clear();
+        (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Buffers;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>
+/// Step 13: the waiting produce request is answered, and its bytes wait no more.
+/// It stays with its request when that is used again.
+/// </summary>
+internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
+{
+    private const int LeaderRetryMs = 20;
+    private const int BusyRetryMs = 50;
+
+    /// <summary>Workers do something in that time; more would leave them without work when a short queue is full.</summary>
+    private const int FullRetryMs = 100;
+
+    private ProduceResult _response;
+    private int _bytes;
+    private ProduceShare.Entry _inWindow;
+    private TopicTraffic? _traffic;
+
+    public int RecordCount { get; set; }
+
+    private ClientServices Services => request.Services;
+
+    /// <summary>Forgets what it has answered before.</summary>
+    /// <param name="bytes">Of the batch that waits from now on.</param>
+    /// <param name="traffic">Where what was acknowledged is counted.</param>
+    public void Begin(int bytes, TopicTraffic traffic)
+    {
+        (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false, Backlog: null, Offsets: []));
+        _inWindow = request.Caller.ProduceShare.Enter(bytes);
+    }
+
+    public void Succeed(long baseOffset, bool isDuplicate)
+    {
+        EndWait();
+        Services.Metrics.Produced(RecordCount, _bytes);
+        _traffic!.Produced(RecordCount, _bytes);
+        if (isDuplicate)
+        {
+            Services.Metrics.ProduceDuplicate();
+        }
+
+        _response = _response with { BaseOffset = baseOffset, Duplicate = isDuplicate };
+        request.Complete(_response);
+    }
+
+    public void Hold()
+    {
+        request.Caller.ProduceShare.Leave(ref _inWindow);
+        request.Shelve();
+    }
+
+    public void Tell(ReportedBacklog backlog) => _response = _response with { Backlog = backlog };
+
+    public void Tell(IReadOnlyList<long> offsets)
+    {
+        _response = _response with { Offsets = offsets };
+        Services.Metrics.DuplicateRecords(offsets.Count(static offset => offset < 0));
+    }
+
+    public void Fail(ErrorCode code, string message)
+    {
+        EndWait();
+        request.Fail(code, message, RetryAfterMs(code));
+    }
+
+    public void Redirect(string message, ReplicaId leader, Term term)
+    {
+        EndWait();
+        request.Fail(ErrorCode.NotLeader, message, leader: (leader, term));
+    }
+
+    private void EndWait()
+    {
+        Services.BytesWaiting.Give(_bytes);
+        request.Caller.ProduceShare.Leave(ref _inWindow);
+    }
+
+    private static int RetryAfterMs(ErrorCode code) => code switch
+    {
+        ErrorCode.LeaderNotAvailable => LeaderRetryMs,
+        ErrorCode.TooManyRequests => BusyRetryMs,
+        ErrorCode.QueueFull => FullRetryMs,
+        _ => 0,
+    };
+}
+
+/// <param name="Offsets">Per record, if message ids made some of them duplicates; else empty.</param>
+internal readonly record struct ProduceResult(long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets);

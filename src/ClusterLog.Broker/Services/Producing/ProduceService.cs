@@ -1,0 +1,164 @@
+using System.Buffers;
+using ClusterLog.Broker.Controllers.Compaction;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.Services.Producing;
+
+/// <summary>
+/// Step 7: takes a batch off the connection, checks it whole, and sends it to its partition's shard. Runs on the
+/// connection's thread, so that the batches of one connection reach a partition in the order in which they came.
+/// </summary>
+internal sealed class ProduceService(ClientServices services)
+{
+    /// <summary>What a client is told to wait when the broker holds as many bytes as it may.</summary>
+    private const int BusyRetryMs = 50;
+
+    /// <summary>So many batches may be under way at once, of all connections, before one costs a new work: about 1 MiB.</summary>
+    private const int SpareWorksMax = 4096;
+
+    private readonly Spares<ProduceWork> _works = new(SpareWorksMax);
+
+    /// <summary>Gives a producer an id that no other ever gets.</summary>
+    public ProducerId InitProducer(ServiceRequest request, string name)
+    {
+        var id = services.MetadataService.NextProducerId();
+        services.Logger.ProducerStarted(id.Value, name);
+        return id;
+    }
+
+    /// <summary>Copies the batch before it returns. Ends the request with Complete or Fail, on any thread.</summary>
+    public void Produce(ServiceRequest request, PartitionKey target, ReadOnlySequence<byte> records, Acks acks, int timeoutMs, bool backlog)
+    {
+        if (FindPartition(request, target) is not { } partition
+            || IsStopping(request, partition)
+            || !CanWrite(request, partition))
+        {
+            return;
+        }
+
+        request.Span?.SetTag("messaging.destination.name", partition.Topic)
+            .SetTag("messaging.destination.partition.id", partition.Partition);
+        var length = (int)records.Length;
+        if (!services.BytesWaiting.TryTake(length))
+        {
+            request.Fail(
+                ErrorCode.TooManyRequests,
+                $"{services.BytesWaiting.Taken} bytes wait on this broker; the limit BytesWaitingMax is {services.Options.Limits.BytesWaitingMax}.",
+                BusyRetryMs);
+            return;
+        }
+
+        request.Weigh(length);
+        var reply = request.ProduceReply;
+        reply.Begin(length, services.Traffic.Of(partition.Topic));
+        var batch = Copy(records);
+        if (Check(partition, batch, out var header) is { IsValid: false } refused)
+        {
+            PayloadSlice.Discard(batch);
+            reply.Fail(refused.Error, $"{partition}: {refused.Message}");
+            return;
+        }
+
+        reply.RecordCount = header.RecordCount;
+        var work = ProduceWork.Of(_works, partition, batch, header, acks, reply);
+        work.DeadlineMilliseconds = Deadline(timeoutMs);
+        work.TooLarge = RecordSizeCheck.Check(partition, batch);
+        work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
+        work.TellsBacklog = backlog;
+        if (!services.Shards.Post(partition.Group, work))
+        {
+            reply.Fail(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
+        }
+    }
+
+    /// <summary>What is wrong with a batch, as such and for this partition.</summary>
+    private BatchValidation Check(PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
+    {
+        var (metadata, recordBytesMax) = (services.Metadata.Snapshot, services.Options.Limits.RecordBytesMax);
+        var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
+        if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
+        {
+            return validation;
+        }
+
+        if (CompressionCheck.Refuse(header, metadata) is { } why)
+        {
+            return new(ErrorCode.UnsupportedCompression, why);
+        }
+
+        validation = DeliveryCheck.Check(partition.Config, batch.Span, header, metadata);
+        return validation.IsValid && partition.Config.Cleanup.Has(CleanupPolicy.Compact)
+            ? KeyCheck.Check(batch, recordBytesMax)
+            : validation;
+    }
+
+    /// <summary>A broker that stops has handed over what it led, and says to whom.</summary>
+    private bool IsStopping(ServiceRequest request, PartitionInfo partition)
+    {
+        if (!services.IsStopping)
+        {
+            return false;
+        }
+
+        var leader = services.Leaders.LeaderOf(partition.Group);
+        request.Fail(
+            services.OtherBroker(leader.Leader) is null ? ErrorCode.ShuttingDown : ErrorCode.NotLeader,
+            $"Broker {services.Options.BrokerId} is stopping.",
+            leader: leader);
+        return true;
+    }
+
+    private bool CanWrite(ServiceRequest request, PartitionInfo partition)
+    {
+        if (WriteCheck.Refuse(services.Storage, partition.Group, services.Options.BrokerId) is { } refusal)
+        {
+            request.Fail(refusal.Code, refusal.Message, refusal.RetryAfterMs);
+            return false;
+        }
+
+        return true;
+    }
+
+    private PartitionInfo? FindPartition(ServiceRequest request, PartitionKey target)
+    {
+        if (services.Metadata.Snapshot.FindPartition(target.Topic, target.Partition, target.TopicId) is not { } partition)
+        {
+            var (code, message) = services.Metadata.UnknownPartition(target.Topic, target.Partition, target.TopicId);
+            request.Fail(code, message);
+            return null;
+        }
+
+        if (partition.RunningOn(services.Options.BrokerId).IsNone)
+        {
+            request.Fail(
+                ErrorCode.NotLeader,
+                $"Broker {services.Options.BrokerId} holds no replica of {partition}.",
+                leader: services.Leaders.LeaderOf(partition.Group));
+            return null;
+        }
+
+        return partition;
+    }
+
+    /// <summary>The one copy of a batch on its way in: from the connection's buffers into memory for payloads.</summary>
+    private Memory<byte> Copy(ReadOnlySequence<byte> records)
+    {
+        var batch = services.Payloads.Rent((int)records.Length);
+        records.CopyTo(batch.Span);
+        return batch;
+    }
+
+    private long Deadline(int timeoutMs)
+    {
+        var longest = (long)services.Options.Limits.ProduceTimeoutMax.TotalMilliseconds;
+        var timeout = timeoutMs <= 0 ? longest : Math.Min(timeoutMs, longest);
+        return services.Time.GetMilliseconds() + timeout;
+    }
+}

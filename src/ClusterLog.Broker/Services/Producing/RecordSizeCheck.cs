@@ -1,0 +1,63 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Broker.Services.Producing;
+
+/// <summary>
+/// Holds the records of a batch against their topic's max.record.bytes, one by one: a batch within what so many records may
+/// have together can still have one that is too large. Batches that are no larger than one record may be are spared.
+/// </summary>
+internal static class RecordSizeCheck
+{
+    /// <summary>Validates a batch against the broker's limit, with room for the headers of dead letters.</summary>
+    public static BatchValidation Validate(ReadOnlyMemory<byte> batch, int recordBytesMax)
+    {
+        var strict = RecordBatchValidator.Validate(batch.Span, recordBytesMax);
+        if (strict.Error != ErrorCode.RecordTooLarge
+            || !RecordBatchValidator.Validate(batch.Span, recordBytesMax + DeadLetter.HeaderBytesMax).IsValid)
+        {
+            return strict;
+        }
+
+        using var memory = new RecordMemory();
+        var (fits, hasLetter) = (RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid, false);
+        while (fits && reader.TryRead(out var record))
+        {
+            fits = DeadLetter.Fits(record, reader.Encoded.Length, recordBytesMax);
+            hasLetter |= DeadLetter.Is(record);
+        }
+
+        return fits && hasLetter && reader.Error is null ? BatchValidation.Valid : strict;
+    }
+
+    /// <summary>What is too large, in words; null where nothing is. Dead letters are exempt. The batch was validated.</summary>
+    public static string? Check(PartitionInfo partition, ReadOnlyMemory<byte> batch)
+    {
+        var max = partition.Config.MaxRecordBytes;
+        if (max == TopicConfig.Unlimited
+            || (RecordBatchHeader.TryRead(batch.Span, out var header) && header.RecordsBytes <= max))
+        {
+            return null;
+        }
+
+        using var memory = new RecordMemory();
+        if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
+        {
+            return null;
+        }
+
+        for (var i = 0; reader.TryRead(out var record); i++)
+        {
+            if (reader.Encoded.Length > max && !DeadLetter.Is(record))
+            {
+                return $"{partition}: by the topic's setting max.record.bytes a record has at most {max} bytes; record {i} of "
+                    + $"{reader.Header.RecordCount} has {reader.Encoded.Length}. Nothing of the batch was stored.";
+            }
+        }
+
+        // What cannot be read as records is not judged here.
+        return null;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Buffers;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Shows records of subscriptions, and leaves them where they are.</summary>
+internal sealed class PeekService(ClientServices services)
+{
+    /// <summary>The most records of one answer; who asks for more gets these.</summary>
+    private const int RecordsMax = 1_000;
+
+    private readonly LeaseReader _reader = services.ColdFetches.Leases;
+
+    public async Task<(IReadOnlyList<ReadOnlySequence<byte>> Batches, PeekedRecords[] Records)> PeekAsync(
+        ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes)
+    {
+        if (maxRecords < 1 || !Enum.IsDefined(state))
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"A peek asks for 1 record or more, in a state of 1 to {(int)WorkState.Parked}; found {maxRecords} and "
+                + $"{(int)state}.");
+        }
+
+        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        var bytesMax = Math.Clamp(maxBytes, 1, services.Options.Limits.FetchBytesMax);
+        request.Weigh(bytesMax);
+        var runs = await LookAsync(request, found, state, Math.Min(maxRecords, RecordsMax));
+        var leases = runs.OrderBy(static run => run.First).Select(static run => new QueueLease(run.First, (int)run.Count, 0, 0, 0));
+        var memory = _reader.NewBuffers();
+        var isHeld = false;
+        try
+        {
+            var read = await _reader.ReadAsync(found.Partition, [.. leases], bytesMax, memory);
+            request.HoldRecords(read.SizeBytes);
+            request.Hold(memory);
+            isHeld = true;
+            return (read.Batches, [.. runs.Select(static run => new PeekedRecords(
+                run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, run.Reason))]);
+        }
+        finally
+        {
+            if (!isHeld)
+            {
+                memory.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Looks again while the log is being read for what was there when it was first looked at.</summary>
+    private async Task<IReadOnlyList<QueueRun>> LookAsync(
+        ServiceRequest request, SubscribedPartition found, WorkState state, int recordsMax)
+    {
+        for (var end = long.MaxValue; ;)
+        {
+            var work = new PeekWork(found.Partition, found.Subscription, state, recordsMax)
+            {
+                DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            };
+            found.Post(services, work);
+            var peeked = await work.Answer;
+            end = Math.Min(end, peeked.Unsorted?.HighWatermark ?? 0);
+            if (state is not (WorkState.Ready or WorkState.Delayed)
+                || peeked.Runs.Sum(static run => run.Count) >= recordsMax
+                || !(peeked.Unsorted?.First < end)
+                || services.Time.GetElapsedTime(request.StartedAt) > ReceiveService.SortingMax)
+            {
+                return peeked.Runs;
+            }
+
+            await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
+        }
+    }
+}

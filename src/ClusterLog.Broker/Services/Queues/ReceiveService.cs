@@ -1,0 +1,283 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>
+/// Serves a receive: asks the partitions' shards, one after the other, for something to lease, reads the records of the first that has
+/// any, and waits where none has. Leases whose records do not reach the client are released.
+/// </summary>
+internal sealed class ReceiveService(ClientServices services)
+{
+    /// <summary>The most records of one answer; who asks for more gets these.</summary>
+    private const int RecordsMax = 10_000;
+
+    /// <summary>How often a waiting receive checks whether its connection has settled the suspect that it holds.</summary>
+    private const int SuspectPollMs = 50;
+
+    /// <summary>How often a receive whose time is over looks again while a queue is being sorted.</summary>
+    public static readonly TimeSpan SortingPause = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>For how long it does, at most: clients that get no answer close their connection some time later.</summary>
+    public static readonly TimeSpan SortingMax = TimeSpan.FromSeconds(10);
+
+    private static readonly ReceiveResult Nothing = new(string.Empty, -1, 0, [], []);
+
+    private readonly LeaseReader _reader = services.ColdFetches.Leases;
+
+    public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
+    {
+        body = Check(body);
+        request.Weigh(body.MaxBytes);
+        List<AskedPartition> partitions =
+            [.. body.Partitions.SelectMany(static topic => topic.Partitions.Select(partition => new AskedPartition(topic.Topic, partition)))];
+        ReceiveResult? result = null;
+        while (result is null)
+        {
+            var goesOn = false;
+            var waiter = new ReceiveWaiter();
+            try
+            {
+                (result, var pause) = await TryAnswerAsync(request, body, partitions, waiter);
+                if (result is null)
+                {
+                    waiter.Rest();
+                    await request.WaitForNewsAsync(waiter.Woken, pause);
+                    goesOn = true;
+                }
+            }
+            finally
+            {
+                waiter.Wake();
+                var wokenBy = await waiter.Woken;
+                if (waiter.LeaseOf(wokenBy) is { } lease && await lease.Answer is { Leases.Count: > 0 } received)
+                {
+                    // Also where the client has gone: they are released then.
+                    result = await TryGiveAsync(request, body, new(lease.Address, lease.Subscription), received.Leases);
+                }
+                else
+                {
+                    OnWoken(partitions, wokenBy, goesOn);
+                }
+            }
+        }
+
+        return result;
+    }
+
+    private ReceiveArguments Check(ReceiveArguments body)
+    {
+        if (body.MaxRecords < 1 || body.LeaseMs is < -1 or > (int)SubscriptionSettings.DurationMsMax)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"A receive asks for 1 record or more and a lease of -1 to {SubscriptionSettings.DurationMsMax} ms; found "
+                + $"{body.MaxRecords} and {body.LeaseMs} ms.");
+        }
+
+        return body with
+        {
+            MaxRecords = Math.Min(body.MaxRecords, RecordsMax),
+            MaxBytes = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax),
+            MaxWaitMs = (int)Math.Clamp(body.MaxWaitMs, 0, services.Options.Limits.FetchWaitMax.TotalMilliseconds),
+        };
+    }
+
+    /// <summary>A partition has woken this request alone for what it has: that one is asked first, or wakes somebody else.</summary>
+    private void OnWoken(List<AskedPartition> partitions, GroupId? wokenBy, bool goesOn)
+    {
+        if (wokenBy is not { } group)
+        {
+            return;
+        }
+
+        if (!goesOn)
+        {
+            services.Shards.Post(group, new NudgeWork(group));
+            return;
+        }
+
+        var snapshot = services.Metadata.Snapshot;
+        var first = partitions.FindIndex(asked => snapshot.FindPartition(asked.Topic, asked.Partition)?.Group == group);
+        if (first > 0)
+        {
+            (partitions[0], partitions[first]) = (partitions[first], partitions[0]);
+        }
+    }
+
+    /// <summary>Looks through the partitions once.</summary>
+    /// <param name="waiter">Is left behind where nothing is ready.</param>
+    /// <returns>The result, or else how long to wait at most before the next look.</returns>
+    private async Task<(ReceiveResult? Result, TimeSpan Pause)> TryAnswerAsync(
+        ServiceRequest request, ReceiveArguments body, List<AskedPartition> partitions, ReceiveWaiter waiter)
+    {
+        var left = TimeSpan.FromMilliseconds(body.MaxWaitMs) - services.Time.GetElapsedTime(request.StartedAt);
+        var isLast = left <= TimeSpan.Zero || services.IsStopping;
+        var (nextDueAt, isBeingSorted, refusal) = (long.MaxValue, false, (BrokerException?)null);
+        var holdsSuspect = await request.Caller.Suspects.HoldsAsync(body.Subscription, services);
+        foreach (var partition in partitions)
+        {
+            if (SubscribedPartition.TryFind(services, body.Subscription, partition.Topic, partition.Partition, out var asked) is { } unfit)
+            {
+                refusal ??= unfit;
+                continue;
+            }
+
+            var received = await AskAsync(body, asked, HolderOf(request), holdsSuspect, isLast ? null : waiter);
+            if (received.Code != ErrorCode.None)
+            {
+                refusal ??= new BrokerException(received.Code, received.Message) { Leader = received.Leader };
+            }
+            else if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received.Leases) is { } given)
+            {
+                return (given, default);
+            }
+
+            // Where retention has deleted what was leased, there may be more.
+            nextDueAt = Math.Min(nextDueAt, received.Leases.Count > 0 ? 0 : received.NextDueAt);
+            isBeingSorted |= received.Unsorted is { } unsorted && partition.HadBefore(unsorted);
+        }
+
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+
+        if (isLast)
+        {
+            if (isBeingSorted && !services.IsStopping && -left < SortingMax)
+            {
+                // Who does not wait wants to hear of all that is there.
+                return (null, SortingPause);
+            }
+
+            return (Nothing, default);
+        }
+
+        var due = Math.Clamp(nextDueAt - services.Time.GetUtcNow().ToUnixTimeMilliseconds(), 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
+        return (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
+    }
+
+    private async Task<Received> AskAsync(
+        ReceiveArguments body, SubscribedPartition asked, string holder, bool holdsSuspect, ReceiveWaiter? waiter)
+    {
+        var (partition, subscription) = asked;
+        var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, LeaseMs(body, subscription), waiter)
+        {
+            DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            Holder = holder,
+            Isolation = IsolationOf(body, subscription, holdsSuspect),
+        };
+        asked.Post(services, work);
+        return await work.Answer;
+    }
+
+    /// <summary>Reads the records of these leases; null where retention has deleted them all.</summary>
+    private async Task<ReceiveResult?> TryGiveAsync(
+        ServiceRequest request, ReceiveArguments body, SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
+    {
+        var memory = _reader.NewBuffers();
+        var (isGiven, unread) = (false, leases);
+        try
+        {
+            if (leases is [{ IsSuspect: true } suspect] && IsolationOf(body, asked.Subscription) == IsolationMode.ByBroker
+                && !request.Caller.Suspects.TryAdd(asked, suspect))
+            {
+                return null;
+            }
+
+            var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
+            var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory, ahead);
+            if (read.Leases.Count > 0)
+            {
+                request.Caller.Closed.ThrowIfCancellationRequested();
+                request.HoldRecords(read.SizeBytes);
+                request.Hold(memory);
+                isGiven = true;
+            }
+
+            unread = read.Surplus;
+            return isGiven ? Answer(body, asked, read) : null;
+        }
+        finally
+        {
+            if (!isGiven)
+            {
+                memory.Dispose();
+            }
+
+            Release(asked, unread);
+        }
+    }
+
+    private ReceiveResult Answer(ReceiveArguments body, SubscribedPartition asked, LeaseRead read)
+    {
+        var (partition, subscription) = asked;
+        var records = read.Leases.Sum(static lease => (long)lease.Count);
+        services.Metrics.Fetched(read.Batches.Count, records, read.SizeBytes);
+        services.Traffic.Of(partition.Topic).Fetched(records, read.SizeBytes);
+        return new ReceiveResult(
+            partition.Topic,
+            partition.Partition,
+            LeaseMs(body, subscription),
+            read.Batches,
+            [.. read.Leases.Select(lease => asked.ToClient(lease, body.Isolates))])
+        {
+            TopicId = asked.TopicId,
+        };
+    }
+
+    /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>
+    private void Release(SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
+    {
+        if (leases.Count > 0)
+        {
+            var (partition, subscription) = asked;
+            var released = leases.Select(static lease => new SettledItem(
+                lease.First, lease.Count, lease.Token, SettleVerb.Release, DelayMs: 0, Reason: string.Empty));
+            services.Shards.Post(partition.Group, new SettleWork(
+                partition, subscription, [.. released], services.RandomOf(partition.Group))
+            {
+                DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            });
+        }
+    }
+
+    /// <summary>Who asks, as it is noted for those who trace records; empty where other brokers could not read that.</summary>
+    private string HolderOf(ServiceRequest request) => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueControl
+        ? request.Caller.Holder
+        : string.Empty;
+
+    // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
+    private static IsolationMode IsolationOf(ReceiveArguments body, SubscriptionInfo subscription, bool holdsSuspect = false) =>
+        body.Isolates ? IsolationMode.ByClient
+        : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
+        : holdsSuspect ? IsolationMode.Deferred
+        : IsolationMode.ByBroker;
+
+    private static int LeaseMs(ReceiveArguments body, SubscriptionInfo subscription) =>
+        Math.Max(1, body.LeaseMs >= 0 ? body.LeaseMs : (int)subscription.Settings.LeaseMs);
+
+    /// <summary>A partition that a receive asks, again and again.</summary>
+    private sealed class AskedPartition(string topic, int partition)
+    {
+        private long _end = long.MaxValue;
+
+        public string Topic => topic;
+
+        public int Partition => partition;
+
+        /// <summary>Whether the log is yet to be read for records that were there when this was first asked: more may always come.</summary>
+        public bool HadBefore((long First, long HighWatermark) unsorted)
+        {
+            _end = Math.Min(_end, unsorted.HighWatermark);
+            return unsorted.First < _end;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Has subscriptions go on elsewhere.</summary>
+internal sealed class SeekService(ClientServices services)
+{
+    public async Task<long> SeekAsync(
+        ServiceRequest request, string subscription, PartitionKey target, long offset, bool skipsEarlier, int timeoutMs)
+    {
+        if (offset < 0)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
+        }
+
+        FeatureGate.Require(FeatureLevel.QueueControl, "seeking in a subscription", services.Metadata.Snapshot);
+        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
+        {
+            throw new BrokerException(
+                ErrorCode.TopicIdMismatch, $"Topic '{target.Topic}' has id {found.TopicId}; the offset belongs to id {target.TopicId}.");
+        }
+
+        var work = new SeekWork(found.Partition, found.Subscription, offset, skipsEarlier)
+        {
+            DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
+        };
+        found.Post(services, work);
+        return await work.Answer;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>
+/// Creates, alters and deletes subscriptions, for which any broker does: the metadata service finds the controller. Describes them as
+/// far as they are led here.
+/// </summary>
+internal sealed class SubscriptionService(ClientServices services)
+{
+    private readonly SubscriptionReader _reader = new(
+        services.Shards,
+        new LagReader(services.Shards, services.ColdFetches, () => services.Metadata.Snapshot),
+        () => services.Metadata.Snapshot);
+
+    public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
+    {
+        var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
+        if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
+        {
+            throw new BrokerException(
+                ErrorCode.TopicIdMismatch, $"The start offsets belong to another topic named '{stale.Topic}', with id {stale.TopicId}.");
+        }
+
+        var topicId = body.TopicStarts.FirstOrDefault(start => start.Topic == body.Topic)?.TopicId ?? Guid.Empty;
+        await (TopicName.IsPattern(body.Topic)
+            ? services.MetadataService.CreatePatternSubscriptionAsync(
+                body.Name, body.Topic, ReadStarts(body), settings, services.AdminTimeout(timeoutMs), request.Caller.Closed)
+            : services.MetadataService.CreateSubscriptionAsync(
+                body.Name, body.Topic, [.. body.Starts], settings, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId));
+    }
+
+    public async Task<IReadOnlyList<KeyValuePair<string, string>>> AlterAsync(
+        ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> changes, int timeoutMs)
+    {
+        var settings = await services.MetadataService.AlterSubscriptionAsync(
+            name,
+            SubscriptionSettingsText.ParseChange(name, changes),
+            services.AdminTimeout(timeoutMs),
+            request.Caller.Closed);
+        return SubscriptionSettingsText.Format(settings);
+    }
+
+    public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
+    {
+        await services.MetadataService.DeleteSubscriptionAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+    }
+
+    public async Task<ListedSubscription[]> DescribeAsync(ServiceRequest request, IReadOnlyList<string> names)
+    {
+        if (SubscribedPartition.RefuseUntilCaughtUp(services) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        var known = services.Metadata.Snapshot.Subscriptions;
+        SubscriptionInfo[] asked = names.Count == 0
+            ? [.. known.Values]
+            : [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => known.GetValueOrDefault(name)).OfType<SubscriptionInfo>()];
+        var partitions = await _reader.ReadAsync(asked);
+        return [.. asked.Zip(partitions, static (subscription, topics) => new ListedSubscription(
+            subscription.Name,
+            subscription.Topic,
+            SubscriptionSettingsText.Format(subscription.Settings),
+            subscription.Patterns is null ? [.. topics.SelectMany(static topic => topic.Partitions)] : [])
+        {
+            Topics = subscription.Patterns is null ? [] : topics,
+        })];
+    }
+
+    private static ImmutableSortedDictionary<string, ImmutableArray<long>> ReadStarts(NewSubscription body)
+    {
+        var starts = SubscriptionInfo.NoStarts.ToBuilder();
+        foreach (var topic in body.TopicStarts)
+        {
+            // Of one that comes twice the last counts.
+            starts[topic.Topic] = [.. topic.Starts];
+        }
+
+        return starts.ToImmutable();
+    }
+}
+
+/// <param name="Topic">A topic's name, or patterns.</param>
+internal sealed record NewSubscription(
+    string Name,
+    string Topic,
+    IReadOnlyList<long> Starts,
+    IReadOnlyList<TopicStart> TopicStarts,
+    IReadOnlyList<KeyValuePair<string, string>> Settings);

@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>
+/// The first argument of every service call: the caller, and the memory that the result occupies. Each protocol derives its own.
+/// Most services return a result or throw <see cref="BrokerException"/>. Produce and fetch call Complete or Fail instead, so that
+/// they allocate no task.
+/// </summary>
+internal abstract class ServiceRequest(Caller caller, ClientServices services)
+{
+    /// <summary>What a client is told to wait when replies hold as many bytes as they may.</summary>
+    private const int BusyRetryMs = 50;
+
+    private long _heldBytes;
+    private IDisposable? _held;
+
+    public Caller Caller => caller;
+
+    public ClientServices Services => services;
+
+    /// <summary>The name in metrics and logs.</summary>
+    public abstract string ApiName { get; }
+
+    /// <summary>The time stamp at which its frame was complete.</summary>
+    public long StartedAt { get; protected set; }
+
+    /// <summary>What answers it, where it is a produce request.</summary>
+    public ProduceReply ProduceReply => field ??= new ProduceReply(this);
+
+    /// <summary>Its span in the trace that it names; null where there is none.</summary>
+    public Activity? Span { get; protected set; }
+
+    /// <summary>Time spent in long polls, which does not count as latency.</summary>
+    protected TimeSpan Waited { get; private set; }
+
+    /// <summary>Counts bytes towards the connection's backpressure limit until the reply is written.</summary>
+    public abstract void Weigh(long bytes);
+
+    /// <summary>Stops counting this request towards that limit.</summary>
+    public abstract void Shelve();
+
+    public abstract void Complete(in ProduceResult result);
+
+    /// <param name="partitions">Valid until <see cref="Release"/>.</param>
+    public abstract void Complete(IReadOnlyList<FetchedPartition> partitions);
+
+    public abstract void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default);
+
+    /// <summary>Takes what a reply holds of the broker's memory until it is written; false where that is too much.</summary>
+    public bool TryHold(long bytes)
+    {
+        if (!services.BytesBuffered.TryTake(bytes))
+        {
+            return false;
+        }
+
+        _heldBytes += bytes;
+        return true;
+    }
+
+    /// <summary>As <see cref="TryHold"/>, for records.</summary>
+    /// <exception cref="BrokerException">TooManyRequests: it would be too much.</exception>
+    public void HoldRecords(long bytes)
+    {
+        if (!TryHold(bytes))
+        {
+            throw new BrokerException(
+                ErrorCode.TooManyRequests,
+                $"Clients have not taken {services.BytesBuffered.Taken} bytes of this broker's replies; the limit BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
+                BusyRetryMs);
+        }
+    }
+
+    /// <summary>Keeps the memory that the reply is made of until that is sent. Once.</summary>
+    public void Hold(IDisposable memory) => _held = memory;
+
+    /// <summary>The reply is written, or never will be: gives back what it held. Once.</summary>
+    public virtual void Release()
+    {
+        services.BytesBuffered.Give(_heldBytes);
+        _held?.Dispose();
+        (_held, _heldBytes, Waited) = (null, 0, TimeSpan.Zero);
+    }
+
+    /// <summary>
+    /// Waits until there is something to answer with, or the time is up: then what is there is the answer. That is no part of the
+    /// time that the request takes.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The client is gone.</exception>
+    public async Task WaitForNewsAsync(Task news, TimeSpan time)
+    {
+        var since = services.Time.GetTimestamp();
+        try
+        {
+            await news.WaitAsync(time, services.Time, caller.Closed);
+        }
+        catch (TimeoutException)
+        {
+            // There was no news.
+        }
+        finally
+        {
+            HasWaited(since);
+        }
+    }
+
+    /// <summary>It has waited for news from a time stamp until now: that is no part of the time that it takes.</summary>
+    public void HasWaited(long since) => Waited += services.Time.GetElapsedTime(since);
+
+    /// <summary>Answers the request with the error that an exception stands for.</summary>
+    public void FailWith(Exception exception)
+    {
+        switch (exception)
+        {
+            case BrokerException refusal:
+                Fail(refusal.Code, refusal.Message, refusal.RetryAfterMs, refusal.Leader);
+                break;
+            case OperationCanceledException:
+                Fail(ErrorCode.ShuttingDown, "The broker or the connection is closing.");
+                break;
+            default:
+                // A fault of ours: the client hears that there was one, the log says which.
+                LogFault(exception);
+                Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {ApiName}.");
+                break;
+        }
+    }
+
+    protected abstract void LogFault(Exception exception);
+}
