@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;

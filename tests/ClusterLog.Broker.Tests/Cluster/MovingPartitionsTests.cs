@@ -147,6 +147,11 @@ public sealed class MovingPartitionsTests
         await using var client = cluster.CreateClient();
         await using var load = await Load.StartAsync(client, partitions: 2);
         await client.Admin.ResizeTopicAsync(Topic, partitions: 4, replicas: 5, Cancelled);
+
+        // Queued moves are listed too, so an empty list means that all are done.
+        await AwaitAsync(async () => (await client.Admin.ListMovesAsync(Cancelled)).Count == 0);
+        Assert.Contains(cluster.Running, static broker =>
+            broker.Metadata.Snapshot.Topics[Topic].Partitions.All(static at => at is { Replicas.Length: 5, IsMoving: false }));
         await AwaitAsync(async () => await PlacesAsync(client) is { Length: 4 } places && places.All(static at => at.Length == 5));
         await client.Admin.ResizeTopicAsync(Topic, partitions: 4, replicas: 5, Cancelled);
         await client.Admin.ResizeTopicAsync(Topic, replicas: 1, cancellationToken: Cancelled);

@@ -35,8 +35,15 @@ internal sealed class MoveService(ClientServices services)
 
     public async Task<MovingPartition[]> ListAsync(ServiceRequest request)
     {
-        var moving = MovePlanner.InOrder(services.Metadata.Snapshot).Where(static partition => partition.IsMoving);
-        return await Task.WhenAll(moving.Select(DescribeAsync));
+        services.RequireCaughtUp();
+        var snapshot = services.Metadata.Snapshot;
+        var moving = await Task.WhenAll(snapshot.ByGroup.Values.Where(static partition => partition.IsMoving).Select(DescribeAsync));
+
+        // Planning takes too long for a socket thread. Queued moves are listed because operators wait for an empty list.
+        await Task.Yield();
+        var queued = MovePlanner.Next(snapshot, snapshot.Brokers.Keys.Where(IsReachable).ToHashSet(), gone: new HashSet<int>(), int.MaxValue)
+            .Where(static move => !move.Partition.IsMoving).Select(NotBegun);
+        return [.. moving.Concat(queued).OrderBy(static move => move.Topic, StringComparer.Ordinal).ThenBy(static move => move.Partition)];
     }
 
     public async Task<MovingPartition[]> RebalanceAsync(ServiceRequest request, bool execute, int timeoutMs)
@@ -46,13 +53,13 @@ internal sealed class MoveService(ClientServices services)
                 new SetRebalancingCommand(true), "The rebalancing has begun", services.AdminTimeout(timeoutMs), request.Caller.Closed)
             : services.Metadata.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
-        return [.. RebalancePlan.Compute(snapshot, reachable).Select(static move => new MovingPartition(
-            move.Partition.Topic, move.Partition.Partition, Brokers(move.Partition), [.. move.Brokers], 0, 0, []))];
+        return [.. RebalancePlan.Compute(snapshot, reachable).Select(NotBegun)];
     }
 
     public async Task<TopicInfo> ResizeAsync(
         ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
     {
+        services.RequireCaughtUp();
         var timeout = services.AdminTimeout(timeoutMs);
         var add = new AddPartitionsCommand(name, partitions, []) { Guard = TopicGuard.Of(name, topicId) };
 
@@ -78,6 +85,9 @@ internal sealed class MoveService(ClientServices services)
 
         return await services.MetadataService.WaitForLeadersAsync(name, timeout, request.Caller.Closed);
     }
+
+    private static MovingPartition NotBegun(PlannedMove move) =>
+        new(move.Partition.Topic, move.Partition.Partition, Brokers(move.Partition), [.. move.Brokers], 0, 0, []);
 
     private static int[] Brokers(PartitionInfo partition) => [.. partition.Replicas.Select(static replica => replica.Value)];
 

@@ -29,6 +29,7 @@ internal sealed class TopicService(ClientServices services)
     {
         var change = TopicConfigText.ParseChange(settings);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        services.RequireCaughtUp();
         await ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
         return await services.MetadataService.AlterTopicAsync(
             name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);

@@ -102,6 +102,11 @@ internal sealed partial class GroupService(ClientServices services)
 
     public async Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request)
     {
+        if (services.Metadata.Snapshot.Coordinators() is null)
+        {
+            services.RequireCaughtUp();
+        }
+
         var coordinators = services.Metadata.Snapshot.Coordinators()?.Partitions ?? [];
         var held = coordinators.Where(partition => !partition.RunningOn(services.Options.BrokerId).IsNone);
         var listed = await Task.WhenAll(held.Select(partition => services.Shards.AskAsync(partition.Group, shard =>

@@ -62,7 +62,10 @@ internal sealed class ProduceService(ClientServices services)
         if (Check(partition, batch, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
-            reply.Fail(refused.Error, $"{partition}: {refused.Message}");
+
+            // Until the broker has caught up, its feature level may be outdated.
+            var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression && !services.Metadata.HasCaughtUp;
+            reply.Fail(isStale ? ErrorCode.MetadataNotAvailable : refused.Error, $"{partition}: {refused.Message}");
             return;
         }
 

@@ -17,6 +17,7 @@ internal sealed class SeekService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
         }
 
+        services.RequireCaughtUp();
         FeatureGate.Require(FeatureLevel.QueueControl, "seeking in a subscription", services.Metadata.Snapshot);
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
         if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
