@@ -15,7 +15,7 @@ internal sealed record MutantResult(Mutant Mutant, ulong? Seed, string Text, dou
 /// <param name="jobs">How many run side by side.</param>
 internal sealed partial class MutantHunt(ulong seedsMax, int jobs)
 {
-    private const ulong FirstBatch = 16;
+    private const ulong FirstBatch = 1;
 
     /// <summary>A mutant that makes the simulator hang is not caught: nobody would wait for it.</summary>
     private static readonly TimeSpan BatchDurationMax = TimeSpan.FromMinutes(20);
