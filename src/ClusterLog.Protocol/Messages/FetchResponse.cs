@@ -14,6 +14,9 @@ internal readonly record struct FetchResponse(IReadOnlyList<FetchedPartition> Pa
     /// <inheritdoc/>
     public static int FieldCount => 1;
 
+    /// <summary>Stated here because the default of the interface would box this struct.</summary>
+    public int AppendedFieldCount => 0;
+
     /// <inheritdoc/>
     public static FetchResponse Read(ref WireReader reader) => new(WireList.Read<FetchedPartition>(ref reader));
 
