@@ -8,7 +8,7 @@ internal static partial class NativeHeap
     // M_MMAP_THRESHOLD of mallopt(3): from this size on a block is mapped by itself.
     private const int MapThreshold = -3;
 
-    // By measurement: at twice as much, with which glibc begins, the arenas grow all the same (docs/performance.md).
+    // By measurement: at twice as much, with which glibc begins, the arenas grow all the same (docs/internals/profiling.md).
     private const int MapThresholdBytes = 64 << 10;
 
     /// <summary>

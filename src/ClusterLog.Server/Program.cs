@@ -2,7 +2,7 @@ using ClusterLog.Server;
 using ClusterLog.Server.Commands;
 
 // What a socket has brought is handled by the thread that has noticed it. No handler of a broker waits on its thread, so none
-// holds up the other sockets; to hand over to the pool costs more than most of them take (docs/performance.md). Read once, when the first socket is made.
+// holds up the other sockets; to hand over to the pool costs more than most of them take (docs/internals/profiling.md). Read once, when the first socket is made.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 NativeHeap.KeepSmall();
 

@@ -111,7 +111,7 @@ public sealed class OtlpTests : IAsyncLifetime
             ("OTEL_SERVICE_NAME", "orders-log"), ("OTEL_METRIC_EXPORT_INTERVAL", "200")],
         ["dev", "--data-dir", _data, "--port-base", $"{FreePorts.FindBase()}"]);
 
-    /// <summary>A handshake, and a ClusterStatus that names its trace, as docs/protocol.md has them.</summary>
+    /// <summary>A handshake, and a ClusterStatus that names its trace, as docs/reference/protocol/README.md has them.</summary>
     private async Task AskForStatusAsync(int port)
     {
         using var client = new TcpClient();

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A ClusterLog client in JavaScript, on nothing but a stock MessagePack library and docs/protocol.md.
+// A ClusterLog client in JavaScript, on nothing but a stock MessagePack library and docs/reference/protocol/README.md.
 //
 // Usage: client.mjs HOST:PORT TOPIC COUNT
 // Creates TOPIC with 3 partitions unless it exists, produces COUNT records, fetches them back and compares. Then the same

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A ClusterLog client in Python, on nothing but a stock MessagePack library and docs/protocol.md.
+"""A ClusterLog client in Python, on nothing but a stock MessagePack library and docs/reference/protocol/README.md.
 
 Usage: client.py HOST:PORT TOPIC COUNT
 Creates TOPIC with 3 partitions unless it exists, produces COUNT records, fetches them back and compares. Then the same

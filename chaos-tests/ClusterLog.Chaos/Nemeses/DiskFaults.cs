@@ -28,7 +28,7 @@ internal static class DiskFaults
 
     /// <summary>
     /// Bits flip in files of a broker that was stopped in order. After a crash the very last write could not be told from one
-    /// that was torn (docs/guarantees.md, 4).
+    /// that was torn (docs/reference/guarantees.md, Corruption).
     /// </summary>
     public static async Task RotAsync(Strike strike)
     {

@@ -9,7 +9,7 @@ namespace ClusterLog.Chaos.Network;
 /// </summary>
 internal static class BitFlips
 {
-    // Positions in the header of a batch: docs/protocol.md, "Record batches".
+    // Positions in the header of a batch: docs/reference/protocol/record-batches.md.
     private const int HeaderBytes = 72;
     private const int LengthAt = 20;
     private const int VersionAt = 24;

@@ -16,7 +16,7 @@ internal static unsafe partial class PageAdvice
     /// <summary>Asks for huge pages, for whole ones that nobody has touched yet. Whether it is taken changes nothing but time.</summary>
     /// <remarks>
     /// A write past the page cache hands the device a list of the pieces of physical memory that it is in: 256 for a megabyte of
-    /// ordinary pages, one for a huge page. Virtual disks take a third more of the latter (docs/performance.md). And whoever
+    /// ordinary pages, one for a huge page. Virtual disks take a third more of the latter (docs/internals/profiling.md). And whoever
     /// streams through memory has the processor look up one page in place of 512, which is dear in a virtual machine.
     /// </remarks>
     public static void UseHuge(void* start, int bytes) => AdviseSize(start, bytes, HugePage);

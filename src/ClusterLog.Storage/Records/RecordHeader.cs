@@ -4,7 +4,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Storage.Records;
 
 /// <summary>
-/// The head of every record, in the WAL and in segments, little-endian. docs/storage-format.md says why each is there.
+/// The head of every record, in the WAL and in segments, little-endian. docs/reference/storage-format.md says why each is there.
 /// <code>
 ///  0 u32 crc32c of all that follows, payload included     40 u64 index
 ///  4 u32 payload length                                   48 u64 term

@@ -12,7 +12,7 @@ namespace ClusterLog.Storage.Wal;
 /// Reads the WAL at start. The newest file with a good first block says which older files still count and where each
 /// ends; those are replayed in order, over what segments hold. The end of the newest file is where its blocks stop:
 /// corruption if a later one says that more was synced before it, else writes that no sync had confirmed.
-/// docs/storage-format.md has the rules.
+/// docs/internals/recovery.md has the rules.
 /// </summary>
 internal sealed partial class WalRecovery
 {

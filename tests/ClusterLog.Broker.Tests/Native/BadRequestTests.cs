@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Broker.Tests.Native;
 
 /// <summary>
-/// Requests that the broker cannot serve, over real sockets: each gets the outcome that docs/protocol.md promises, the
+/// Requests that the broker cannot serve, over real sockets: each gets the outcome that docs/reference/protocol/README.md promises, the
 /// connection goes on, and so does another one beside it.
 /// </summary>
 public sealed class BadRequestTests(DefaultBroker broker) : IClassFixture<DefaultBroker>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace ClusterLog.Chaos.Tests.Network;
 
-/// <summary>A record batch by its layout in docs/protocol.md, as far as a passer-by can see it.</summary>
+/// <summary>A record batch by its layout in docs/reference/protocol/record-batches.md, as far as a passer-by can see it.</summary>
 internal static class TestBatch
 {
     public const int DamagedFrom = 26;

@@ -6,7 +6,7 @@ using Grant = ClusterLog.Protocol.Messages.AssignedPartition;
 namespace ClusterLog.Client.Tests.Support;
 
 /// <summary>
-/// One consumer group as its coordinator has it, by the rules of docs/protocol.md: a partition is granted only when its last owner
+/// One consumer group as its coordinator has it, by the rules of docs/reference/protocol/groups.md: a partition is granted only when its last owner
 /// reported to be without it, has left, or was taken for dead. Sessions end when a test says so. Guarded by the cluster's gate.
 /// </summary>
 internal sealed partial class FakeGroup(FakeCluster cluster)

@@ -1,3 +1,4 @@
+using ClusterLog.Conventions.Tests.Documents;
 using ClusterLog.Conventions.Tests.Sources;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -8,16 +9,10 @@ public class LayerTests
     private const string Root = "";
 
     [Fact]
-    public void Broker_IsLayered() => AssertLayered(
-        "ClusterLog.Broker", ["Foundation", "Replication", "State", "Controllers", "Services", "Native", "Hosting"]);
+    public void Broker_IsLayered() => AssertLayered("ClusterLog.Broker");
 
     [Fact]
-    public void Storage_IsLayered() => AssertLayered(
-        "ClusterLog.Storage",
-        [
-            "Foundation", "Disk", "Records", "Payloads", "Directories", "Segments", "Checkpoints", "Wal", "Flushing",
-            "Compaction", "Damage", "Scrubbing", "Checking", Root,
-        ]);
+    public void Storage_IsLayered() => AssertLayered("ClusterLog.Storage", Root);
 
     [Fact]
     public void BrokerLogCategories_DoNotFollowNamespaces() => Report.None(
@@ -57,10 +52,12 @@ public class LayerTests
         static SourceFile Uses(string from, string to) => SourceFile.FromText($"src/P/L/{from}/{from}.cs", $"class {from}({to} x);");
     }
 
-    private static void AssertLayered(string project, string[] lowestFirst)
+    private static void AssertLayered(string project, params string[] aboveDiagram)
     {
+        string[] lowestFirst = [.. ArchitectureDiagram.LayersOf(project), .. aboveDiagram];
+        Report.None("Every layer in docs/architecture.md is a folder:", lowestFirst.Where(layer => !Checkout.Exists($"src/{project}/{layer}")));
         Report.None(
-            "Every file belongs to a layer:",
+            "Every file belongs to a layer in docs/architecture.md:",
             SourceFile.All.Where(file => file.Project == project && !lowestFirst.Contains(FolderGraph.LayerOf(file))).Select(file => file.Path));
 
         var graph = FolderGraph.Of(project);

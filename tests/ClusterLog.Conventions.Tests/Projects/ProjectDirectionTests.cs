@@ -1,3 +1,4 @@
+using ClusterLog.Conventions.Tests.Documents;
 using System.Text.RegularExpressions;
 using ClusterLog.Conventions.Tests.Sources;
 
@@ -6,19 +7,7 @@ namespace ClusterLog.Conventions.Tests.Projects;
 public class ProjectDirectionTests
 {
     /// <summary>The whole picture of docs/architecture.md: who may see whom, and nobody else.</summary>
-    private static readonly Dictionary<string, string[]> Allowed = new()
-    {
-        ["ClusterLog.Protocol"] = [],
-        ["ClusterLog.Client"] = ["ClusterLog.Protocol"],
-        ["ClusterLog.Client.Hosting"] = ["ClusterLog.Client"],
-        ["ClusterLog.Client.Spool"] = ["ClusterLog.Client"],
-        ["ClusterLog.Client.Testing"] = ["ClusterLog.Broker", "ClusterLog.Client"],
-        ["ClusterLog.Raft"] = [],
-        ["ClusterLog.Storage"] = ["ClusterLog.Raft"],
-        ["ClusterLog.Broker"] = ["ClusterLog.Protocol", "ClusterLog.Raft", "ClusterLog.Storage"],
-        ["ClusterLog.Server"] = ["ClusterLog.Broker"],
-        ["ClusterLog.Cli"] = ["ClusterLog.Client", "ClusterLog.Client.Spool"],
-    };
+    private static readonly Dictionary<string, string[]> Allowed = ArchitectureDiagram.Projects();
 
     [Fact]
     public void SourceProjects_AreExactlyThoseOfTheArchitecture() =>

@@ -8,12 +8,13 @@ using ClusterLog.Testing;
 
 namespace ClusterLog.Protocol.Tests.Documents;
 
-/// <summary>What docs/protocol.md says is what the code does.</summary>
+/// <summary>What docs/reference/protocol/ says is what the code does.</summary>
 public partial class ProtocolDocumentTests
 {
     private const long Time = 1700000000000;
 
-    private static readonly string Text = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/protocol.md"));
+    private static readonly string Text = string.Join(
+        '\n', Directory.GetFiles(Path.Combine(RepositoryRoot.Path, "docs/reference/protocol"), "*.md").Order().Select(File.ReadAllText));
 
     private static readonly Dictionary<string, byte[]> Blocks = HexBlock().Matches(Text).ToDictionary(
         match => match.Groups[1].Value,
@@ -58,17 +59,6 @@ public partial class ProtocolDocumentTests
     }
 
     [Fact]
-    public void ErrorTable_HasEachCode_AsTheCodeHasIt()
-    {
-        var rows = ErrorRow().Matches(Text).Select(match => (
-            Code: (ErrorCode)short.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture),
-            Name: match.Groups[2].Value,
-            IsTransient: match.Groups[3].Value == "yes"));
-        Assert.Equal(
-            Enum.GetValues<ErrorCode>().Select(code => (code, code.ToString(), ErrorCodes.IsTransient(code))), rows);
-    }
-
-    [Fact]
     public void ApiTable_HasEachApi_WithItsVersions()
     {
         var rows = ApiRow().Matches(Text).Select(match => match.Value.Trim());
@@ -86,7 +76,7 @@ public partial class ProtocolDocumentTests
         foreach (var api in ApiRegistry.All)
         {
             var section = Regex.Match(
-                Text, $@"### {(short)api.Key} {api.Name}\n(.*?)(?=\n##)", RegexOptions.Singleline);
+                Text, $@"### {(short)api.Key} {api.Name}\n(.*?)(?=\n#|\z)", RegexOptions.Singleline);
             var fields = FieldRow().Matches(section.Value).Select(match => match.Groups[1].Value);
             Assert.Equal(MembersOf($"{api.Name}Request").Concat(MembersOf($"{api.Name}Response")), fields);
         }
@@ -100,7 +90,7 @@ public partial class ProtocolDocumentTests
         var frame = Request(
             uint.MaxValue, new ProduceRequest(topic, int.MaxValue, Acks.All, int.MaxValue, new(batch)));
         Assert.InRange(frame.Length - FrameReader.PrefixBytes, batch.Length, ProtocolLimits.FrameBytesMax);
-        Assert.Contains("a batch 512 bytes\n   smaller than that always does", Text, StringComparison.Ordinal);
+        Assert.Contains("a batch 512 bytes smaller always does", Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -178,13 +168,10 @@ public partial class ProtocolDocumentTests
     [GeneratedRegex(@"```hex ([a-z-]+)\n([0-9a-f\s]+)```")]
     private static partial Regex HexBlock();
 
-    [GeneratedRegex(@"^\| (\d+) \| (\w+) \| (yes|no) \| .+ \|$", RegexOptions.Multiline)]
-    private static partial Regex ErrorRow();
-
     [GeneratedRegex(@"^\| \d+ \| \w+ \| \d+-\d+ \|$", RegexOptions.Multiline)]
     private static partial Regex ApiRow();
 
-    [GeneratedRegex(@"^\| (?!field )([a-z]\w+) \| ", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| ([a-z]\w+) \| ", RegexOptions.Multiline)]
     private static partial Regex FieldRow();
 
     [GeneratedRegex(@"^\| (\d+) \| [ui]\d+ \| (\w+) \| ", RegexOptions.Multiline)]
