@@ -249,4 +249,28 @@ public enum ErrorCode : short
     /// Discard stored offsets and open a new consumer. Resend failed records if they belong in the new topic.
     /// </remarks>
     TopicRecreated = 56,
+
+    /// <summary>The broker requires a login before this request.</summary>
+    /// <remarks>Configure credentials.</remarks>
+    AuthenticationRequired = 57,
+
+    /// <summary>The credentials are wrong, expired or revoked.</summary>
+    /// <remarks>Check the user and the password, token or certificate.</remarks>
+    AuthenticationFailed = 58,
+
+    /// <summary>The user may not perform this operation.</summary>
+    /// <remarks>Have an admin grant it with <c>clusterlog acl add</c>.</remarks>
+    AccessDenied = 59,
+
+    /// <summary>The user has exceeded a quota.</summary>
+    /// <remarks>Retry after the given delay, or raise the quota.</remarks>
+    QuotaExceeded = 60,
+
+    /// <summary>The user does not exist.</summary>
+    /// <remarks>See <c>clusterlog user list</c>.</remarks>
+    UnknownUser = 61,
+
+    /// <summary>The user already exists.</summary>
+    /// <remarks>Change its password or roles, or choose another name.</remarks>
+    UserAlreadyExists = 62,
 }

@@ -63,6 +63,12 @@ public static class ErrorCodes
             [ErrorCode.QueueFull] = (true, "the queue is full"),
             [ErrorCode.TopicIdMismatch] = (true, "the broker knows the topic under another id"),
             [ErrorCode.TopicRecreated] = (false, "the topic was deleted and created again"),
+            [ErrorCode.AuthenticationRequired] = (false, "authentication is required"),
+            [ErrorCode.AuthenticationFailed] = (false, "authentication failed"),
+            [ErrorCode.AccessDenied] = (false, "access is denied"),
+            [ErrorCode.QuotaExceeded] = (true, "a quota is exceeded"),
+            [ErrorCode.UnknownUser] = (false, "the user does not exist"),
+            [ErrorCode.UserAlreadyExists] = (false, "the user exists already"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -24,6 +24,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 13     in.flight.max counts leased records alone (in leases)
 /// 14     topic id checks and resize flags (metadata commands 60 and 66); the file CLUSTER; append times and expiry (partition
 ///        commands 11 and 12); isolated leases; added partitions in group plans; partition probes between peers
+/// 15     users, ACLs and quotas (metadata commands 70 to 79, and their state); the audit topic
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
@@ -78,6 +79,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state that guards against silent loss: see level 14 in the table above.</summary>
     public const int Safeguards = 14;
 
+    /// <summary>Enables the replicated security state.</summary>
+    public const int Security = 15;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Safeguards);
+    public static FeatureLevels Spoken { get; } = new(First, Security);
 }

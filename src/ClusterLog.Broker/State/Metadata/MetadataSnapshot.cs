@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -63,6 +64,9 @@ internal sealed record MetadataSnapshot
 
     /// <summary>The entry that raised it so far; zero while it never was.</summary>
     public LogIndex FeatureLevelSince { get; init; }
+
+    /// <summary>Users, ACLs and quotas.</summary>
+    public SecuritySnapshot Security { get; init; } = SecuritySnapshot.Empty;
 
     /// <summary>
     /// The brokers that are to hold the metadata, and so all of the cluster: its founders, and those that have joined;

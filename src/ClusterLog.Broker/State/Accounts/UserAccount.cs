@@ -1,0 +1,16 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.State.Accounts;
+
+/// <summary>A user.</summary>
+/// <param name="Name">Case-sensitive.</param>
+/// <param name="Verifiers">At most one per mechanism; none for a user who logs in by certificate or token.</param>
+/// <param name="Roles">In ordinal order.</param>
+/// <param name="CredentialVersion">The index of the entry that created the user or last changed the password.</param>
+internal sealed record UserAccount(string Name, ImmutableArray<ScramVerifier> Verifiers, ImmutableArray<string> Roles, long CredentialVersion)
+{
+    public bool IsAdmin => Roles.Contains(SecurityNames.Admin);
+
+    public ScramVerifier? FindVerifier(ScramMechanism mechanism) => Verifiers.FirstOrDefault(verifier => verifier.Mechanism == mechanism);
+}

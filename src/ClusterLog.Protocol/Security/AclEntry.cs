@@ -1,0 +1,22 @@
+namespace ClusterLog.Protocol.Security;
+
+/// <summary>One access rule. A matching deny overrides every allow; without a matching allow, access is denied.</summary>
+/// <param name="Principal"><c>User:name</c>, <c>Role:name</c>, or <c>User:*</c> for everyone, including anonymous callers.</param>
+/// <param name="ResourceType">The kind of resource.</param>
+/// <param name="ResourceName">A name, a prefix, or <c>*</c> for all resources of the type.</param>
+/// <param name="Operation">The operation.</param>
+public sealed record AclEntry(string Principal, AclResourceType ResourceType, string ResourceName, AclOperation Operation)
+{
+    /// <summary>Whether <see cref="ResourceName"/> is a prefix.</summary>
+    public bool IsPrefix { get; init; }
+
+    /// <summary>Whether the rule denies instead of allowing.</summary>
+    public bool IsDeny { get; init; }
+
+    /// <summary>The client's IP address. Default: <c>*</c>, any.</summary>
+    public string Host { get; init; } = SecurityNames.Any;
+
+    /// <inheritdoc/>
+    public override string ToString() =>
+        $"{(IsDeny ? "deny" : "allow")} {Principal} {Operation} on {ResourceType}{(IsPrefix ? " prefix" : "")} '{ResourceName}' from {Host}";
+}

@@ -1,0 +1,76 @@
+using System.Security.Cryptography;
+
+namespace ClusterLog.Protocol.Security;
+
+/// <summary>
+/// What a broker stores instead of a password (RFC 5802, section 3). As in Kafka, the password is UTF-8 without SASLprep.
+/// Treat a verifier as a secret: it allows offline guessing.
+/// </summary>
+/// <param name="Mechanism">The hash function.</param>
+/// <param name="Iterations">PBKDF2 iterations, <see cref="IterationsMin"/> to <see cref="IterationsMax"/>.</param>
+/// <param name="Salt">16 to 64 random bytes.</param>
+/// <param name="StoredKey">H(ClientKey).</param>
+/// <param name="ServerKey">The key of the server's signature.</param>
+public sealed record ScramVerifier(
+    ScramMechanism Mechanism, int Iterations, ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> StoredKey, ReadOnlyMemory<byte> ServerKey)
+{
+    /// <summary>The minimum of RFC 7677.</summary>
+    public const int IterationsMin = 4096;
+
+    /// <summary>The maximum, as in Kafka.</summary>
+    public const int IterationsMax = 16384;
+
+    /// <summary>The iterations of new verifiers.</summary>
+    public const int IterationsDefault = 8192;
+
+    /// <summary>The salt length of new verifiers.</summary>
+    public const int SaltBytes = 16;
+
+    /// <summary>Derives a verifier for each mechanism, with fresh salts.</summary>
+    public static IReadOnlyList<ScramVerifier> CreateAll(string password)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(password);
+        return [.. Enum.GetValues<ScramMechanism>().Select(
+            mechanism => Derive(mechanism, password, RandomNumberGenerator.GetBytes(SaltBytes), IterationsDefault))];
+    }
+
+    /// <summary>Derives a verifier. CPU-bound.</summary>
+    public static ScramVerifier Derive(ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations) =>
+        Derive(mechanism, password, salt, iterations, out _);
+
+    /// <summary>Derives a verifier and the ClientKey that a client needs for its proof.</summary>
+    public static ScramVerifier Derive(
+        ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations, out byte[] clientKey)
+    {
+        var hash = HashOf(mechanism);
+        var salted = Rfc2898DeriveBytes.Pbkdf2(password.AsSpan(), salt, iterations, hash, KeyBytesOf(mechanism));
+        clientKey = CryptographicOperations.HmacData(hash, salted, "Client Key"u8);
+        var serverKey = CryptographicOperations.HmacData(hash, salted, "Server Key"u8);
+        CryptographicOperations.ZeroMemory(salted);
+        return new(mechanism, iterations, salt.ToArray(), CryptographicOperations.HashData(hash, clientKey), serverKey);
+    }
+
+    /// <summary>A mechanism's hash function.</summary>
+    public static HashAlgorithmName HashOf(ScramMechanism mechanism) =>
+        mechanism == ScramMechanism.Sha256 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512;
+
+    /// <summary>The length of a mechanism's keys.</summary>
+    public static int KeyBytesOf(ScramMechanism mechanism) =>
+        mechanism == ScramMechanism.Sha256 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes;
+
+    /// <summary>Checks a password with a constant-time comparison. CPU-bound.</summary>
+    public bool Matches(string password) =>
+        CryptographicOperations.FixedTimeEquals(StoredKey.Span, Derive(Mechanism, password, Salt.Span, Iterations).StoredKey.Span);
+
+    /// <summary>Compares by content.</summary>
+    public bool Equals(ScramVerifier? other) =>
+        other is not null && Mechanism == other.Mechanism && Iterations == other.Iterations && Salt.Span.SequenceEqual(other.Salt.Span)
+        && CryptographicOperations.FixedTimeEquals(StoredKey.Span, other.StoredKey.Span)
+        && CryptographicOperations.FixedTimeEquals(ServerKey.Span, other.ServerKey.Span);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Mechanism, Iterations);
+
+    /// <summary>Omits the salt and the keys.</summary>
+    public override string ToString() => $"{Mechanism}, {Iterations} iterations";
+}
