@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -51,6 +52,8 @@ internal sealed partial class BrokerParts
 
     /// <summary>What segments are read into.</summary>
     public ReadMemory Reads { get; } = new();
+
+    private AuditBuffer[] AuditBuffers { get; set; } = [];
 
     private LetterBox Letters { get; set; } = null!;
 

@@ -198,6 +198,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);
         CreateMembership(loggers);
+        AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers);
         CreateClients(logger);
         CreateQueues(loggers);
         CreateSurvey(logger);
@@ -266,6 +267,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             ColdFetches = coldFetches,
             ReadAhead = NewReadAhead(coldFetches),
             Keys = Keys,
+            Audit = new(Options.Audit.Enabled, AuditBuffers),
             Groups = Groups,
             RandomOf = RandomOf,
             Health = Health,

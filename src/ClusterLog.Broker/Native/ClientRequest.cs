@@ -142,6 +142,7 @@ internal sealed class ClientRequest : ServiceRequest
 
     private void End(ErrorCode code, string message)
     {
+        Ended(code);
         Connection.Services.Metrics.RequestEnded(ApiName, Connection.Services.Time.GetElapsedTime(StartedAt) - Waited);
         if (Span is not null)
         {

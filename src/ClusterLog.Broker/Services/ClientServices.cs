@@ -71,6 +71,8 @@ internal sealed class ClientServices
 
     public required KeyIndex Keys { get; init; }
 
+    public required AuditLog Audit { get; init; }
+
     public required GroupServices Groups { get; init; }
 
     /// <summary>The source of randomness for works on the shard of a group, to be used on its thread alone.</summary>

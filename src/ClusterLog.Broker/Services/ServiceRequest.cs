@@ -18,6 +18,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
 
     private long _heldBytes;
     private IDisposable? _held;
+    private (string Resource, string Detail)? _change;
 
     public Caller Caller => caller;
 
@@ -129,6 +130,22 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
                 Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {ApiName}.");
                 break;
         }
+    }
+
+    /// <summary>Marks this request as an administrative change, which is audited with its outcome when the request ends.</summary>
+    public void AuditChange(string resource, string detail = "") => _change = (resource, detail);
+
+    /// <summary>Every protocol calls this before it replies.</summary>
+    protected void Ended(ErrorCode code)
+    {
+        // A redirect changes nothing, and denials are recorded where they are decided.
+        if (_change is var (resource, detail) && code is not (ErrorCode.NotLeader or ErrorCode.AccessDenied))
+        {
+            var (outcome, text) = code == ErrorCode.None ? (AuditOutcome.Succeeded, detail) : (AuditOutcome.Failed, $"error={code} {detail}");
+            services.Audit.Record(caller, ApiName, resource, outcome, text.TrimEnd());
+        }
+
+        _change = null;
     }
 
     protected abstract void LogFault(Exception exception);

@@ -87,6 +87,8 @@ internal sealed class BrokerOptions
 
     public TopicOptions Topics { get; } = new();
 
+    public AuditOptions Audit { get; } = new();
+
     public RaftTimingOptions Raft { get; } = new();
 
     public StorageSettings Storage { get; } = new();

@@ -31,6 +31,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _connectionsClosed;
     private readonly Counter<long> _readsPaused;
     private readonly Counter<long> _produceWaits;
+    private readonly Counter<long> _auditDropped;
+    private readonly Counter<long> _quotaExceeded;
     private readonly Counter<long> _elections;
     private readonly Counter<long> _leaderChanges;
     private readonly Counter<long> _rebalances;
@@ -65,6 +67,8 @@ internal sealed partial class BrokerMetrics : IDisposable
         _readsPaused = Counter(
             "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
+        _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
+        _quotaExceeded = Counter("quota.exceeded", "{request}", "Requests rejected by a user's quota, by quota.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
@@ -138,6 +142,10 @@ internal sealed partial class BrokerMetrics : IDisposable
 
     /// <summary>A replica asks for votes, in one term after another.</summary>
     public void Campaigned() => _elections.Add(1);
+
+    public void AuditDropped(string category, long events) => _auditDropped.Add(events, new KeyValuePair<string, object?>("category", category));
+
+    public void QuotaExceeded(string quota) => _quotaExceeded.Add(1, new KeyValuePair<string, object?>("quota", quota));
 
     public void BecameLeader() => _leaderChanges.Add(1);
 

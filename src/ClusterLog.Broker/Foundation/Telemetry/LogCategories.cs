@@ -3,6 +3,7 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// <summary>The broker's logger categories. Operators filter on them, so they do not follow namespaces.</summary>
 internal static class LogCategories
 {
+    public const string Audit = "ClusterLog.Audit";
     public const string BrokerHost = "ClusterLog.Broker.Hosting.BrokerHost";
     public const string Compactor = "ClusterLog.Broker.Compaction.Compactor";
     public const string DeadLetterCourier = "ClusterLog.Broker.Queues.DeadLetterCourier";

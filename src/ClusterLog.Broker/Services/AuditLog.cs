@@ -1,0 +1,48 @@
+using ClusterLog.Broker.Controllers.Auditing;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>Records logins, denials and administrative changes. Thread-safe; never waits for the audit topic.</summary>
+/// <param name="buffers">One for each <see cref="AuditCategory"/>.</param>
+internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffers)
+{
+    /// <summary>The action of a login.</summary>
+    public const string Login = "Login";
+
+    private const int NameBytesMax = 300;
+    private const int DetailBytesMax = 2048;
+
+    /// <param name="action"><see cref="Login"/> or an API's name.</param>
+    /// <param name="resource">Such as "topic:orders" or "cluster".</param>
+    /// <param name="detail">Never a password, verifier or token.</param>
+    public void Record(Caller caller, string action, string resource, AuditOutcome outcome, string detail = "")
+    {
+        // Authorization's audit mode would be useless without its log messages.
+        if (!isEnabled && outcome != AuditOutcome.WouldDeny)
+        {
+            return;
+        }
+
+        var (category, word) = outcome switch
+        {
+            AuditOutcome.Succeeded => (action == Login ? AuditCategory.Login : AuditCategory.Change, "succeeded"),
+            AuditOutcome.Failed => (action == Login ? AuditCategory.Denial : AuditCategory.Change, "failed"),
+            AuditOutcome.Denied => (AuditCategory.Denial, "denied"),
+            _ => (AuditCategory.Denial, "would-deny"),
+        };
+        var entry = new AuditEvent(
+            Clean("User:ANONYMOUS"), caller.Host, Clean(caller.ClientName), action, Clean(resource), word, Clean(detail, DetailBytesMax));
+        if (category == AuditCategory.Change && outcome == AuditOutcome.Succeeded)
+        {
+            buffers[(int)category].Add(entry);
+        }
+        else
+        {
+            buffers[(int)category].Coalesce(entry);
+        }
+    }
+
+    private static string Clean(string text, int bytesMax = NameBytesMax) => ShortText.Cut(PrintableText.Escape(text), bytesMax);
+}
