@@ -9,6 +9,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 {
     private MetadataWatch? _watch;
 
+    /// <summary>Who has logged in. The name does not change after the first service call.</summary>
+    public Principal Principal { get; set; } = Principal.Anonymous;
+
     /// <summary>Cancelled when the client is gone.</summary>
     public CancellationToken Closed => closed;
 

@@ -1,0 +1,21 @@
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>The result of a login.</summary>
+/// <param name="Name">The user name, without the <c>User:</c> prefix.</param>
+/// <param name="Mechanism">How the user logged in.</param>
+internal sealed record Principal(string Name, string Mechanism)
+{
+    public static Principal Anonymous { get; } = new(SecurityNames.Anonymous, string.Empty);
+
+    public bool IsAnonymous => ReferenceEquals(this, Anonymous);
+
+    /// <summary>The account's credential version at login; null if there was no account.</summary>
+    public long? CredentialVersion { get; init; }
+
+    /// <summary>When the token or certificate expires.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    public override string ToString() => $"User:{Name}";
+}
