@@ -16,8 +16,8 @@ import time
 
 import cluster as harness
 from cluster import ROOT, arguments, say
+from launcher import project
 
-MUTANTS = ROOT / "tests/ClusterLog.Simulation/Mutants"
 HARNESS = "chaos-tests/ClusterLog.Chaos"
 MINUTES_A_RUN = 1
 
@@ -35,11 +35,11 @@ def copy_sources(folder):
     """What git knows, as it is now: a change that is not committed counts."""
     files = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout
     archive = subprocess.run(["tar", "-c", "--null", "-T", "-"], cwd=ROOT, input=files, check=True, stdout=subprocess.PIPE).stdout
-    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    subprocess.run(["tar", "-x", "--touch", "-C", folder], input=archive, check=True)
 
 
-def patch(folder, name, *options):
-    subprocess.run(["patch", "--quiet", "-p1", *options, "-i", MUTANTS / f"{name}.patch"], cwd=folder, check=True)
+def patch(folder, name):
+    subprocess.run([*project("tests/ClusterLog.Simulation"), "mutants", "--only", name, "--apply-to", folder], check=True)
 
 
 def hunt(folder, name, seconds):
@@ -64,12 +64,12 @@ def main():
     missed = 0
     with tempfile.TemporaryDirectory(prefix="clusterlog-broken-") as path:
         folder = pathlib.Path(path)
-        copy_sources(folder)
         for name in (name for name in BUILDS if name.startswith(given.name)):
+            copy_sources(folder)
             patch(folder, name)
-            subprocess.run(["dotnet", "build", "-c", "Release", "-v", "quiet", "--nologo", HARNESS], cwd=folder, check=True)
+            subprocess.run(["dotnet", "build", "-c", "Release", "-v", "quiet", "--nologo", "-p:RunAnalyzers=false", HARNESS],
+                           cwd=folder, check=True)
             found = hunt(folder, name, 60 * given.minutes)
-            patch(folder, name, "--reverse")
             missed += found is None
             say(f"{name}: " + (f"noticed after {found[1]:.0f} s" if found else f"not noticed in {given.minutes} minutes"))
             for line in found[0] if found else ():

@@ -49,10 +49,6 @@ class Load:
         """Notes an event, and gives each partition's longest gap since the one before, in milliseconds."""
         return self.noted(event)["gapsMs"]
 
-    def p99_since_last_mark(self, event):
-        """Notes an event, and gives each partition's 99th percentile of latency since the one before, in milliseconds."""
-        return self.noted(event)["p99Ms"]
-
     def noted(self, event):
         before = len(self.marks)
         self.mark(event)

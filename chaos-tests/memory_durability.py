@@ -1,4 +1,4 @@
-"""What topics with durability=memory lose when all brokers lose power: for power_loss.py.
+"""What topics with durability=memory lose when all brokers lose power: for power_loss_memory.py.
 
 Needs Python's msgpack package, for the client of tests/interop.
 """

@@ -19,7 +19,7 @@ internal sealed class Broker : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Action<BrokerExit> _onExit;
     private readonly string _wayIn;
-    private readonly int _seed;
+    private readonly ClusterSettings _settings;
     private Process? _process;
     private Task _watching = Task.CompletedTask;
     private int _holdsDown = 1;
@@ -28,13 +28,16 @@ internal sealed class Broker : IAsyncDisposable
     /// <param name="place">Where it is.</param>
     /// <param name="wayIn">How it finds the others: <c>Cluster=…</c> or <c>Join=…</c>.</param>
     /// <param name="onExit">Told when it ended by itself.</param>
-    public Broker(BrokerPlace place, string wayIn, int seed, RunClock clock, TimeProvider time, Action<BrokerExit> onExit)
+    public Broker(BrokerPlace place, string wayIn, ClusterSettings settings, RunClock clock, TimeProvider time, Action<BrokerExit> onExit)
     {
-        (Place, _wayIn, _seed, _clock, _time, _onExit) = (place, wayIn, seed, clock, time, onExit);
+        (Place, _wayIn, _settings, _clock, _time, _onExit) = (place, wayIn, settings, clock, time, onExit);
         Disk = new BrokerDisk(place.DiskControl);
     }
 
     public BrokerPlace Place { get; }
+
+    /// <summary>Of the last process that was stopped or killed on purpose.</summary>
+    public int LastExitCode { get; private set; }
 
     public int Id => Place.Id;
 
@@ -94,7 +97,7 @@ internal sealed class Broker : IAsyncDisposable
     private async Task BeginAsync()
     {
         var process = await ChildStarter.StartAsync(
-            Place.Log, BrokerCommand.Environment(Place, _seed), BrokerCommand.Arguments(Place, _wayIn, _seed));
+            Place.Log, BrokerCommand.Environment(Place, _settings.Seed), BrokerCommand.Arguments(Place, _wayIn, _settings));
         _process = process;
         _watching = Task.WhenAll(_watching, WatchAsync(process));
     }
@@ -123,6 +126,7 @@ internal sealed class Broker : IAsyncDisposable
 
         process.Kill();
         await process.WaitForExitAsync();
+        LastExitCode = process.ExitCode;
     }
 
     private async Task WatchAsync(Process process)

@@ -35,11 +35,11 @@ internal static class BrokerCommand
 
     /// <param name="place">Whose.</param>
     /// <param name="wayIn">How it finds the others: <c>Cluster=…</c> or <c>Join=…</c>.</param>
-    /// <param name="seed">The run's.</param>
-    public static IEnumerable<string> Arguments(BrokerPlace place, string wayIn, int seed)
+    /// <param name="cluster">The run's.</param>
+    public static IEnumerable<string> Arguments(BrokerPlace place, string wayIn, ClusterSettings cluster)
     {
         yield return "dotnet";
-        yield return Program;
+        yield return cluster.IsReal ? Path.Combine(Path.GetDirectoryName(Program)!, "clusterlog-server.dll") : Program;
         yield return "run";
         string[] own =
         [
@@ -51,9 +51,9 @@ internal static class BrokerCommand
             $"HttpListen={place.Http}",
             $"DataDirectory={place.Data}",
             wayIn,
-            .. HoldsWal(place, seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
+            .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];
-        foreach (var setting in own.Concat(Settings))
+        foreach (var setting in own.Concat(cluster.IsReal ? [] : Settings))
         {
             yield return "--set";
             yield return setting;

@@ -55,7 +55,7 @@ internal sealed class Cluster : IAsyncDisposable
     }
 
     /// <summary>Where clients begin: the founders' doors.</summary>
-    public IReadOnlyList<string> Bootstrap => [.. Founders.Select(id => PlaceOf(id).ClientDoor.ToString())];
+    public IReadOnlyList<string> Bootstrap => [.. Enumerable.Range(1, _settings.BrokersMax).Select(id => PlaceOf(id).ClientDoor.ToString())];
 
     /// <summary>Changes to the cluster, by the way that clients take.</summary>
     public Admin Admin => _client.Admin;
@@ -163,7 +163,7 @@ internal sealed class Cluster : IAsyncDisposable
             _doors.Add(Open(place.PeerDoor, place.Peer, id, isForBrokers: true));
         }
 
-        var broker = new Broker(place, wayIn, _settings.Seed, _clock, _time, _onExit);
+        var broker = new Broker(place, wayIn, _settings, _clock, _time, _onExit);
         lock (_brokers)
         {
             _brokers.Add(id, broker);

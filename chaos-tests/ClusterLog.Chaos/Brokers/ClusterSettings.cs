@@ -5,4 +5,11 @@ namespace ClusterLog.Chaos.Brokers;
 /// <param name="PortBase">The first port; each broker has ten.</param>
 /// <param name="Folder">Where data and logs go.</param>
 /// <param name="Seed">Of what the disks and links do by chance.</param>
-internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder, int Seed);
+internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder, int Seed)
+{
+    /// <summary>Clients bootstrap from the brokers up to this id, so that founders may leave.</summary>
+    public int BrokersMax { get; init; } = Brokers;
+
+    /// <summary>Runs the real server with default settings; disk faults then have no effect.</summary>
+    public bool IsReal { get; init; }
+}

@@ -1,5 +1,6 @@
 using ClusterLog.Chaos.Brokers;
 using ClusterLog.Chaos.Runs;
+using ClusterLog.Chaos.Scenarios;
 using ClusterLog.Chaos.Schedules;
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Client;
@@ -53,7 +54,8 @@ internal sealed class ChaosRun
         var schedule = _settings.Schedule;
         Directory.CreateDirectory(BrokerFolder);
         schedule.Write(_folder.Schedule);
-        Say($"seed {schedule.Seed}: {schedule.Storms} storms with {schedule.Faults.Count} faults, on {schedule.Brokers} brokers");
+        var plan = _settings.Scenario?.Name ?? $"{schedule.Storms} storms with {schedule.Faults.Count} faults";
+        Say($"seed {schedule.Seed}: {plan}, on {schedule.Brokers} brokers");
         try
         {
             await RunAsync(schedule, cancellationToken);
@@ -74,25 +76,49 @@ internal sealed class ChaosRun
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         Console.WriteLine(isGood
             ? "ok: everything held"
+            : _settings.Scenario is { } scenario ? $"FAILED. To repeat: run --scenario {scenario.Name} --seed {schedule.Seed}"
             : $"FAILED. The same faults again: run --schedule {_folder.Schedule} --report NEW_FOLDER");
         return isGood ? 0 : 1;
     }
 
     private async Task RunAsync(Schedule schedule, CancellationToken cancellationToken)
     {
+        var (scenario, acks) = (_settings.Scenario, new AckWindow());
         using var faults = new FaultLog(_folder);
         await using var cluster = new Cluster(
-            new ClusterSettings(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed), _clock, _time, OnExit);
+            new ClusterSettings(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
+            {
+                BrokersMax = scenario?.BrokersMax ?? schedule.Brokers,
+                IsReal = scenario is { IsTimed: true },
+            },
+            _clock,
+            _time,
+            OnExit);
         await cluster.StartAsync(cancellationToken);
         Say("the cluster is up");
-        var settings = new LoadSettings(cluster.Bootstrap, (ulong)schedule.Seed, _settings.Rate, Partitions);
+        var settings = new LoadSettings(cluster.Bootstrap, (ulong)schedule.Seed, _settings.Rate, Partitions)
+        {
+            Acks = scenario is null ? null : acks,
+        };
         await using var load = await Load.StartAsync(settings, _folder, _clock, cancellationToken);
         var run = new ScheduleRun(cluster, schedule, faults, _clock, _time, Say);
-        var unrecovered = await run.RunAsync(cancellationToken);
+        var stage = new Stage(cluster, faults, _clock, _time, Say, cancellationToken)
+        {
+            Topic = load.Topic,
+            Acks = acks,
+            Random = new(schedule.Seed),
+            Rounds = _settings.Rounds,
+        };
+        var unrecovered = await (scenario is null ? run.RunAsync(cancellationToken) : stage.RunAsync(scenario));
         _complaints.AddRange(unrecovered);
         var patience = unrecovered.Count == 0 ? Patience : PatienceWithoutRecovery;
         Say("all faults are over; clients come to their end");
         await load.FinishAsync(patience, cancellationToken);
+        if (acks.Failed > 0)
+        {
+            _complaints.Add($"{acks.Failed} records failed");
+        }
+
         if (await ReplicaCheck.RunAsync(cluster.Admin, patience, _time, cancellationToken) is { } difference)
         {
             _complaints.Add(difference);

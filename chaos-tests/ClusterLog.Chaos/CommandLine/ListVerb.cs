@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Chaos.Nemeses;
+using ClusterLog.Chaos.Scenarios;
 
 namespace ClusterLog.Chaos.CommandLine;
 
@@ -11,6 +12,13 @@ internal static class ListVerb
         var command = new Command("list", "Tells what can be broken, and how.");
         command.SetAction(static _ =>
         {
+            Console.WriteLine("\nScenarios:");
+            foreach (var scenario in Scenario.All)
+            {
+                Console.WriteLine($"{scenario.Name,-20}{scenario.Summary}");
+            }
+
+            Console.WriteLine("\nFaults for --nemesis:");
             var width = NemesisTable.All.Max(static nemesis => nemesis.Name.Length);
             foreach (var nemesis in NemesisTable.All)
             {

@@ -1,3 +1,4 @@
+using ClusterLog.Chaos.Scenarios;
 using ClusterLog.Chaos.Schedules;
 
 namespace ClusterLog.Chaos.CommandLine;
@@ -7,4 +8,10 @@ namespace ClusterLog.Chaos.CommandLine;
 /// <param name="Report">The folder for all that is seen.</param>
 /// <param name="Rate">Records a second.</param>
 /// <param name="PortBase">The first port; each broker has ten.</param>
-internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, int PortBase);
+internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, int PortBase)
+{
+    /// <summary>Replaces the schedule's storms.</summary>
+    public Scenario? Scenario { get; init; }
+
+    public int Rounds { get; init; }
+}

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Security.Cryptography;
 using ClusterLog.Chaos.Nemeses;
+using ClusterLog.Chaos.Scenarios;
 using ClusterLog.Chaos.Schedules;
 
 namespace ClusterLog.Chaos.CommandLine;
@@ -36,13 +37,20 @@ internal static class RunVerb
     private static readonly Option<DirectoryInfo> Report = new("--report")
     {
         Description = "A new folder for all that is seen",
-        Required = true,
+        DefaultValueFactory = static _ => new(Path.Combine(Path.GetTempPath(), $"clusterlog-chaos-{Path.GetRandomFileName()}")),
     };
 
     private static readonly Option<FileInfo?> Replayed = new("--schedule")
     {
         Description = "A schedule.jsonl of an earlier run, to be run again; minutes, nemesis, seed and brokers are its own",
     };
+
+    private static readonly Option<string> Named = new Option<string>("--scenario")
+    {
+        Description = "Run a named scenario instead of random storms",
+    }.AcceptOnlyFromAmong([.. Scenario.All.Select(static scenario => scenario.Name)]);
+
+    private static readonly Option<int> Rounds = Number("--rounds", "Repetitions within a scenario", 3, 1, 1_000);
 
     public static Command Create()
     {
@@ -59,7 +67,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
-            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed,
+            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -67,10 +75,11 @@ internal static class RunVerb
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        var scenario = Scenario.All.FirstOrDefault(each => each.Name == parsed.GetValue(Named));
         Schedule schedule;
         try
         {
-            schedule = ScheduleOf(parsed);
+            schedule = scenario is null ? ScheduleOf(parsed) : new(parsed.GetValue(Seed), scenario.Founders, Storms: 0, CalmMs: 0, []);
         }
         catch (InvalidDataException error)
         {
@@ -79,7 +88,11 @@ internal static class RunVerb
         }
 
         return await ChaosRun.RunAsync(
-            new RunSettings(schedule, parsed.GetRequiredValue(Report).FullName, parsed.GetValue(Rate), parsed.GetValue(PortBase)),
+            new RunSettings(schedule, parsed.GetRequiredValue(Report).FullName, parsed.GetValue(Rate), parsed.GetValue(PortBase))
+            {
+                Scenario = scenario,
+                Rounds = parsed.GetValue(Rounds),
+            },
             TimeProvider.System,
             cancellationToken);
     }

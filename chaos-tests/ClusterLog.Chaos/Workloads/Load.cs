@@ -19,6 +19,8 @@ internal sealed class Load : IAsyncDisposable
 
     private Load(RunContext run) => _run = run;
 
+    public string Topic => _run.RecordsTopic;
+
     /// <summary>Creates the topics, and starts all clients. They go on until <see cref="FinishAsync"/>.</summary>
     /// <param name="settings">The load.</param>
     /// <param name="folder">Where the history goes; made if it is not there.</param>
@@ -76,7 +78,9 @@ internal sealed class Load : IAsyncDisposable
     {
         await using var client = run.NewClient("topics", TimeSpan.FromSeconds(60));
         await client.Admin.CreateTopicAsync(
-            run.RecordsTopic, TopicGrowth.InitialPartitions(run.Settings), cancellationToken: cancellationToken);
+            run.RecordsTopic,
+            run.Settings.Acks is null ? TopicGrowth.InitialPartitions(run.Settings) : run.Settings.Partitions,
+            cancellationToken: cancellationToken);
         var registers = new CreateTopicOptions
         {
             Partitions = Math.Min(run.Settings.Partitions, RegisterPartitionsMax),
@@ -109,9 +113,13 @@ internal sealed class Load : IAsyncDisposable
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
         _writing.Add(new RegisterWork(_run));
-        _writing.Add(new TopicWork(_run));
-        _writing.Add(new AdminWork(_run, "growth", TopicGrowth.RunAsync));
-        _writing.Add(new AdminWork(_run, "re-creation", TopicRecreation.RunAsync));
+        if (_run.Settings.Acks is null)
+        {
+            _writing.Add(new TopicWork(_run));
+            _writing.Add(new AdminWork(_run, "growth", TopicGrowth.RunAsync));
+            _writing.Add(new AdminWork(_run, "re-creation", TopicRecreation.RunAsync));
+        }
+
         _reading.Add(new ReaderWork(_run, 11, restarts: null));
         _reading.Add(new ReaderWork(_run, 12, _run.NewRandom(12)));
         _reading.Add(new GroupWork(_run));

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterLog.Chaos.Workloads;
 
 /// <summary>What load a run has.</summary>
@@ -5,4 +7,9 @@ namespace ClusterLog.Chaos.Workloads;
 /// <param name="Seed">What the clients' choices come from.</param>
 /// <param name="Rate">Records a second, of all producers together.</param>
 /// <param name="Partitions">Of the topic that they go to, once it is fully grown.</param>
-internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed, int Rate, int Partitions);
+internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed, int Rate, int Partitions)
+{
+    /// <summary>Set by scenarios, which measure a steady load: topics then neither grow nor come and go.</summary>
+    [JsonIgnore]
+    public AckWindow? Acks { get; init; }
+}

@@ -34,7 +34,7 @@ internal sealed class ProducerWork : IWorkload
         _producer = _client.CreateProducer(new ProducerOptions
         {
             Name = $"producer-{number}",
-            DeliveryTimeout = TimeSpan.FromSeconds(30),
+            DeliveryTimeout = TimeSpan.FromSeconds(run.Settings.Acks is null ? 30 : 300),
 
             // One of them compresses, since that takes other ways through the brokers.
             Compression = number == 2 ? CompressionType.Gzip : CompressionType.None,
@@ -96,6 +96,7 @@ internal sealed class ProducerWork : IWorkload
     {
         var partition = RunContext.PartitionKey(report.Partition.Partition);
         var outcome = Outcomes.Of(report.Error);
+        _run.Settings.Acks?.Add(report.Partition.Partition, invoked, _run.History.Now(), outcome == Outcome.Ok);
         long? offset = outcome == Outcome.Ok ? report.Offset.Value : null;
         _run.History.Write(LogHistoryFormat.ToHistory(
             new ProduceOperation(_number, partition, value, outcome, offset, invoked), _run.History.Now()));

@@ -3,12 +3,14 @@
 
 Usage: idle.py [SECONDS]   (default 30)
 """
+import pathlib
 import signal
 import subprocess
 import sys
 import tempfile
 import time
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
 from cluster import CLI, PORT_BASE, SERVER, arguments, say
 from process import cpu_seconds, resident_mib

@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""Counts elections and suspicions among three healthy brokers under full produce load, and as the load turns to idle.
+"""Minutes of full produce load: memory and GC pauses by minute, and needless elections.
 
-Usage: needless_elections.py [MINUTES] [--server DLL] [--cli DLL]     (default 10)
+Usage: benchmarks/run soak [MINUTES] [--server DLL] [--cli DLL]     (default 10)
 Exit code 1 if there was an election or a record failed. Retention bounds the disk space used.
 """
+import pathlib
 import sys
 import time
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
 from cluster import Cluster, parser, say, wait_for
+from figures import largest_mib
 
 TOPIC = "load"
 IDLE_SECONDS = 5
@@ -32,7 +35,7 @@ def settled_elections(cluster):
 
 
 def main():
-    reader = parser(__doc__, ("minutes", 10.0))
+    reader = parser(__doc__, ("minutes", 10))
     reader.add_argument("--server", default=harness.SERVER)
     reader.add_argument("--cli", default=harness.CLI)
     options = reader.parse_args()
@@ -42,13 +45,17 @@ def main():
         cluster.cli("topic", "create", TOPIC, "--partitions", "12", "--replicas", "3", "--config", "retention.bytes=64MiB")
         elections_before = wait_for("leaders settling", lambda: settled_elections(cluster), 120)
         suspicions_before = suspicions(cluster)
-        load = cluster.cli("bench", "produce", "--topic", TOPIC, "--duration", f"{round(options.minutes * 60)}s")
+        print("| minute | MB/s | retries | largest RSS, MiB | GC pauses of broker 1 so far, s |\n|---|---|---|---|---|")
+        failed = 0
+        for minute in range(1, options.minutes + 1):
+            load = cluster.cli("bench", "produce", "--topic", TOPIC, "--duration", "60s")
+            failed += load["failed"]
+            paused = cluster.metric(1, "dotnet_gc_pause_time_seconds_total")
+            print(f"| {minute} | {load['mbPerSecond']:.0f} | {load['retries']} | {largest_mib(cluster):.0f} | {paused:.2f} |", flush=True)
         time.sleep(IDLE_SECONDS)
         needless = elections(cluster) - elections_before
-        say(f"{load['seconds']:.0f} s at {load['mbPerSecond']:.0f} MB/s: {needless} elections,"
-            f" {suspicions(cluster) - suspicions_before} suspicions, {load['retries']} retries, {load['failed']} failed records;"
-            f" {sum(map(cluster.record_bytes, cluster.ids())) / 1e9:.1f} GB on disk")
-    return 1 if needless or load["failed"] else 0
+        say(f"{needless} elections, {suspicions(cluster) - suspicions_before} suspicions, {failed} failed records")
+    return 1 if needless or failed else 0
 
 
 if __name__ == "__main__":

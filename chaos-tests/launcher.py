@@ -1,0 +1,32 @@
+"""Finds and runs the named entries of chaos-tests/run and benchmarks/run."""
+import ast
+import os
+import sys
+import textwrap
+
+import cluster
+
+
+def scripts(folder):
+    """The Python programs in a folder, by name: their summary and their command."""
+    found = {}
+    for path in sorted([*folder.glob("*.py"), *folder.glob("compare")]):
+        text = path.read_text()
+        if text.startswith("#!"):
+            found[path.stem.replace("_", "-")] = (ast.get_docstring(ast.parse(text)).split("\n\n")[0], [sys.executable, str(path)])
+    return found
+
+
+def project(path):
+    """The command that builds and runs a .NET project."""
+    skip = ["--no-build"] if "NO_BUILD" in os.environ else []
+    return ["dotnet", "run", "-c", "Release", *skip, "--project", str(cluster.ROOT / path), "--"]
+
+
+def show(entries):
+    for name, (summary, _) in sorted(entries.items()):
+        print(f"{name:<20}{textwrap.shorten(summary, 110, placeholder=' ...')}", flush=True)
+
+
+def execute(command):
+    os.execvp(command[0], command)
