@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The figures of docs/performance.md: three broker processes and a client on this machine, 3 replicas, acks=all, fsync on. Each round
+"""The figures of docs/reference/performance.md: three broker processes and a client on this machine, 3 replicas, acks=all, fsync on. Each round
 also measures what the machine can do at most (bare.py). Unless a row says otherwise, records have 1,024 B and go to 12 partitions.
 Latency is measured again where the machine's host has disturbed it (host.py); the table has the median of all attempts too.
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Work queues on three broker processes; docs/queues-performance.md says what the figures mean.
+"""Work queues on three broker processes; docs/reference/performance.md says what the figures mean.
 
   work      records of 1,024 B in batches and one by one, and how soon they reach a worker at 1,000 a second
   urgent    an urgent record behind a million others

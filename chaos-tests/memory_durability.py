@@ -15,7 +15,7 @@ PARTITIONS = 3
 VALUE_BYTES = 500
 VALUES_PER_BATCH = 8
 
-# What docs/guarantees.md says, on each broker. A lost record was unsynced on two of the three brokers at least, so all
+# What docs/reference/guarantees.md says, on each broker. A lost record was unsynced on two of the three brokers at least, so all
 # that is lost is at most one and a half times as much. One write may come on top: here a batch of each partition.
 TIME_MAX = 0.1
 BYTES_MAX = 3 / 2 * ((256 << 10) + PARTITIONS * VALUE_BYTES * VALUES_PER_BATCH)

@@ -99,6 +99,7 @@ internal sealed class ChaosRun
         var settings = new LoadSettings(cluster.Bootstrap, (ulong)schedule.Seed, _settings.Rate, Partitions)
         {
             Acks = scenario is null ? null : acks,
+            HasQueue = scenario?.HasQueue ?? true,
         };
         await using var load = await Load.StartAsync(settings, _folder, _clock, cancellationToken);
         var run = new ScheduleRun(cluster, schedule, faults, _clock, _time, Say);

@@ -8,7 +8,10 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
         new("random-faults", "Kills, pauses or stops one to three brokers, without waiting for recovery.", CrashScenarios.RandomFaultsAsync),
         new("power-loss", "All brokers lose power at once, repeatedly.", static stage => CrashScenarios.PowerLossAsync(stage, alters: false)),
         new("power-loss-altered", "The same, right after durability changes from memory to disk.",
-            static stage => CrashScenarios.PowerLossAsync(stage, alters: true)),
+            static stage => CrashScenarios.PowerLossAsync(stage, alters: true))
+        {
+            HasQueue = false,
+        },
         new("failover", "Time until writes resume after a leader is killed, stopped, frozen or black-holed.", TimedScenarios.FailoverAsync)
         {
             IsTimed = true,
@@ -27,6 +30,9 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
             BrokersMax = 5,
         },
     ];
+
+    /// <summary>A topic with a subscription cannot have durability=memory.</summary>
+    public bool HasQueue { get; init; } = true;
 
     public int Founders { get; init; } = 3;
 

@@ -87,7 +87,10 @@ internal sealed class Load : IAsyncDisposable
             Config = new Dictionary<string, string> { [TopicSetting.Cleanup] = "compact" },
         };
         await client.Admin.CreateTopicAsync(run.RegistersTopic, registers, cancellationToken);
-        await client.Admin.CreateSubscriptionAsync(run.Subscription, run.RecordsTopic, QueueWork.Options, cancellationToken);
+        if (run.Settings.HasQueue)
+        {
+            await client.Admin.CreateSubscriptionAsync(run.Subscription, run.RecordsTopic, QueueWork.Options, cancellationToken);
+        }
     }
 
     private async Task StepAsync(
@@ -123,7 +126,7 @@ internal sealed class Load : IAsyncDisposable
         _reading.Add(new ReaderWork(_run, 11, restarts: null));
         _reading.Add(new ReaderWork(_run, 12, _run.NewRandom(12)));
         _reading.Add(new GroupWork(_run));
-        _reading.Add(new QueueWork(_run));
+        _reading.AddRange(_run.Settings.HasQueue ? [new QueueWork(_run)] : []);
         _reading.Add(new LeaderWatch(_run));
     }
 }

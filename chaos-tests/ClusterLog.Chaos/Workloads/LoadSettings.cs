@@ -12,4 +12,7 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
     /// <summary>Set by scenarios, which measure a steady load: topics then neither grow nor come and go.</summary>
     [JsonIgnore]
     public AckWindow? Acks { get; init; }
+
+    [JsonIgnore]
+    public bool HasQueue { get; init; } = true;
 }
