@@ -17,6 +17,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
     {
         Options = options;
         Logger = options.LoggerFactory?.CreateLogger("ClusterLog.Client") ?? NullLogger.Instance;
+        options.Layer = options.Tls.ToFiles() is { } files ? new ClientTls(files, Logger).ConnectAsync : null;
         var seed = options.RandomSeed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
         Backoff = new Backoff(options.RetryBackoffMin, options.RetryBackoffMax, seed, options.TimeProvider);
         Connections = new ConnectionPool(options, Logger);

@@ -16,6 +16,9 @@ public sealed class ClusterLogClientOptions
     /// </summary>
     public IReadOnlyList<string> Bootstrap { get; set; } = [];
 
+    /// <summary>TLS; off by default.</summary>
+    public TlsOptions Tls { get; set; } = new();
+
     /// <summary>What the client calls itself in brokers' logs.</summary>
     public string ClientName { get; set; } = "clusterlog-dotnet";
 
@@ -66,7 +69,7 @@ public sealed class ClusterLogClientOptions
     /// <summary>Where the client logs; null logs nowhere.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
-    /// <summary>Wraps each connection, for example in TLS; null for plaintext.</summary>
+    /// <summary>Set from <see cref="Tls"/> on the client's copy of the options; null for plaintext.</summary>
     internal StreamLayer? Layer { get; set; }
 
     /// <summary>So that later changes of what an application holds have no effect.</summary>
@@ -80,6 +83,8 @@ public sealed class ClusterLogClientOptions
     {
         ArgumentNullException.ThrowIfNull(Bootstrap);
         ParseBootstrap();
+        ArgumentNullException.ThrowIfNull(Tls);
+        Tls.Validate();
         ArgumentException.ThrowIfNullOrEmpty(ClientName);
         ArgumentNullException.ThrowIfNull(TimeProvider);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ConnectTimeout, TimeSpan.Zero);

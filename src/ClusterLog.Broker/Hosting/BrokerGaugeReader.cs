@@ -17,6 +17,8 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
         {
             Broker = parts.Options.BrokerId,
             StartedAt = _startedAt,
+            CertificateExpiries = [.. parts.Certificates?.GetExpiries() ?? []],
+            TlsReloadFailed = parts.Certificates?.ReloadError is not null,
             Groups = replicas.Groups,
             GroupsLed = replicas.Led,
             GroupsWithoutLeader = replicas.WithoutLeader,

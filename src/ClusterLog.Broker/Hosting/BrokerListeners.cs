@@ -3,6 +3,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
@@ -57,6 +58,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         PeerConnectionHandler peers,
         IBrokerHealth health,
         PrometheusExporter metrics,
+        CertificateStore? certificates,
         ILoggerFactory loggers,
         CancellationToken cancellationToken)
     {
@@ -85,6 +87,10 @@ internal sealed class BrokerListeners : IAsyncDisposable
             kestrel.Listen(clientEndPoint, listen => Run(client = listen, clients));
             kestrel.Listen(peerEndPoint, listen => Run(peer = listen, peers));
             kestrel.Listen(httpEndPoint, listen => HttpListenerSetup.Configure(http = listen, options.Limits, clients.Refusals));
+            if (options.Tls.HttpMode != TlsMode.Off)
+            {
+                HttpsSetup.Configure(http!, certificates!, options.Limits.HandshakeTimeout);
+            }
         });
         var application = builder.Build();
         HttpEndpoints.Map(application, health, metrics);

@@ -47,7 +47,6 @@ internal static class BrokerOptionsMapping
         ClusterName = options.ClusterName,
         Cluster = options.Cluster,
         Incarnation = incarnation,
-        Layer = options.PeerLayer,
         PeerFrameBytesMax = options.Limits.PeerFrameBytesMax,
         OutboundBytesMax = options.Limits.PeerOutboundBytesMax,
         SuspectAfterMin = options.Raft.TickInterval * options.Raft.ElectionTicks / 2,

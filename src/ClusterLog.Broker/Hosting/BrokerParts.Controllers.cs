@@ -4,7 +4,9 @@ using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -17,6 +19,8 @@ namespace ClusterLog.Broker.Hosting;
 /// <content>Creates the controllers: membership, repair, moves and compaction.</content>
 internal sealed partial class BrokerParts
 {
+    private PeerTls? PeerTls => Options.Tls.PeerMode == TlsMode.Off ? null : new PeerTls(Certificates!);
+
     public MetadataKeeper Keeper { get; private set; } = null!;
 
     /// <summary>Meets members that joined while this broker was away.</summary>
@@ -76,7 +80,7 @@ internal sealed partial class BrokerParts
 
     private void CreateMembership(ILoggerFactory loggers)
     {
-        Membership = new ClusterMembership(Options, Storage, Mesh, Metadata, Time, Fail);
+        Membership = new ClusterMembership(Options, Storage, Mesh, PeerTls, Metadata, Time, Fail);
         Replicas = new ReplicaSupervisor(Options.BrokerId, Storage, Shards, Metadata, Repairer, RandomOf, NewMachine, Fail, loggers)
         {
             BeforeReplicasChange = snapshot =>

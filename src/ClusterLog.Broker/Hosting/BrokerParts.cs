@@ -6,6 +6,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -48,6 +49,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     /// <summary>Where the payloads of entries lie, from their arrival on.</summary>
     public PayloadMemory Payloads { get; }
+
+    /// <summary>Null if no listener uses TLS.</summary>
+    public CertificateStore? Certificates { get; private set; }
 
     public StorageSet Storage { get; private set; } = null!;
 
@@ -97,6 +101,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
                 new PeerConnectionHandler(parts.Mesh, parts.Metrics),
                 parts.Health,
                 parts.Exporter,
+                parts.Certificates,
                 loggers,
                 cancellationToken);
             parts.Mesh.Start();
@@ -156,6 +161,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Storage);
         Clients?.ColdFetches.Dispose();
         await DisposeAsync(Watches);
+        await DisposeAsync(Certificates);
         Exporter?.Dispose();
         Metrics?.Dispose();
         await _meters.DisposeAsync();
@@ -171,6 +177,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         var meters = _meters.GetRequiredService<IMeterFactory>();
         Metrics = new BrokerMetrics(meters, Options.BrokerId);
         Exporter = new PrometheusExporter(meters);
+        Certificates = Options.Tls.IsEnabled ? new CertificateStore(Options, Time, logger) : null;
         Storage = StorageSet.Open(
             Options.ToDirectories(),
             Options.ToDirectoryIdentity(),
@@ -181,7 +188,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             diskLayer);
         RequireMetadata();
         var events = new PeerEvents();
-        var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with { Admission = NewPeerAdmission() };
+        var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with { Admission = NewPeerAdmission(), Tls = PeerTls };
         var throttle = new ReadThrottle(
             () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
         Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);
@@ -275,7 +282,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Logger = logger,
             StartedAt = Time.GetTimestamp(),
         };
-        ClientConnections = new ClientConnectionHandler(Clients);
+        ClientConnections = new ClientConnectionHandler(Clients, Certificates);
     }
 
     private LeaderBalancer NewBalancer(ILoggerFactory loggers) =>

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -18,7 +19,7 @@ namespace ClusterLog.Broker.Hosting;
 /// </summary>
 /// <param name="fail">Stops the broker.</param>
 internal sealed class ClusterMembership(
-    BrokerOptions options, StorageSet storage, PeerMesh mesh, MetadataGroup metadata, TimeProvider time, Action<Exception> fail)
+    BrokerOptions options, StorageSet storage, PeerMesh mesh, PeerTls? tls, MetadataGroup metadata, TimeProvider time, Action<Exception> fail)
 {
     private readonly FoundMembers _found = new(options.BrokerId);
     private readonly Lock _followLock = new();
@@ -59,7 +60,7 @@ internal sealed class ClusterMembership(
             return;
         }
 
-        using var joiner = new Joiner(options, self, time, logger);
+        using var joiner = new Joiner(options, tls, self, time, logger);
         if (storage.JoinedBefore is null)
         {
             var note = await joiner.JoinAsync(cancellationToken);

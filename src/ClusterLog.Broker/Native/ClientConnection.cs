@@ -58,6 +58,9 @@ internal sealed class ClientConnection
     /// <summary>True where the broker has as many connections as it may: the first request is told so.</summary>
     public bool IsOneTooMany { get; init; }
 
+    /// <summary>If set, the first request gets this error and the connection ends.</summary>
+    public (ErrorCode Code, string Message)? TlsRefusal { get; init; }
+
     /// <summary>True once the handshake has succeeded.</summary>
     public bool HasShakenHands { get; set; }
 

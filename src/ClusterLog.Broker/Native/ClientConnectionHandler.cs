@@ -1,9 +1,13 @@
 using System.Collections.Concurrent;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Services;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace ClusterLog.Broker.Native;
 
@@ -18,11 +22,13 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClientServices _services;
     private readonly RequestDispatcher _dispatcher;
+    private readonly StreamLayer? _layer;
     private readonly Task _checking;
     private int _count;
 
-    public ClientConnectionHandler(ClientServices services)
+    public ClientConnectionHandler(ClientServices services, CertificateStore? certificates)
     {
+        _layer = services.Options.Tls.ClientMode == TlsMode.Off ? null : certificates!.AcceptAsync;
         _services = services;
         _dispatcher = new RequestDispatcher(services);
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
@@ -52,9 +58,9 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         try
         {
             await using var transport = new KestrelTransport(connection);
-            if (_services.Options.ClientLayer is not { } layer || await TryAddLayerAsync(connection, transport, layer))
+            if (_layer is not { } layer || await TryAddLayerAsync(connection, transport, layer))
             {
-                await ServeAsync(connection, isRefused);
+                await ServeAsync(connection, transport.Tls, isRefused);
             }
         }
         finally
@@ -108,9 +114,23 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         }
     }
 
-    private async Task ServeAsync(ConnectionContext connection, bool isRefused)
+    private (ErrorCode Code, string Message)? CheckTls(TlsStream? tls) => tls switch
     {
-        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused };
+        null when _services.Options.Tls.ClientMode == TlsMode.Required => (
+            ErrorCode.AuthenticationRequired,
+            "This port requires TLS, and the client connected in plaintext. Set --tls-ca, CLUSTERLOG_TLS_CA or the client's Tls options."),
+        { Rejection: { } reason } => (ErrorCode.AuthenticationFailed, $"The client's TLS {reason}."),
+        _ => null,
+    };
+
+    private async Task ServeAsync(ConnectionContext connection, TlsStream? tls, bool isRefused)
+    {
+        if (tls is not null)
+        {
+            connection.Features.Set<ITlsConnectionFeature>(new TlsConnectionFeature { ClientCertificate = tls.VerifiedCertificate });
+        }
+
+        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused, TlsRefusal = CheckTls(tls) };
         _connections.TryAdd(client, true);
         try
         {

@@ -55,6 +55,12 @@ internal sealed class RequestDispatcher
             return false;
         }
 
+        if (connection.TlsRefusal is { } tlsRefusal)
+        {
+            request.Fail(tlsRefusal.Code, tlsRefusal.Message);
+            return false;
+        }
+
         if (connection.IsOneTooMany)
         {
             request.Fail(

@@ -28,6 +28,7 @@ internal sealed class CommandContext
         _clientOptions = new ClusterLogClientOptions
         {
             Bootstrap = GlobalOptions.BootstrapOf(parse, host.Variable),
+            Tls = TlsFlags.Read(parse, host.Variable),
             ClientName = "clusterlog-cli",
             RequestTimeout = timeout,
             ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,

@@ -67,6 +67,10 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         {
             throw Unreachable(address, $"it did not answer within {options.ConnectTimeout}", new TimeoutException());
         }
+        catch (TlsException error) when (error.IsPermanent)
+        {
+            throw new ClusterLogException(ErrorCode.AuthenticationFailed, $"Cannot use TLS with broker {address}: {error.Message}.", error);
+        }
         catch (Exception error) when (error is SocketException or IOException)
         {
             throw Unreachable(address, error.Message, error);

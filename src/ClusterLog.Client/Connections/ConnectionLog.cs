@@ -14,4 +14,7 @@ internal static partial class ConnectionLog
     // The command line prints this event by its name.
     [LoggerMessage(1002, LogLevel.Warning, "{Problem}")]
     public static partial void LeaderUnavailable(ILogger logger, string problem);
+
+    [LoggerMessage(1020, LogLevel.Warning, "Cannot reload the TLS files; the previous certificates stay in use. {Reason}")]
+    public static partial void CertificatesKept(ILogger logger, string reason);
 }

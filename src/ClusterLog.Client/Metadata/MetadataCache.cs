@@ -257,7 +257,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         await Task.Yield();
         var topics = Topics;
         Interlocked.Exchange(ref _askedAt, _options.TimeProvider.GetTimestamp());
-        var errors = new List<string>();
+        var errors = new List<ClusterLogException>();
         foreach (var address in GetCandidates())
         {
             try
@@ -274,11 +274,11 @@ internal sealed partial class MetadataCache : IAsyncDisposable
             }
             catch (ClusterLogException error)
             {
-                errors.Add(error.Message);
+                errors.Add(error);
             }
         }
 
-        throw new ClusterLogException(
-            ErrorCode.MetadataNotAvailable, $"No broker told the cluster's metadata: {string.Join(" ", errors)}");
+        throw errors.Find(static error => error.Code is ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed) ?? new ClusterLogException(
+            ErrorCode.MetadataNotAvailable, $"No broker told the cluster's metadata: {string.Join(" ", errors.Select(static error => error.Message))}");
     }
 }

@@ -63,16 +63,21 @@ internal sealed class ConnectionTransport : IAsyncDisposable
         }
         catch (Exception error) when (error is not (IOException or OperationCanceledException))
         {
-            throw new IOException(error.Message, error);
+            throw new IOException(error.GetBaseException().Message, error);
         }
 
         raw.IsHandshaking = false;
-        Output = new CoalescingWriter(Input, Socket);
+        Output = Input == raw ? Output : new CoalescingWriter(Input, Socket);
     }
 
     /// <summary>Disposes the layer, and the socket if the transport owns it.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (Input is TlsStream tls)
+        {
+            await tls.NotifyCloseAsync(Socket).ConfigureAwait(false);
+        }
+
         await _received.DisposeAsync().ConfigureAwait(false);
         await Input.DisposeAsync().ConfigureAwait(false);
     }

@@ -8,6 +8,11 @@ namespace ClusterLog.Protocol.Transports;
 /// <param name="socket">Written directly, so a completed write has reached the operating system.</param>
 internal sealed class RawStream(Stream input, Socket socket) : Stream
 {
+    private Memory<byte> _peeked;
+
+    /// <summary>Whether the first bytes received were TLS; null until enough have arrived.</summary>
+    public bool? StartsWithTls { get; private set; }
+
     /// <summary>While true, reads continue on the thread pool, so public-key operations do not stall a socket thread.</summary>
     public bool IsHandshaking { get; set; } = true;
 
@@ -21,8 +26,22 @@ internal sealed class RawStream(Stream input, Socket socket) : Stream
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
+    /// <summary>Waits for the first bytes and returns <see cref="StartsWithTls"/>. They remain to be read.</summary>
+    /// <exception cref="EndOfStreamException">The connection was closed first.</exception>
+    public async ValueTask<bool> DetectTlsAsync(CancellationToken cancellationToken)
+    {
+        if (StartsWithTls is null)
+        {
+            var prefix = new byte[TlsRecord.PrefixBytes];
+            await input.ReadExactlyAsync(prefix, cancellationToken).ConfigureAwait(false);
+            (_peeked, StartsWithTls) = (prefix, TlsRecord.IsStart(prefix));
+        }
+
+        return StartsWithTls.Value;
+    }
+
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        IsHandshaking ? ReadAndYieldAsync(buffer, cancellationToken) : input.ReadAsync(buffer, cancellationToken);
+        IsHandshaking || !_peeked.IsEmpty ? ReadAndYieldAsync(buffer, cancellationToken) : input.ReadAsync(buffer, cancellationToken);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
@@ -56,8 +75,17 @@ internal sealed class RawStream(Stream input, Socket socket) : Stream
 
     private async ValueTask<int> ReadAndYieldAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var count = await input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        await DetectTlsAsync(cancellationToken).ConfigureAwait(false);
+        var count = _peeked.IsEmpty ? await input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) : TakePeeked(buffer);
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return count;
+    }
+
+    private int TakePeeked(Memory<byte> buffer)
+    {
+        var count = Math.Min(buffer.Length, _peeked.Length);
+        _peeked[..count].CopyTo(buffer);
+        _peeked = _peeked[count..];
         return count;
     }
 }

@@ -4,5 +4,6 @@ namespace ClusterLog.Protocol.Transports;
 /// <param name="inner">The raw connection. It supports asynchronous reads and writes only.</param>
 /// <param name="host">The host that was dialed; null for an accepted connection.</param>
 /// <param name="cancellationToken">Cancelled at the connection's handshake timeout.</param>
-/// <returns>A stream that allows one read and one write at the same time. The transport disposes it.</returns>
-internal delegate Task<Stream> StreamLayer(Stream inner, string? host, CancellationToken cancellationToken);
+/// <returns>A stream that allows one read and one write at the same time. The transport disposes it.
+/// Returning <paramref name="inner"/> keeps the connection in plaintext.</returns>
+internal delegate Task<Stream> StreamLayer(RawStream inner, string? host, CancellationToken cancellationToken);

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
@@ -102,12 +104,22 @@ internal sealed class HealthCommand
     private static string LoopbackOf(string any) =>
         (any.Contains(':', StringComparison.Ordinal) ? IPAddress.IPv6Loopback : IPAddress.Loopback).ToString();
 
+    [SuppressMessage("Security", "CA5359", Justification = "The probe sends no secret, and certificates rarely name the listen address.")]
     private async Task<int> AskAsync(Uri address, CancellationToken cancellationToken)
     {
-        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout };
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+        handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        using var client = new HttpClient(handler) { Timeout = Timeout };
         try
         {
             using var answer = await client.GetAsync(address, cancellationToken);
+            if (answer.StatusCode == HttpStatusCode.BadRequest && address.Scheme == Uri.UriSchemeHttp)
+            {
+                // The port requires TLS.
+                return await AskAsync(new UriBuilder(address) { Scheme = Uri.UriSchemeHttps }.Uri, cancellationToken);
+            }
+
             await _console.Output.WriteLineAsync(await answer.Content.ReadAsStringAsync(cancellationToken));
             return answer.IsSuccessStatusCode ? ExitCode.Stopped : ExitCode.Failed;
         }

@@ -3,7 +3,7 @@ using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;
 
-/// <summary>The command line: `run`, `dev`, `check` and `health`.</summary>
+/// <summary>The command line: `run`, `dev`, `check`, `health` and `certs`.</summary>
 internal static class ServerCommand
 {
     /// <returns>An <see cref="ExitCode"/>.</returns>
@@ -38,6 +38,7 @@ internal static class ServerCommand
             DevCommand.Create(console),
             CheckCommand.Create(console),
             HealthCommand.Create(console),
+            CertsCommand.Create(console),
         };
         HelpWithExamples.AddTo(root);
         return root;

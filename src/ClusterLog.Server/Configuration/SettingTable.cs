@@ -10,7 +10,7 @@ internal static partial class SettingTable
     public const string VariablePrefix = "CLUSTERLOG__";
 
     private static readonly Lazy<IReadOnlyList<Setting>> AllSettings =
-        new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups()]);
+        new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(), .. TlsSettingTable.All()]);
 
     public static IReadOnlyList<Setting> All => AllSettings.Value;
 

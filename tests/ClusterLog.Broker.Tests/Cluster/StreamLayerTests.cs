@@ -1,12 +1,7 @@
 using System.Buffers.Binary;
-using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
-using ClusterLog.Protocol.Transports;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 
@@ -17,12 +12,12 @@ public sealed class StreamLayerTests : IDisposable
 
     private static readonly byte[] Marker = "plaintext-marker"u8.ToArray();
 
-    private readonly X509Certificate2 _certificate = CreateCertificate();
+    private readonly TestCertificates _certificates = new();
     private readonly List<RecordingProxy> _proxies = [];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _certificate.Dispose();
+    public void Dispose() => _certificates.Dispose();
 
     [Theory(Timeout = HangsAfterMs)]
     [InlineData(true)]
@@ -31,7 +26,7 @@ public sealed class StreamLayerTests : IDisposable
     {
         try
         {
-            await JoinProduceAndConsumeAsync(usesTls ? AddTlsAsync : null, Cancel);
+            await JoinProduceAndConsumeAsync(usesTls ? TlsMode.Required : TlsMode.Off, Cancel);
         }
         finally
         {
@@ -48,14 +43,14 @@ public sealed class StreamLayerTests : IDisposable
     [Fact(Timeout = HangsAfterMs)]
     public async Task Handshake_ThatFails_EndsOnlyThatConnection()
     {
-        await using var cluster = await TestCluster.StartAsync(1, Cancel, options => options.ClientLayer = AddTlsAsync);
+        await using var cluster = await TestCluster.StartAsync(1, Cancel, options => _certificates.Apply(options));
         var address = cluster.OptionsOf(1).ClientListen;
-        using var stranger = new StreamLayerTests();
+        using var stranger = new TestCertificates();
+        await using var distrustful = TestCertificates.Connect(cluster, stranger.Trust());
 
-        await Assert.ThrowsAsync<IOException>(
-            () => ConnectionTransport.ConnectAsync(address.Host, address.Port, stranger.AddTlsAsync, Cancel));
+        await Assert.ThrowsAsync<ClusterLogException>(() => distrustful.Admin.ListTopicsAsync(Cancel));
 
-        await using var client = new ClusterLogClient(new ClusterLogClientOptions { Bootstrap = [$"{address}"], Layer = AddTlsAsync });
+        await using var client = new ClusterLogClient(new ClusterLogClientOptions { Bootstrap = [$"{address}"], Tls = _certificates.Trust() });
         await client.Admin.CreateTopicAsync("t", partitions: 1, cancellationToken: Cancel);
         Assert.Contains("t", cluster[1].Metadata.Snapshot.Topics.Keys.Select(static name => $"{name}"));
     }
@@ -65,7 +60,7 @@ public sealed class StreamLayerTests : IDisposable
     {
         await using var cluster = await TestCluster.StartAsync(1, Cancel, options =>
         {
-            options.ClientLayer = AddTlsAsync;
+            _certificates.Apply(options);
             options.Limits.HandshakeTimeout = TimeSpan.FromMilliseconds(50);
         });
         using var silent = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -74,15 +69,15 @@ public sealed class StreamLayerTests : IDisposable
         Assert.Equal(0, await silent.ReceiveAsync(new byte[1], Cancel));
     }
 
-    private async Task JoinProduceAndConsumeAsync(StreamLayer? layer, CancellationToken cancellationToken)
+    private async Task JoinProduceAndConsumeAsync(TlsMode mode, CancellationToken cancellationToken)
     {
         await using var cluster = await TestCluster.StartAsync(1, cancellationToken, options =>
         {
             options.JoinToken = Token;
-            RouteThroughProxies(options, layer);
+            RouteThroughProxies(options, mode);
         });
         var (first, second) = (cluster.OptionsOf(1), cluster.AddJoining(2, Token));
-        RouteThroughProxies(second, layer);
+        RouteThroughProxies(second, mode);
         second.Join = [first.PeerAdvertised!];
         await cluster.StartBrokerAsync(2, cancellationToken);
         await cluster.WaitUntilReadyAsync(cancellationToken);
@@ -92,7 +87,7 @@ public sealed class StreamLayerTests : IDisposable
         foreach (var broker in new[] { first, second })
         {
             await using var client = new ClusterLogClient(
-                new ClusterLogClientOptions { Bootstrap = [$"{broker.ClientAdvertised}"], Layer = layer });
+                new ClusterLogClientOptions { Bootstrap = [$"{broker.ClientAdvertised}"], Tls = mode == TlsMode.Off ? new() : _certificates.Trust() });
             var topic = $"t{broker.BrokerId}";
             await client.Admin.CreateTopicAsync(topic, new CreateTopicOptions { Partitions = 2, Replicas = 2 }, cancellationToken);
             await using var producer = client.CreateProducer();
@@ -110,28 +105,13 @@ public sealed class StreamLayerTests : IDisposable
         }
     }
 
-    private void RouteThroughProxies(BrokerOptions options, StreamLayer? layer)
+    private void RouteThroughProxies(BrokerOptions options, TlsMode mode)
     {
         var (client, peer) = (new RecordingProxy(options.ClientListen.Port), new RecordingProxy(options.PeerListen.Port));
         _proxies.AddRange(client, peer);
         options.ClientAdvertised = options.ClientListen with { Port = client.Port };
         options.PeerAdvertised = options.PeerListen with { Port = peer.Port };
-        options.ClientLayer = options.PeerLayer = layer;
-    }
-
-    private async Task<Stream> AddTlsAsync(Stream inner, string? host, CancellationToken cancellationToken)
-    {
-        var tls = new SslStream(inner);
-        var trust = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { _certificate },
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        await (host is null
-            ? tls.AuthenticateAsServerAsync(new() { ServerCertificate = _certificate }, cancellationToken)
-            : tls.AuthenticateAsClientAsync(new() { TargetHost = host, CertificateChainPolicy = trust }, cancellationToken));
-        return tls;
+        _certificates.Apply(options, mode);
     }
 
     /// <summary>A record is a content type, version 3.x, a length and its body. A close may cut the last one short.</summary>
@@ -143,19 +123,5 @@ public sealed class StreamLayerTests : IDisposable
         }
 
         return bytes.IsEmpty;
-    }
-
-    private static X509Certificate2 CreateCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=broker", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Loopback);
-        request.CertificateExtensions.Add(names.Build());
-        var now = TimeProvider.System.GetUtcNow();
-        using var ephemeral = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
-
-        // TLS on Windows cannot use an ephemeral key.
-        return X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), null);
     }
 }

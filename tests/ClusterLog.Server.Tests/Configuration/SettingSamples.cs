@@ -22,6 +22,7 @@ internal static class SettingSamples
         var type when type == typeof(LogFormat) => ("json", LogFormat.Json),
         var type when type == typeof(Uri) => ("http://collector:77", new Uri("http://collector:77")),
         var type when type == typeof(OtlpProtocol) => ("http", OtlpProtocol.Http),
+        var type when type == typeof(TlsMode) => ("optional", TlsMode.Optional),
         var type when type == typeof(WalSync) => ("FDATASYNC", WalSync.Fdatasync),
         var type when type.IsAssignableFrom(typeof(ListenAddress[])) =>
             ("a:1, b:2", new[] { new ListenAddress("a", 1), new ListenAddress("b", 2) }),

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Storage.Directories;
 using Microsoft.AspNetCore.Connections;
@@ -24,6 +25,7 @@ internal sealed class Joiner : IDisposable
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(5);
 
     private readonly BrokerOptions _options;
+    private readonly PeerTls? _tls;
     private readonly BrokerInfo _self;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -31,9 +33,9 @@ internal sealed class Joiner : IDisposable
     private string? _lastFailure;
 
     /// <param name="self">What this broker says of itself.</param>
-    public Joiner(BrokerOptions options, BrokerInfo self, TimeProvider time, ILogger logger)
+    public Joiner(BrokerOptions options, PeerTls? tls, BrokerInfo self, TimeProvider time, ILogger logger)
     {
-        (_options, _self, _time, _logger) = (options, self, time, logger);
+        (_options, _tls, _self, _time, _logger) = (options, tls, self, time, logger);
     }
 
     /// <summary>Asks until a member lets this broker in.</summary>
@@ -84,7 +86,7 @@ internal sealed class Joiner : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await using var connection = await PeerMesh.DialAsync(address, _options.PeerLayer, _memory, DialTimeout, _time, either.Token);
+            await using var connection = await PeerMesh.DialAsync(address, _tls, _memory, DialTimeout, _time, either.Token);
             var proof = JoinToken.Prove(
                 _options.JoinToken, _options.ClusterName, _self.BrokerId, _self.DirectoryId, _self.PeerAddress);
             await PeerHandshake.SendAsync(

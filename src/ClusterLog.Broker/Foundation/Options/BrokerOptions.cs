@@ -1,4 +1,3 @@
-using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Broker.Foundation.Options;
@@ -83,6 +82,8 @@ internal sealed class BrokerOptions
     /// </summary>
     public TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    public TlsSettings Tls { get; } = new();
+
     public LimitOptions Limits { get; } = new();
 
     public TopicOptions Topics { get; } = new();
@@ -101,12 +102,6 @@ internal sealed class BrokerOptions
 
     /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }
-
-    /// <summary>Wraps each client connection, for example in TLS; null for plaintext. Not a setting.</summary>
-    internal StreamLayer? ClientLayer { get; set; }
-
-    /// <summary>Wraps each dialed and accepted peer connection, joins included; null for plaintext. Not a setting.</summary>
-    internal StreamLayer? PeerLayer { get; set; }
 
     /// <summary>
     /// Where <see cref="Cluster"/> and <see cref="Join"/> are both given, a broker that is none of the first members joins.

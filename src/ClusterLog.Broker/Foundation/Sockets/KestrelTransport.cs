@@ -31,6 +31,9 @@ internal sealed class KestrelTransport : IAsyncDisposable
         }
     }
 
+    /// <summary>Null for plaintext.</summary>
+    public TlsStream? Tls => _transport?.Input as TlsStream;
+
     /// <inheritdoc cref="ConnectionTransport.AddLayerAsync"/>
     public async Task AddLayerAsync(StreamLayer layer, CancellationToken cancellationToken)
     {

@@ -9,6 +9,12 @@ internal sealed record BrokerGauges
     /// <summary>The broker's id.</summary>
     public int Broker { get; init; }
 
+    /// <summary>When its certificates expire, in Unix seconds; empty without TLS.</summary>
+    public IReadOnlyList<(string Certificate, long Seconds)> CertificateExpiries { get; init; } = [];
+
+    /// <summary>Whether the TLS files on disk cannot be used.</summary>
+    public bool TlsReloadFailed { get; init; }
+
     /// <summary>When it started.</summary>
     public DateTimeOffset StartedAt { get; init; }
 

@@ -31,6 +31,7 @@ internal sealed partial class BrokerMetrics
             () => gauges.Read().RequestsInFlight);
         ObserveProcess(gauges);
         ObserveReplication(gauges);
+        ObserveTls(gauges);
         ObserveStorage(gauges);
         ObserveMoves(gauges);
         ObserveCompaction(gauges);
@@ -42,6 +43,17 @@ internal sealed partial class BrokerMetrics
         ObserveTroubles(gauges);
         ObserveGroupLags(gauges);
         ObserveQueues(gauges);
+    }
+
+    private void ObserveTls(GaugeCache gauges)
+    {
+        _meter.CreateObservableGauge(
+            Prefix + "tls.expiry_timestamp",
+            () => gauges.Read().CertificateExpiries.Select(static expiry =>
+                new Measurement<long>(expiry.Seconds, new KeyValuePair<string, object?>("certificate", expiry.Certificate))),
+            "s",
+            "Unix time of the earliest expiry, by certificate: broker (its chain) or ca (the trusted CAs).");
+        Gauge("tls.reload_failed", "", "1 while the TLS files on disk cannot be used.", () => gauges.Read().TlsReloadFailed ? 1 : 0);
     }
 
     private void ObserveReplication(GaugeCache gauges)

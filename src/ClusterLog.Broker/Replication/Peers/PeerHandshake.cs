@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -49,10 +50,12 @@ internal static class PeerHandshake
                 return Decode(input, frame);
             }
 
+            var isTls = TlsRecord.IsStart(result.Buffer);
             input.AdvanceTo(buffer.Start, buffer.End);
             if (status != FrameStatus.NeedMoreData)
             {
-                throw new PeerHandshakeException("what it sent is not the protocol between brokers");
+                throw new PeerHandshakeException(
+                    isTls ? "it uses TLS, and Tls.PeerMode is off on this broker" : "what it sent is not the protocol between brokers");
             }
 
             if (result.IsCompleted || result.IsCanceled)

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -79,12 +80,24 @@ internal sealed partial class PeerMesh
         {
             using var timeout = new CancellationTokenSource(_options.HandshakeTimeout, _context.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-            if (_options.Layer is { } layer)
+            if (_options.Tls?.Layer is { } layer)
             {
                 await ((PeerSocket)connection).AddLayerAsync(layer, either.Token);
             }
 
             var first = await PeerHandshake.ReceiveAsync(connection, either.Token);
+            var links = _links;
+            var claimedHost = first switch
+            {
+                PeerJoin joining => ListenAddress.TryParse(joining.Broker.PeerAddress, out var address) ? address.Host : string.Empty,
+                PeerHello greeting when links.ById.TryGetValue(greeting.BrokerId, out var claimed) => claimed.Address.Host,
+                _ => null,
+            };
+            if (_options.Tls?.Refuse(((PeerSocket)connection).Tls, claimedHost) is { } untrusted)
+            {
+                throw await RefuseAsync(connection, untrusted, either.Token);
+            }
+
             if (first is PeerJoin join)
             {
                 await AnswerAsync(connection, join);
@@ -93,7 +106,6 @@ internal sealed partial class PeerMesh
 
             var hello = first as PeerHello
                 ?? throw new PeerHandshakeException($"expected a Hello, found {first.GetType().Name}");
-            var links = _links;
             var reason = Judge(hello, dialedId: null);
             if (reason is null && links.ById.TryGetValue(hello.BrokerId, out var link))
             {
@@ -107,14 +119,18 @@ internal sealed partial class PeerMesh
                 peer.Dispose();
             }
 
-            reason ??= $"broker {hello.BrokerId} has just been added or removed";
-            await PeerHandshake.SendAsync(connection, new PeerRefused(reason), either.Token);
-            throw new PeerHandshakeException(reason);
+            throw await RefuseAsync(connection, reason ?? $"broker {hello.BrokerId} has just been added or removed", either.Token);
         }
         finally
         {
             Interlocked.Decrement(ref _handshakes);
         }
+    }
+
+    private static async Task<PeerHandshakeException> RefuseAsync(ConnectionContext connection, string reason, CancellationToken cancellationToken)
+    {
+        await PeerHandshake.SendAsync(connection, new PeerRefused(reason), cancellationToken);
+        return new PeerHandshakeException(reason);
     }
 
     /// <summary>Answers a stranger who asks to be taken in; the connection has served its purpose then.</summary>

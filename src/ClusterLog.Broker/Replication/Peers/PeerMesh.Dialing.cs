@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 
@@ -75,14 +76,14 @@ internal sealed partial class PeerMesh
     }
 
     private Task<ConnectionContext> DialAsync(ListenAddress address) =>
-        DialAsync(address, _options.Layer, _memory, _options.HandshakeTimeout, _context.Time, _stopping.Token);
+        DialAsync(address, _options.Tls, _memory, _options.HandshakeTimeout, _context.Time, _stopping.Token);
 
     /// <summary>Connects to a peer listener; a name is looked up anew each time, so the address behind it may change.</summary>
     /// <exception cref="SocketException">It cannot be reached.</exception>
     /// <exception cref="OperationCanceledException">Not within the timeout, or cancelled.</exception>
     internal static async Task<ConnectionContext> DialAsync(
         ListenAddress address,
-        StreamLayer? layer,
+        PeerTls? tls,
         SocketMemory memory,
         TimeSpan dialTimeout,
         TimeProvider time,
@@ -90,7 +91,8 @@ internal sealed partial class PeerMesh
     {
         using var timeout = new CancellationTokenSource(dialTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var transport = await ConnectionTransport.ConnectAsync(address.Host, address.Port, layer, either.Token);
+        var transport = await (tls?.ConnectAsync(address, either.Token)
+            ?? ConnectionTransport.ConnectAsync(address.Host, address.Port, layer: null, either.Token));
         try
         {
             return new PeerSocket(transport, memory);

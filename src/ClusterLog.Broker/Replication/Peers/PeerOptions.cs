@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Protocol.Transports;
+using ClusterLog.Broker.Foundation.Tls;
 
 namespace ClusterLog.Broker.Replication.Peers;
 
@@ -87,6 +87,6 @@ internal sealed record PeerOptions
     /// <summary>Checks the join token of peers; null if the broker has no token.</summary>
     public PeerAdmission? Admission { get; init; }
 
-    /// <summary>Wraps each dialed and accepted connection; null for plaintext.</summary>
-    public StreamLayer? Layer { get; init; }
+    /// <summary>Secures each dialed and accepted connection; null for plaintext.</summary>
+    public PeerTls? Tls { get; init; }
 }

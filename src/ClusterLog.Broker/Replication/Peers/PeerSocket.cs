@@ -39,6 +39,9 @@ internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFe
     /// <inheritdoc/>
     public Socket Socket => _transport.Socket;
 
+    /// <summary>Null for plaintext.</summary>
+    public TlsStream? Tls => _transport.Input as TlsStream;
+
     /// <summary>Memory for some of them to share.</summary>
     public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);
 

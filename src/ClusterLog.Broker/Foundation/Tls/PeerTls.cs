@@ -1,0 +1,41 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Transports;
+
+namespace ClusterLog.Broker.Foundation.Tls;
+
+/// <summary>Mutual TLS between brokers: each side needs a broker's certificate that is valid for its advertised peer host.</summary>
+internal sealed class PeerTls(CertificateStore certificates)
+{
+    /// <summary>For accepted connections, which must then pass <see cref="Refuse"/>.</summary>
+    public StreamLayer Layer { get; } = certificates.AcceptAsync;
+
+    private bool AllowsPlaintext => certificates.Settings.PeerMode != TlsMode.Required;
+
+    /// <summary>Dials with TLS. In optional mode, dials again in plaintext if the peer has no TLS, but never after a certificate error.</summary>
+    public async Task<ConnectionTransport> ConnectAsync(ListenAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ConnectionTransport.ConnectAsync(
+                address.Host,
+                address.Port,
+                (raw, _, token) => TlsStream.ConnectAsync(raw, address.Host, certificates.Current, certificates.CheckIsBroker, token),
+                cancellationToken);
+        }
+        catch (TlsException error) when (error.MayBePlaintext && AllowsPlaintext)
+        {
+            return await ConnectionTransport.ConnectAsync(address.Host, address.Port, layer: null, cancellationToken);
+        }
+    }
+
+    /// <summary>The reason to refuse an accepted connection, or null.</summary>
+    /// <param name="tls">Null for plaintext.</param>
+    /// <param name="host">The peer host of the broker that it claims to be; null for a non-member, which gets no link.</param>
+    public string? Refuse(TlsStream? tls, string? host) => tls switch
+    {
+        null => AllowsPlaintext ? null : "the connection is plaintext, and the peer port requires TLS (Tls.PeerMode)",
+        { VerifiedCertificate: { } certificate } =>
+            certificates.CheckIsBroker(certificate) ?? (host is null ? null : CertificateChecks.CheckHost(certificate, host)),
+        _ => tls.Rejection ?? "no certificate was presented, and the peer port requires a broker's",
+    };
+}

@@ -1,0 +1,58 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Protocol.Transports;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace ClusterLog.Broker.Hosting.Http;
+
+/// <summary>TLS on the HTTP port, by Kestrel's middleware. Plaintext skips it in optional mode, and gets an error in required mode.</summary>
+internal static class HttpsSetup
+{
+    private static readonly byte[] TlsRequired =
+        [.. "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nThis port requires TLS: use https://.\n"u8];
+
+    public static void Configure(ListenOptions listen, CertificateStore certificates, TimeSpan handshakeTimeout)
+    {
+        ConnectionDelegate? http = null;
+        listen.Use(https => async connection =>
+        {
+            if (await DetectTlsAsync(connection, handshakeTimeout) is { } isTls)
+            {
+                await (isTls ? https(connection)
+                    : certificates.Settings.HttpMode == TlsMode.Optional ? http!(connection)
+                    : connection.Transport.Output.WriteAsync(TlsRequired).AsTask());
+            }
+        });
+        listen.UseHttps(new TlsHandshakeCallbackOptions
+        {
+            HandshakeTimeout = handshakeTimeout,
+            OnConnection = async _ =>
+            {
+                // Sign on the thread pool, not on a socket thread.
+                await Task.Yield();
+                return TlsStream.CreateServerOptions(certificates.Current);
+            },
+        });
+        listen.Use(next => http = next);
+    }
+
+    /// <summary>Null if the client leaves or stays silent.</summary>
+    private static async Task<bool?> DetectTlsAsync(ConnectionContext connection, TimeSpan handshakeTimeout)
+    {
+        using var timeout = new CancellationTokenSource(handshakeTimeout);
+        try
+        {
+            var buffer = (await connection.Transport.Input.ReadAtLeastAsync(TlsRecord.PrefixBytes, timeout.Token)).Buffer;
+            bool? isTls = buffer.Length < TlsRecord.PrefixBytes ? null : TlsRecord.IsStart(buffer);
+            connection.Transport.Input.AdvanceTo(buffer.Start);
+            return isTls;
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}
