@@ -55,6 +55,8 @@ internal sealed partial class BrokerParts
 
     private AuditBuffer[] AuditBuffers { get; set; } = [];
 
+    private AuditWriter AuditWriter { get; set; } = null!;
+
     private LetterBox Letters { get; set; } = null!;
 
     /// <summary>What metrics show and nobody counts all the time.</summary>
@@ -96,6 +98,7 @@ internal sealed partial class BrokerParts
             () => Metadata.Snapshot,
             Time,
             loggers.CreateLogger(LogCategories.DeadLetterCourier));
+        AuditWriter = new(Options.Audit, AuditBuffers, Metadata, MetadataService, Courier.AppendAsync, Time, loggers.CreateLogger(LogCategories.Audit));
     }
 
     /// <summary>Once shards and clients are there, and before peers may ask.</summary>
@@ -124,7 +127,7 @@ internal sealed partial class BrokerParts
     };
 
     private IPartitionMachine NewMachine(PartitionInfo partition) =>
-        partition.IsInternal
+        partition.IsCoordinator
             ? new GroupCoordinator(partition, Groups)
             : new Partition(partition, new PartitionServices { Horizons = HorizonTable, MessageIdArchive = MessageIds });
 

@@ -114,6 +114,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Moves.Start();
             parts.Keeper.Start();
             parts.Finder.Start();
+            parts.AuditWriter.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.TrimMemory(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
                 parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
@@ -141,6 +142,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(_trimming);
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
+        await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
         await DisposeAsync(Mesh);
         await DisposeAsync(Listeners);

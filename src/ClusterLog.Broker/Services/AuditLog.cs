@@ -11,6 +11,9 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
     /// <summary>The action of a login.</summary>
     public const string Login = "Login";
 
+    /// <summary>The error message for a client that tries to change the audit topic.</summary>
+    public const string ReadOnly = "The audit topic is read-only. The brokers' Audit settings control its retention.";
+
     private const int NameBytesMax = 300;
     private const int DetailBytesMax = 2048;
 
@@ -33,7 +36,7 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
             _ => (AuditCategory.Denial, "would-deny"),
         };
         var entry = new AuditEvent(
-            Clean("User:ANONYMOUS"), caller.Host, Clean(caller.ClientName), action, Clean(resource), word, Clean(detail, DetailBytesMax));
+            Clean(caller.Principal.ToString()), caller.Host, Clean(caller.ClientName), action, Clean(resource), word, Clean(detail, DetailBytesMax));
         if (category == AuditCategory.Change && outcome == AuditOutcome.Succeeded)
         {
             buffers[(int)category].Add(entry);
@@ -43,6 +46,10 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
             buffers[(int)category].Coalesce(entry);
         }
     }
+
+    /// <summary>Formats settings for an event's detail.</summary>
+    public static string Describe(IEnumerable<KeyValuePair<string, string>> settings) =>
+        string.Join(' ', settings.Select(static setting => $"{setting.Key}={setting.Value}"));
 
     private static string Clean(string text, int bytesMax = NameBytesMax) => ShortText.Cut(PrintableText.Escape(text), bytesMax);
 }

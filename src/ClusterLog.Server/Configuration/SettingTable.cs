@@ -10,7 +10,8 @@ internal static partial class SettingTable
     public const string VariablePrefix = "CLUSTERLOG__";
 
     private static readonly Lazy<IReadOnlyList<Setting>> AllSettings =
-        new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(), .. TlsSettingTable.All()]);
+        new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(),
+            .. AuditSettings.All(), .. TlsSettingTable.All()]);
 
     public static IReadOnlyList<Setting> All => AllSettings.Value;
 

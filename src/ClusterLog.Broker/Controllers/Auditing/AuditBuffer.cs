@@ -19,6 +19,17 @@ internal sealed class AuditBuffer(AuditCategory category, BrokerOptions options,
 
     public AuditCategory Category => category;
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _queue.Count == 0;
+            }
+        }
+    }
+
     /// <summary>Records an event without coalescing it. It is logged even if the queue is full.</summary>
     public void Add(AuditEvent entry, long count = 1)
     {

@@ -60,6 +60,16 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     /// <param name="subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
     public void OnDead(GroupId source, LogIndex subscription) => _loops.Call(source, subscription);
 
+    /// <summary>Appends a batch to a partition, on whichever broker leads it.</summary>
+    public async Task<(ErrorCode Error, string Message)> AppendAsync(GroupId group, Memory<byte> batch, CancellationToken cancellationToken)
+    {
+        var leader = _leaders.LeaderOf(group).Leader;
+        return leader.Value == _broker
+            ? await _box.AppendAsync(group, batch).WaitAsync(cancellationToken)
+            : LetterQuestion.DecodeResponse(await _peers.RequestAsync(
+                leader, LetterQuestion.EncodeRequest(group, batch), AnswerTimeout, cancellationToken));
+    }
+
     /// <summary>Ends what is under way: whoever leads the partitions next goes on with it.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -129,11 +139,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             return (ErrorCode.OffsetOutOfRange, "the record is deleted");
         }
 
-        var leader = _leaders.LeaderOf(target.Group).Leader;
-        return leader.Value == _broker
-            ? await _box.AppendAsync(target.Group, letter).WaitAsync(cancellationToken)
-            : LetterQuestion.DecodeResponse(await _peers.RequestAsync(
-                leader, LetterQuestion.EncodeRequest(target.Group, letter), AnswerTimeout, cancellationToken));
+        return await AppendAsync(target.Group, letter, cancellationToken);
     }
 
     private async Task<Memory<byte>?> BuildAsync(DeadRecord dead)

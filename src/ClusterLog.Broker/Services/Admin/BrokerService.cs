@@ -10,12 +10,14 @@ internal sealed class BrokerService(ClientServices services)
 {
     public async Task AlterAsync(ServiceRequest request, int brokerId, BrokerState state, int timeoutMs)
     {
+        request.AuditChange($"broker:{brokerId}", $"state={state}");
         await services.MetadataService.SetBrokerStateAsync(
             brokerId, state, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
 
     public async Task RemoveAsync(ServiceRequest request, int brokerId, int timeoutMs)
     {
+        request.AuditChange($"broker:{brokerId}");
         await services.MetadataService.RemoveBrokerAsync(
             brokerId, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }

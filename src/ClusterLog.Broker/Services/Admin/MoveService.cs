@@ -15,6 +15,7 @@ internal sealed class MoveService(ClientServices services)
     public async Task<(int[] Brokers, bool IsMoving)> MoveAsync(
         ServiceRequest request, string topic, int number, IReadOnlyList<int> brokers, int timeoutMs)
     {
+        request.AuditChange($"topic:{topic}", $"partition={number} brokers={string.Join(',', brokers)}");
         if (services.Metadata.Snapshot.FindPlaced(topic, number) is not { } partition)
         {
             var (code, message) = services.Metadata.UnknownPartition(topic, number);
@@ -48,6 +49,11 @@ internal sealed class MoveService(ClientServices services)
 
     public async Task<MovingPartition[]> RebalanceAsync(ServiceRequest request, bool execute, int timeoutMs)
     {
+        if (execute)
+        {
+            request.AuditChange("cluster");
+        }
+
         var snapshot = execute
             ? await services.MetadataService.ChangeAsync(
                 new SetRebalancingCommand(true), "The rebalancing has begun", services.AdminTimeout(timeoutMs), request.Caller.Closed)
@@ -59,6 +65,7 @@ internal sealed class MoveService(ClientServices services)
     public async Task<TopicInfo> ResizeAsync(
         ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
     {
+        request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} force={force}");
         services.RequireCaughtUp();
         var timeout = services.AdminTimeout(timeoutMs);
         var add = new AddPartitionsCommand(name, partitions, []) { Guard = TopicGuard.Of(name, topicId) };

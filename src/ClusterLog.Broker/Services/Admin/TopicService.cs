@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Services.Admin;
@@ -13,6 +14,7 @@ internal sealed class TopicService(ClientServices services)
     public async Task<TopicInfo> CreateAsync(
         ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
+        request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} {AuditLog.Describe(settings)}");
         var config = TopicConfigText.Parse(settings);
         TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
         return await services.MetadataService.CreateTopicAsync(
@@ -27,9 +29,15 @@ internal sealed class TopicService(ClientServices services)
     public async Task<TopicConfig> AlterAsync(
         ServiceRequest request, string name, Guid topicId, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
+        request.AuditChange($"topic:{name}", AuditLog.Describe(settings));
         var change = TopicConfigText.ParseChange(settings);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
         services.RequireCaughtUp();
+        if (name == InternalTopics.Audit && services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false })
+        {
+            throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
+        }
+
         await ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
         return await services.MetadataService.AlterTopicAsync(
             name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
@@ -37,6 +45,7 @@ internal sealed class TopicService(ClientServices services)
 
     public async Task DeleteAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
     {
+        request.AuditChange($"topic:{name}");
         await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
     }
 

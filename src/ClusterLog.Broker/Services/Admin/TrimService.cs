@@ -14,8 +14,13 @@ internal sealed class TrimService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
         }
 
-        // This lookup does not find internal topics.
+        request.AuditChange($"topic:{target.Topic}", $"partition={target.Partition} offset={offset}");
         var partition = services.FindPartition(target);
+        if (partition.IsInternal)
+        {
+            throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
+        }
+
         var work = new TrimWork(partition, offset)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),

@@ -62,6 +62,11 @@ internal sealed partial class GroupService(ClientServices services)
     public Task<IReadOnlyList<OffsetOutcome>> CommitAsync(
         ServiceRequest request, string group, string memberId, IReadOnlyList<OffsetToCommit> offsets, int timeoutMs)
     {
+        if (memberId.Length == 0)
+        {
+            request.AuditChange($"group:{group}", string.Join(' ', offsets.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
+        }
+
         var seen = new HashSet<(string, int)>(offsets.Count);
         foreach (var offset in offsets)
         {
@@ -93,6 +98,7 @@ internal sealed partial class GroupService(ClientServices services)
 
     public async Task DeleteAsync(ServiceRequest request, string group, int timeoutMs)
     {
+        request.AuditChange($"group:{group}");
         await AskAsync(new ChangeGroupWork(
             Find(group), _ => new DeleteCommand(group), whenUnknown: ErrorCode.RequestTimedOut)
         {

@@ -138,6 +138,13 @@ internal sealed class ProduceService(ClientServices services)
             return null;
         }
 
+        if (partition.IsInternal)
+        {
+            services.Audit.Record(request.Caller, request.ApiName, $"topic:{target.Topic}", AuditOutcome.Denied);
+            request.Fail(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
+            return null;
+        }
+
         if (partition.RunningOn(services.Options.BrokerId).IsNone)
         {
             request.Fail(

@@ -12,6 +12,7 @@ internal sealed class SeekService(ClientServices services)
     public async Task<long> SeekAsync(
         ServiceRequest request, string subscription, PartitionKey target, long offset, bool skipsEarlier, int timeoutMs)
     {
+        request.AuditChange($"subscription:{subscription}", $"topic={target.Topic} partition={target.Partition} offset={offset}");
         if (offset < 0)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");

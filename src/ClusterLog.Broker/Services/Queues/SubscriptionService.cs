@@ -20,6 +20,7 @@ internal sealed class SubscriptionService(ClientServices services)
 
     public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
     {
+        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
         var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
         if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
         {
@@ -38,6 +39,7 @@ internal sealed class SubscriptionService(ClientServices services)
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> AlterAsync(
         ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> changes, int timeoutMs)
     {
+        request.AuditChange($"subscription:{name}", AuditLog.Describe(changes));
         var settings = await services.MetadataService.AlterSubscriptionAsync(
             name,
             SubscriptionSettingsText.ParseChange(name, changes),
@@ -48,6 +50,7 @@ internal sealed class SubscriptionService(ClientServices services)
 
     public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
     {
+        request.AuditChange($"subscription:{name}");
         await services.MetadataService.DeleteSubscriptionAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
 

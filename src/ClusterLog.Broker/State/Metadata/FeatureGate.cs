@@ -61,6 +61,7 @@ internal static class FeatureGate
         JoinBrokerCommand => (FeatureLevel.Joining, "taking a broker in"),
         RemoveBrokerCommand => (FeatureLevel.Joining, "removing a broker"),
         SetMetadataVotersCommand => (FeatureLevel.Joining, "choosing who votes on the metadata"),
+        CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
         CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
             (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),

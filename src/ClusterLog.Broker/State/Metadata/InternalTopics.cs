@@ -10,6 +10,9 @@ internal static class InternalTopics
     /// <summary>Its partitions are the coordinators of consumer groups.</summary>
     public const string Groups = "__groups";
 
+    /// <summary>The audit trail: the only internal topic with records, which clients may fetch but not change.</summary>
+    public const string Audit = "__audit";
+
     /// <summary>
     /// What such a topic is created with, in the place of a number that is drawn: it is made once, whoever asks and how often.
     /// </summary>

@@ -19,6 +19,9 @@ internal static class MetadataPreparation
             CreateTopicCommand { CreationId: InternalTopics.CreationId } create => PrepareInternal(create, snapshot, options),
             CreateTopicCommand create => PrepareCreate(create, snapshot, options),
             DeleteTopicCommand delete when CheckOwner(delete.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
+
+            // The controller sets the audit topic's retention. TopicService rejects such a request from a client.
+            AlterTopicCommand { Name: InternalTopics.Audit } => (command, null),
             AlterTopicCommand alter when CheckOwner(alter.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
             AddPartitionsCommand add when CheckOwner(add.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
             AddPartitionsCommand add => PrepareMore(add, snapshot, options),

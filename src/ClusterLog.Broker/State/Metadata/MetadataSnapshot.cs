@@ -124,7 +124,7 @@ internal sealed record MetadataSnapshot
 
     /// <summary>The partition of records; null where topic or partition are unknown, or the topic is one of the brokers' own.</summary>
     public PartitionInfo? FindPartition(string topic, int partition, Guid topicId = default) =>
-        FindPlaced(topic, partition, topicId) is { IsInternal: false } found ? found : null;
+        FindPlaced(topic, partition, topicId) is { IsCoordinator: false } found ? found : null;
 
     /// <summary>The partition, whatever it holds; null where topic or partition are unknown.</summary>
     public PartitionInfo? FindPlaced(string topic, int partition, Guid topicId = default) =>

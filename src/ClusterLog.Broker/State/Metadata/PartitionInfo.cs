@@ -29,6 +29,9 @@ internal sealed record PartitionInfo(
     /// <summary>Whether its topic is one of the brokers' own: it holds no records.</summary>
     public bool IsInternal { get; init; }
 
+    /// <summary>Whether it coordinates consumer groups instead of holding records.</summary>
+    public bool IsCoordinator => IsInternal && Topic != InternalTopics.Audit;
+
     /// <summary>The metadata entry that last said which replicas there are to be. A leader goes by no earlier one than those before it.</summary>
     public LogIndex AssignedAt { get; init; } = CreatedAt;
 

@@ -11,7 +11,7 @@ internal static class PartitionLookup
         this IMetadataGroup metadata, string topic, int partition, Guid topicId = default) =>
         !metadata.HasCaughtUp
             ? (ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the topics yet.")
-            : metadata.Snapshot.Topics.TryGetValue(topic, out var info) && info.IsInternal
+            : metadata.Snapshot.Topics.TryGetValue(topic, out var info) && info.Partitions[0].IsCoordinator
             ? (ErrorCode.InvalidTopicName, $"Topic \"{topic}\" is the brokers' own: it has no records for clients.")
             : info?.Matches(topicId) == false
                 ? (ErrorCode.TopicIdMismatch, $"Topic \"{topic}\" has id {info.Id} on this broker; asked for {topicId}.")
