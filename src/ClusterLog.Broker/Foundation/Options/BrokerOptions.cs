@@ -100,6 +100,8 @@ internal sealed class BrokerOptions
 
     public GroupOptions Groups { get; } = new();
 
+    public AuthenticationOptions Authentication { get; } = new();
+
     /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }
 
