@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using ClusterLog.Cli.Commands;
+using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Commands.Bench;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
@@ -41,6 +42,10 @@ internal sealed class CommandLine
             RebalanceCommand.Create(host),
             ClusterCommand.Create(host),
             BrokerCommand.Create(host),
+            UserCommand.Create(host),
+            RoleCommand.Create(host),
+            AclCommand.Create(host),
+            QuotaCommand.Create(host),
             BenchCommand.Create(host),
             CompletionCommand.Create(host),
         };

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Controllers.Accounts;
+using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Compaction.Keys;
@@ -90,7 +92,10 @@ internal sealed partial class BrokerParts
             },
             AfterReplicasChange = () => Groups.Coordinators.OnMetadata(Shards),
         };
-        Registration = new BrokerRegistration(Membership, Admission, Replicas, Shards, Metadata, MetadataService, Health, Fail, loggers);
+        var admin = new AdminBootstrap(
+            Options, Metadata, MetadataService, entry => AuditBuffers[(int)AuditCategory.Change].Add(entry), Time,
+            loggers.CreateLogger(LogCategories.BrokerHost));
+        Registration = new BrokerRegistration(Membership, Admission, Replicas, Shards, Metadata, MetadataService, Health, admin, Fail, loggers);
         Health.Lost = () => Replicas.Manager?.Lost ?? [];
     }
 

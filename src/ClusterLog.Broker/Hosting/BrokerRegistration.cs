@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
@@ -22,6 +23,7 @@ internal sealed class BrokerRegistration(
     MetadataGroup metadata,
     MetadataService metadataService,
     HealthMonitor health,
+    AdminBootstrap admin,
     Action<Exception> fail,
     ILoggerFactory loggers)
 {
@@ -49,7 +51,7 @@ internal sealed class BrokerRegistration(
 
             await metadataService.RegisterBrokerAsync(self, cancellationToken);
             health.IsRegistered = true;
-            await Task.WhenAll(leaving, health.CatchUp.RunAsync(cancellationToken));
+            await Task.WhenAll(leaving, health.CatchUp.RunAsync(cancellationToken), admin.RunAsync(cancellationToken));
         }
         catch (Exception exception) when (exception is OperationCanceledException or BrokerException or IOException
             or JoinRefusedException)

@@ -10,7 +10,9 @@ using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Native;
 
@@ -30,6 +32,7 @@ internal sealed class ApiTable
             .. Topics(new(services), new(services)),
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
+            .. Security(new(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);
         if (ApiRegistry.All.FirstOrDefault(api => !Routes.ContainsKey(api.Key)) is { } missing)
@@ -225,6 +228,19 @@ internal sealed class ApiTable
                 Health = health,
             });
         }),
+    ];
+
+    private static ApiRoute[] Security(SecurityService security) =>
+    [
+        ApiRoute.Command<AlterSecurityRequest, AlterSecurityResponse>((request, body) =>
+            security.AlterAsync(request, body.ChangeId, body.Change, body.TimeoutMs)),
+        ApiRoute.Pooled<DescribeSecurityRequest>((request, body) => request.Succeed<DescribeSecurityResponse>(body.Section switch
+        {
+            SecuritySection.Users => new(security.ListUsers(request), [], []),
+            SecuritySection.Acls => new([], security.ListAcls(request), []),
+            SecuritySection.Quotas => new([], [], security.ListQuotas(request)),
+            _ => throw new BrokerException(ErrorCode.InvalidArgument, $"Section {body.Section} is unknown."),
+        })),
     ];
 
     private static MetadataResponse ToResponse(ClientRequest request, ClusterView view) =>

@@ -45,6 +45,11 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(DeadLettersPurgedJson))]
 [JsonSerializable(typeof(OffsetChangesJson))]
 [JsonSerializable(typeof(OffsetLineJson))]
+[JsonSerializable(typeof(SecurityChangeJson))]
+[JsonSerializable(typeof(UserListJson))]
+[JsonSerializable(typeof(RoleListJson))]
+[JsonSerializable(typeof(AclListJson))]
+[JsonSerializable(typeof(QuotaListJson))]
 internal sealed partial class CliJson : JsonSerializerContext
 {
     /// <summary>The value as indented JSON with a final newline.</summary>

@@ -114,6 +114,12 @@ internal enum ApiKey : short
     /// <summary>Deletes the oldest records of a partition; see <see cref="TrimPartitionRequest"/>.</summary>
     TrimPartition = 36,
 
+    /// <summary>Changes users, ACLs or quotas; see <see cref="AlterSecurityRequest"/>.</summary>
+    AlterSecurity = 40,
+
+    /// <summary>Lists users, ACLs or quotas; see <see cref="DescribeSecurityRequest"/>.</summary>
+    DescribeSecurity = 41,
+
     /// <summary>
     /// No request of its own: it says which trace the request within it belongs to; see <see cref="Frames.RequestFrame"/>.
     /// </summary>

@@ -48,6 +48,8 @@ internal static class ApiRegistry
         new(ApiKey.Peek, "Peek", 1, 1),
         new(ApiKey.TraceRecord, "TraceRecord", 1, 1),
         new(ApiKey.TrimPartition, "TrimPartition", 1, 1),
+        new(ApiKey.AlterSecurity, "AlterSecurity", 1, 1),
+        new(ApiKey.DescribeSecurity, "DescribeSecurity", 1, 1),
     ];
 
     /// <summary>The one version of <see cref="ApiKey.Traced"/>, the form of a request that names its trace.</summary>

@@ -14,4 +14,6 @@ public readonly record struct Quota(
         FetchBytesPerSecond ?? fallback.FetchBytesPerSecond,
         RequestsPerSecond ?? fallback.RequestsPerSecond,
         Connections ?? fallback.Connections);
+
+    internal long?[] Limits() => [ProduceBytesPerSecond, FetchBytesPerSecond, RequestsPerSecond, Connections];
 }

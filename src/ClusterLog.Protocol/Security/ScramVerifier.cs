@@ -44,10 +44,10 @@ public sealed record ScramVerifier(
     {
         var hash = HashOf(mechanism);
         var salted = Rfc2898DeriveBytes.Pbkdf2(password.AsSpan(), salt, iterations, hash, KeyBytesOf(mechanism));
-        clientKey = CryptographicOperations.HmacData(hash, salted, "Client Key"u8);
-        var serverKey = CryptographicOperations.HmacData(hash, salted, "Server Key"u8);
+        clientKey = Hmac(mechanism, salted, "Client Key"u8);
+        var serverKey = Hmac(mechanism, salted, "Server Key"u8);
         CryptographicOperations.ZeroMemory(salted);
-        return new(mechanism, iterations, salt.ToArray(), CryptographicOperations.HashData(hash, clientKey), serverKey);
+        return new(mechanism, iterations, salt.ToArray(), Hash(mechanism, clientKey), serverKey);
     }
 
     /// <summary>A mechanism's hash function.</summary>
@@ -73,4 +73,10 @@ public sealed record ScramVerifier(
 
     /// <summary>Omits the salt and the keys.</summary>
     public override string ToString() => $"{Mechanism}, {Iterations} iterations";
+
+    internal static byte[] Hmac(ScramMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
+        mechanism == ScramMechanism.Sha256 ? HMACSHA256.HashData(key, data) : HMACSHA512.HashData(key, data);
+
+    internal static byte[] Hash(ScramMechanism mechanism, ReadOnlySpan<byte> data) =>
+        mechanism == ScramMechanism.Sha256 ? SHA256.HashData(data) : SHA512.HashData(data);
 }

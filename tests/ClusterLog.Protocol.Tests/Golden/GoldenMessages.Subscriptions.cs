@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Protocol.Tests.Golden;
 
@@ -63,6 +64,17 @@ internal static partial class GoldenMessages
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
         new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
         Response(ApiKey.TrimPartition, 37, new TrimPartitionResponse(1L << 33)),
+        new GoldenRequest<AlterSecurityRequest>("AlterSecurityRequest", 40, new(7, new(SecurityAction.CreateUser, "ann")
+        {
+            Roles = ["ops"],
+            Verifiers = [new(ScramMechanism.Sha256, 4096, "s"u8.ToArray(), "k"u8.ToArray(), "K"u8.ToArray())],
+        }, 30000)),
+        Response(ApiKey.AlterSecurity, 40, new AlterSecurityResponse()),
+        new GoldenRequest<DescribeSecurityRequest>("DescribeSecurityRequest", 41, new(SecuritySection.Acls)),
+        Response(ApiKey.DescribeSecurity, 41, new DescribeSecurityResponse(
+            [new("ann", ["ops"], true)],
+            [new("Role:ops", AclResourceType.Topic, Topic, AclOperation.Read) { IsPrefix = true }],
+            [new("*", new(1, 2, null, 0))])),
         new GoldenRequest<PeekRequest>("PeekRequest", 35, new(Mails, Topic, 3, WorkState.Waiting, 100, 1048576)),
         Response(ApiKey.Peek, 35, new PeekResponse(
             [Batch("Batch.Two")], [new(43, 1, 2, 1, 1700000000000, string.Empty), new(41, 1, 3, 3, 0, "no answer")])),

@@ -191,6 +191,11 @@ FRAMES = {
     "SeekResponse": [34, 0, 2**33],
     "TrimPartitionRequest": [36, 1, 37, TOPIC, 3, 30000, 2**33, TOPIC_ID],
     "TrimPartitionResponse": [37, 0, 2**33],
+    "AlterSecurityRequest": [40, 1, 40, 7, [1, "ann", ["ops"], [[1, 4096, b"s", b"k", b"K"]], [], [None] * 4], 30000],
+    "AlterSecurityResponse": [40, 0],
+    "DescribeSecurityRequest": [41, 1, 41, 2],
+    "DescribeSecurityResponse": [
+        41, 0, [["ann", ["ops"], True]], [["Role:ops", 2, TOPIC, 3, True, False, "*"]], [["*", [1, 2, None, 0]]]],
     "PeekRequest": [34, 1, 35, "mails", TOPIC, 3, 4, 100, 1048576],
     "PeekResponse": [35, 0, [TWO], [[43, 1, 2, 1, 1700000000000, ""], [41, 1, 3, 3, 0, "no answer"]]],
     "TraceRecordRequest": [35, 1, 36, "mails", TOPIC, 3, 41, 2**33],

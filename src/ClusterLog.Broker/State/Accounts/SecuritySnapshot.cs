@@ -20,6 +20,11 @@ internal sealed record SecuritySnapshot
     public ImmutableSortedDictionary<string, Quota> Quotas { get; init; } =
         ImmutableSortedDictionary.Create<string, Quota>(StringComparer.Ordinal);
 
+    /// <summary>The ids of the latest changes, oldest first.</summary>
+    public ImmutableArray<long> RecentChanges { get; init; } = [];
+
+    public bool HasAdmin => Users.Values.Any(static user => user.IsAdmin);
+
     /// <summary>The limits in force for a user. Null and 0 are unlimited.</summary>
     public Quota QuotaOf(string user) => Quotas.GetValueOrDefault(user).Or(Quotas.GetValueOrDefault(SecurityNames.Any));
 

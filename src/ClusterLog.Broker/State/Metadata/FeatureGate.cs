@@ -76,6 +76,7 @@ internal static class FeatureGate
         CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
             (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
         CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
+        AlterSecurityCommand => (FeatureLevel.Security, "managing users, ACLs and quotas"),
         _ => (FeatureLevel.First, string.Empty),
     };
 }

@@ -29,6 +29,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// 45 SetFeatureLevel     [45, level]
 /// 50 to 53: about subscriptions, in MetadataCommandCodec.Subscriptions.cs
 /// 60 Guarded             [60, topic, topicId, command]     the command is not a Guarded one
+/// 70 AlterSecurity       [70, changeId, change]     change: <see cref="SecurityFields"/>
 /// </code>
 /// </summary>
 internal static partial class MetadataCommandCodec
@@ -42,6 +43,7 @@ internal static partial class MetadataCommandCodec
     private const int AlterTopic = 7;
     private const int SetFeatureLevel = 45;
     private const int Guarded = 60;
+    private const int AlterSecurity = 70;
 
     /// <summary>Encodes a command.</summary>
     public static ReadOnlyMemory<byte> Encode(MetadataCommand command)
@@ -115,6 +117,11 @@ internal static partial class MetadataCommandCodec
             case SetFeatureLevelCommand set:
                 WriteHeader(ref writer, SetFeatureLevel, 2);
                 writer.Write(set.Level);
+                break;
+            case AlterSecurityCommand alter:
+                WriteHeader(ref writer, AlterSecurity, 3);
+                writer.Write(alter.ChangeId);
+                SecurityFields.Write(ref writer, alter.Change);
                 break;
             default:
                 if (!TryWriteBrokerCommand(ref writer, command))
@@ -191,6 +198,7 @@ internal static partial class MetadataCommandCodec
         AlterTopic or AlterTopicWide or ReachDurability => 3,
         SetFeatureLevel => 2,
         Guarded => 4,
+        AlterSecurity => 3,
         >= CreateSubscription and not AddPartitionsEmpty => SubscriptionCommandFieldCount(kind),
         _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
     };
@@ -203,6 +211,7 @@ internal static partial class MetadataCommandCodec
         DeleteTopic => new DeleteTopicCommand(reader.ReadString()),
         AssignReplicas => new AssignReplicasCommand(new GroupId(reader.ReadUInt64()), ReadBrokers(ref reader)),
         SetFeatureLevel => new SetFeatureLevelCommand(reader.ReadInt32()),
+        AlterSecurity => new AlterSecurityCommand(reader.ReadInt64(), SecurityFields.ReadChange(ref reader)),
         AlterTopic or AlterTopicWide or ReachDurability => ReadSettings(ref reader, kind),
         >= CreateSubscription and not AddPartitionsEmpty => ReadSubscriptionCommand(ref reader, kind),
         >= ReachAssignment => ReadMoving(ref reader, kind),

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -20,7 +21,8 @@ namespace ClusterLog.Broker.State.Metadata;
 ///  isRebalancing?,                                absent where it is false and nothing follows; the replicas come first
 ///  cluster?,                                      in MetadataSnapshotCodec.Members.cs; absent in a cluster without an id
 ///  featureLevelSince?,                            absent at the first level
-///  [subscription ...]?]                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
+///  [subscription ...]?,                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
+///  security?]                                     <see cref="SecurityCodec"/>; absent until it first changes
 ///  config: <see cref="TopicConfigCodec"/>; absent where it is the default; partition: <see cref="PartitionInfoCodec"/>
 /// </code>
 /// </summary>
@@ -35,6 +37,7 @@ internal static partial class MetadataSnapshotCodec
     private const int FieldCountWithCluster = 8;
     private const int FieldCountWithLevel = 9;
     private const int FieldCountWithSubscriptions = 10;
+    private const int FieldCountWithSecurity = 11;
     private const int BrokerFieldCount = 8;
     private const int BrokerFieldCountWithRack = 10;
     private const int TopicFieldCount = 5;
@@ -43,7 +46,8 @@ internal static partial class MetadataSnapshotCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        var fields = !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
+        var fields = snapshot.Security != SecuritySnapshot.Empty ? FieldCountWithSecurity
+            : !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
             : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel
             : HasCluster(snapshot) ? FieldCountWithCluster
             : snapshot.IsRebalancing ? FieldCountWithRebalancing
@@ -88,6 +92,11 @@ internal static partial class MetadataSnapshotCodec
         if (fields >= FieldCountWithSubscriptions)
         {
             SubscriptionCodec.Write(ref writer, snapshot.Subscriptions);
+        }
+
+        if (fields >= FieldCountWithSecurity)
+        {
+            SecurityCodec.Write(ref writer, snapshot.Security);
         }
 
         writer.Flush();
@@ -139,7 +148,8 @@ internal static partial class MetadataSnapshotCodec
         var subscriptions = count >= FieldCountWithSubscriptions
             ? SubscriptionCodec.Read(ref reader, snapshot)
             : snapshot.Subscriptions;
-        StateFields.SkipRest(ref reader, count, FieldCountWithSubscriptions);
+        snapshot = count >= FieldCountWithSecurity ? snapshot with { Security = SecurityCodec.Read(ref reader) } : snapshot;
+        StateFields.SkipRest(ref reader, count, FieldCountWithSecurity);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the metadata", $"{reader.Remaining} more bytes");

@@ -96,6 +96,7 @@ internal sealed class MetadataState
         CreatePatternSubscriptionCommand create => SubscriptionRules.Create(before, create),
         AlterSubscriptionCommand alter => SubscriptionRules.Alter(before, alter),
         DeleteSubscriptionCommand delete => SubscriptionRules.Delete(before, delete),
+        AlterSecurityCommand alter => SecurityRules.Alter(before, alter),
 
         _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),
     };

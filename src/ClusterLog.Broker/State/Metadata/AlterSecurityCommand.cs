@@ -1,0 +1,8 @@
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Changes users, ACLs or quotas.</summary>
+/// <param name="ChangeId">Drawn once per request, so that a delayed retry of a grant cannot undo a later revocation.</param>
+/// <param name="Change">Validated by the proposer.</param>
+internal sealed record AlterSecurityCommand(long ChangeId, SecurityChange Change) : MetadataCommand;

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Cli.Commands.Accounts;
+
+/// <summary>The options that describe rules in <c>acl add</c> and <c>acl remove</c>.</summary>
+internal sealed class AclOptions
+{
+    private static readonly string OperationNames = string.Join(", ", Enum.GetNames<AclOperation>());
+
+    private readonly Argument<string> _principal = new("PRINCIPAL") { Description = "A user name, Role:NAME, or '*' for everyone", HelpName = "PRINCIPAL" };
+    private readonly Option<string[]> _topics = Names("topic");
+    private readonly Option<string[]> _groups = Names("group");
+    private readonly Option<string[]> _subscriptions = Names("subscription");
+    private readonly Option<bool> _cluster = new("--cluster") { Description = "Apply to the cluster" };
+    private readonly Option<string[]> _operations = new("--operation") { Description = $"{OperationNames}. Repeatable", HelpName = "NAME" };
+    private readonly Option<bool> _producer = new("--producer") { Description = "Write on the topics" };
+    private readonly Option<bool> _consumer = new("--consumer") { Description = "Read on the topics and groups" };
+    private readonly Option<bool> _worker = new("--worker") { Description = "Read on the topics and subscriptions" };
+    private readonly Option<bool> _deny = new("--deny") { Description = "Deny instead of allow" };
+    private readonly Option<string?> _host = Options.Text("--host", "IP", "Apply only to clients at this address");
+
+    public AclOptions(Command command)
+    {
+        command.Add(_principal);
+        Array.ForEach<Option>([_topics, _groups, _subscriptions, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
+    }
+
+    public static string ToPrincipal(string text) =>
+        Array.Find([SecurityNames.UserPrefix, SecurityNames.RolePrefix], known => text.StartsWith(known, StringComparison.OrdinalIgnoreCase))
+            is { } prefix ? prefix + text[prefix.Length..] : SecurityNames.UserPrefix + text;
+
+    public AclEntry[] Read(ParseResult parse)
+    {
+        var (producer, consumer, worker) = (parse.GetValue(_producer), parse.GetValue(_consumer), parse.GetValue(_worker));
+        var (topics, subscriptions) = (parse.GetValue(_topics) ?? [], parse.GetValue(_subscriptions) ?? []);
+        if (((producer || consumer || worker) && topics.Length == 0) || (worker && subscriptions.Length == 0))
+        {
+            throw new UsageException(worker ? "--worker needs --subscription and --topic." : "--producer and --consumer need --topic.");
+        }
+
+        AclEntry[] acls =
+        [
+            .. Rules(parse, AclResourceType.Topic, topics, reads: consumer || worker, writes: producer),
+            .. Rules(parse, AclResourceType.Group, parse.GetValue(_groups) ?? [], reads: consumer),
+            .. Rules(parse, AclResourceType.Subscription, subscriptions, reads: worker),
+            .. Rules(parse, AclResourceType.Cluster, parse.GetValue(_cluster) ? [SecurityNames.Any] : []),
+        ];
+        return acls.Length > 0 ? acls : throw new UsageException("Give --topic, --group, --subscription or --cluster.");
+    }
+
+    private IEnumerable<AclEntry> Rules(ParseResult parse, AclResourceType type, string[] names, bool reads = false, bool writes = false)
+    {
+        var operations = (parse.GetValue(_operations) ?? []).SelectMany(static list => list.Split(',')).Select(ToOperation)
+            .Union(reads ? [AclOperation.Read] : []).Union(writes ? [AclOperation.Write] : []).ToArray();
+        if (names.Length > 0 && operations.Length == 0)
+        {
+            throw new UsageException($"--{type.ToString().ToLowerInvariant()} needs --operation, or a shortcut that covers it.");
+        }
+
+        return from name in names.SelectMany(static list => list.Split(',')).Distinct()
+               let isPrefix = name is [_, .., '*']
+               from operation in operations
+               select new AclEntry(ToPrincipal(parse.GetRequiredValue(_principal)), type, isPrefix ? name[..^1] : name, operation)
+               {
+                   IsPrefix = isPrefix,
+                   IsDeny = parse.GetValue(_deny),
+                   Host = parse.GetValue(_host) ?? SecurityNames.Any,
+               };
+    }
+
+    private static AclOperation ToOperation(string text) =>
+        text.All(char.IsAsciiLetter) && Enum.TryParse<AclOperation>(text, ignoreCase: true, out var operation)
+            ? operation
+            : throw new UsageException($"--operation must be one of {OperationNames}; found '{text}'.");
+
+    private static Option<string[]> Names(string kind) =>
+        new($"--{kind}") { Description = $"A {kind} name, 'PREFIX*' or '*'. Repeatable", HelpName = "NAME" };
+}

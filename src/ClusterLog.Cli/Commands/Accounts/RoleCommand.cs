@@ -1,0 +1,115 @@
+using System.CommandLine;
+using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Cli.Commands.Accounts;
+
+/// <summary><c>clusterlog role</c> and its subcommands.</summary>
+internal static class RoleCommand
+{
+    public static Command Create(CliHost host) => new CliCommand(
+        "role",
+        "Grant and revoke roles",
+        new("Make a user an admin", "clusterlog role grant admin ann"),
+        new("Print a table", "clusterlog role list"))
+    {
+        Grant(host), Revoke(host), Delete(host), List(host),
+    };
+
+    private static Command Grant(CliHost host)
+    {
+        var role = new Argument<string>("ROLE") { Description = "Role name", HelpName = "ROLE" };
+        var user = new Argument<string>("USER") { Description = "User name", HelpName = "USER" };
+        var command = new CliCommand(
+            "grant",
+            "Give a user a role",
+            new("Make a user an admin", "clusterlog role grant admin ann"),
+            new("A new role needs no setup", "clusterlog role grant services billing"))
+        {
+            role, user,
+        };
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var (roleName, name) = (run.Parse.GetRequiredValue(role), run.Parse.GetRequiredValue(user));
+            await run.Admin.GrantRoleAsync(name, roleName, run.Cancel);
+            return await run.ReportAsync(new("granted", name, roleName), $"Granted role {roleName} to {name}.");
+        });
+    }
+
+    private static Command Revoke(CliHost host)
+    {
+        var role = new Argument<string>("ROLE") { Description = "Role name", HelpName = "ROLE" };
+        var user = new Argument<string>("USER") { Description = "User name", HelpName = "USER" };
+        var command = new CliCommand(
+            "revoke",
+            "Take a role from a user",
+            new("Demote an admin", "clusterlog role revoke admin ann"),
+            new("Print JSON", "clusterlog role revoke services billing -o json"))
+        {
+            role, user,
+        };
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var (roleName, name) = (run.Parse.GetRequiredValue(role), run.Parse.GetRequiredValue(user));
+            var had = (await run.Admin.ListUsersAsync(run.Cancel)).Any(listed => listed.Name == name && listed.Roles.Contains(roleName));
+            await run.Admin.RevokeRoleAsync(name, roleName, run.Cancel);
+            return await run.ReportAsync(
+                new(had ? "revoked" : "none", name, roleName), had ? $"Revoked role {roleName} from {name}." : $"User {name} has no role {roleName}.");
+        });
+    }
+
+    private static Command Delete(CliHost host)
+    {
+        var role = new Argument<string>("ROLE") { Description = "Role name", HelpName = "ROLE" };
+        var yes = Confirmation.Option();
+        var command = new CliCommand(
+            "delete",
+            "Take a role from all users and remove its ACLs",
+            new("Ask for confirmation", "clusterlog role delete services"),
+            new("In a script", "clusterlog role delete services --yes"))
+        {
+            role, yes,
+        };
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var name = run.Parse.GetRequiredValue(role);
+            if (!await run.ConfirmDeleteAsync(yes, $"role '{name}' and its ACLs"))
+            {
+                return ExitCode.Failed;
+            }
+
+            var existed = (await ReadAsync(run)).Any(listed => listed.Name == name);
+            await run.Admin.DeleteRoleAsync(name, run.Cancel);
+            return await run.ReportAsync(new(existed ? "deleted" : "none", name), existed ? $"Deleted role {name}." : $"Role {name} does not exist.");
+        });
+    }
+
+    private static Command List(CliHost host)
+    {
+        var command = new CliCommand(
+            "list",
+            "List roles and their users",
+            new("Print a table", "clusterlog role list"),
+            new("Print JSON", "clusterlog role list -o json"));
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var roles = await ReadAsync(run);
+            return await run.ListAsync(
+                new RoleListJson(roles),
+                ["ROLE", "ACLS", "USERS"],
+                roles.Select(static role => new[] { role.Name, HumanFormat.Count(role.Acls), string.Join(", ", role.Users) }));
+        });
+    }
+
+    private static async Task<RoleJson[]> ReadAsync(AccountRun run)
+    {
+        var users = (await run.Admin.ListUsersAsync(run.Cancel))
+            .SelectMany(static user => user.Roles, static (user, role) => (Role: role, user.Name))
+            .ToLookup(static pair => pair.Role, static pair => pair.Name);
+        var acls = (await run.Admin.ListAclsAsync(run.Cancel))
+            .Where(static acl => acl.Principal.StartsWith(SecurityNames.RolePrefix, StringComparison.Ordinal))
+            .ToLookup(static acl => acl.Principal[SecurityNames.RolePrefix.Length..]);
+        var names = users.Select(static group => group.Key).Append(SecurityNames.Admin).Union(acls.Select(static group => group.Key));
+        return [.. names.Order(StringComparer.Ordinal).Select(name => new RoleJson(name, [.. users[name]], acls[name].Count()))];
+    }
+}
