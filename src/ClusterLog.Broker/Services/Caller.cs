@@ -19,7 +19,7 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     public ProduceShare ProduceShare { get; } = new(window);
 
     /// <summary>Where the client connects from, without its port.</summary>
-    public string Host => address switch
+    public string Host { get; } = address switch
     {
         IPEndPoint { Address.IsIPv4MappedToIPv6: true } mapped => mapped.Address.MapToIPv4().ToString(),
         IPEndPoint remote => remote.Address.ToString(),

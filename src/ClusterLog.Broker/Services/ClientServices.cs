@@ -64,6 +64,8 @@ internal sealed class ClientServices
     /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
     public required ByteBudget BytesBuffered { get; init; }
 
+    public LeaseOwners LeaseOwners { get; } = new();
+
     public required ColdFetches ColdFetches { get; init; }
 
     /// <summary>Has delayed records that are due soon.</summary>

@@ -22,6 +22,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
 
     public Caller Caller => caller;
 
+    public Authorizer Access => new(this);
+
     public ClientServices Services => services;
 
     /// <summary>The name in metrics and logs.</summary>

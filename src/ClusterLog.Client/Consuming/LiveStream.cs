@@ -52,6 +52,11 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
         var request = new MetadataRequest(hasPattern ? null : topics);
         var response = await Access.RetryAsync(
             token => Access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(request, token), cancellationToken).ConfigureAwait(false);
+        if (response.Topics.FirstOrDefault(static topic => topic.Error == ErrorCode.AccessDenied) is { } denied)
+        {
+            throw new ClusterLogException(denied.Error, $"Access to topic '{denied.Name}' is denied.");
+        }
+
         return [.. response.Topics.Where(topic => topic.Error == ErrorCode.None && IsWanted(topic.Name))];
     }
 

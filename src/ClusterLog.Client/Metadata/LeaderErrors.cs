@@ -8,6 +8,11 @@ internal static class LeaderErrors
     /// <summary>The error for a partition without a leader. It names the replicas, since one of them must come back.</summary>
     public static ClusterLogException NoLeader(this ClusterSnapshot snapshot, TopicPartition partition)
     {
+        if (snapshot.FindTopic(partition.Topic) is { Error: ErrorCode.AccessDenied })
+        {
+            return new(ErrorCode.AccessDenied, $"Access to topic '{partition.Topic}' is denied.");
+        }
+
         var replicas = string.Join(", ", (snapshot.FindPartition(partition)?.Replicas ?? []).Select(
             id => snapshot.Brokers.TryGetValue(id, out var address) ? $"broker {id} at {address}" : $"broker {id}"));
         return new(ErrorCode.LeaderNotAvailable, $"Partition {partition} has no leader now.{(replicas.Length > 0 ? $" Replicas: {replicas}." : "")}");

@@ -1,6 +1,6 @@
 namespace ClusterLog.Server.Configuration;
 
-/// <summary>The settings of the audit trail.</summary>
+/// <summary>The settings of authorization and the audit trail.</summary>
 internal static class AuditSettings
 {
     private enum Flag
@@ -11,6 +11,8 @@ internal static class AuditSettings
 
     public static IEnumerable<Setting> All() =>
     [
+        Setting.Choice("Authorization.Mode", null, "Enforce denies what no ACL allows. Audit only logs it.",
+            o => o.Broker.Authorization.Mode, (o, v) => o.Broker.Authorization.Mode = v),
         Setting.Choice("Audit.Enabled", null, "Record logins, denials and administrative changes in the log and the audit topic.",
             o => o.Broker.Audit.Enabled ? Flag.True : Flag.False, (o, v) => o.Broker.Audit.Enabled = v == Flag.True),
         Setting.Time("Audit.Retention", null, "How long the audit topic keeps events.", o => o.Audit.Retention, (o, v) => o.Audit.Retention = v),

@@ -90,6 +90,8 @@ internal sealed class BrokerOptions
 
     public AuditOptions Audit { get; } = new();
 
+    public AuthorizationOptions Authorization { get; } = new();
+
     public RaftTimingOptions Raft { get; } = new();
 
     public StorageSettings Storage { get; } = new();

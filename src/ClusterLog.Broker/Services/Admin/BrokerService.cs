@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Admin;
@@ -10,6 +11,7 @@ internal sealed class BrokerService(ClientServices services)
 {
     public async Task AlterAsync(ServiceRequest request, int brokerId, BrokerState state, int timeoutMs)
     {
+        request.Access.Cluster(AclOperation.Alter);
         request.AuditChange($"broker:{brokerId}", $"state={state}");
         await services.MetadataService.SetBrokerStateAsync(
             brokerId, state, services.AdminTimeout(timeoutMs), request.Caller.Closed);
@@ -17,6 +19,7 @@ internal sealed class BrokerService(ClientServices services)
 
     public async Task RemoveAsync(ServiceRequest request, int brokerId, int timeoutMs)
     {
+        request.Access.Cluster(AclOperation.Alter);
         request.AuditChange($"broker:{brokerId}");
         await services.MetadataService.RemoveBrokerAsync(
             brokerId, services.AdminTimeout(timeoutMs), request.Caller.Closed);
@@ -24,6 +27,7 @@ internal sealed class BrokerService(ClientServices services)
 
     public BrokerListing List(ServiceRequest request)
     {
+        request.Access.Cluster(AclOperation.Describe);
         var snapshot = services.Metadata.Snapshot;
         var replicas = new Dictionary<int, int>();
         var leaders = new Dictionary<int, int>();

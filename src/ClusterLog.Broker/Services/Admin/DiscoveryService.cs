@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -23,15 +24,22 @@ internal sealed class DiscoveryService(ClientServices services)
         var snapshot = services.Metadata.Snapshot;
         if (subscription.Length > 0)
         {
+            if (!TopicName.IsPattern(subscription))
+            {
+                request.Access.Subscription(subscription, AclOperation.Describe);
+            }
+
             return SubscribedTopics.TryFind(snapshot, subscription, out var found) is { } refusal
                 ? throw refusal
-                : Describe(snapshot, snapshot.Brokers.Values, found.Select(topic => Describe(request, topic, topic.Partitions)));
+                : Describe(snapshot, snapshot.Brokers.Values, found.Where(topic => CanSee(request, topic.Name))
+                    .Select(topic => Describe(request, topic, topic.Partitions)));
         }
 
         // Each name once, however often it is asked for: a short request must not make a huge answer.
-        var names = topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot);
+        var names = topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot).Where(name => CanSee(request, name));
         return Describe(snapshot, snapshot.Brokers.Values, names.Select(name =>
-            snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name)));
+            topics is not null && request.Access.Refuse(AclResourceType.Topic, name, AclOperation.Describe) is not null ? Denied(name)
+            : snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name)));
     }
 
     /// <summary>Answers once there is something that the client does not know, or its time is up.</summary>
@@ -47,8 +55,9 @@ internal sealed class DiscoveryService(ClientServices services)
         return (services.Watches.Source, changes.Version, changes.IsWhole, Describe(
             changes.Snapshot,
             changes.HasBrokers ? changes.Snapshot.Brokers.Values : [],
-            changes.Topics.Select(change =>
-                change.Info is { } topic
+            changes.Topics.Where(change => watch.Topics is not null || CanSee(request, change.Name)).Select(change =>
+                !CanSee(request, change.Name) ? Denied(change.Name)
+                : change.Info is { } topic
                     ? Describe(request, topic, change.Partitions) with { CreatedAt = (long)topic.CreatedAt.Value }
                     : Missing(change.Name))));
     }
@@ -100,6 +109,10 @@ internal sealed class DiscoveryService(ClientServices services)
         {
             TopicId = request.Caller.WantsIds ? topic.Id : Guid.Empty,
         };
+
+    private static bool CanSee(ServiceRequest request, string topic) => request.Access.CanSee(AclResourceType.Topic, topic);
+
+    private static MetadataTopic Denied(string name) => new(name, ErrorCode.AccessDenied, 0, []);
 
     private static MetadataTopic Missing(string name) => new(name, ErrorCode.UnknownTopic, 0, []);
 }

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Admin;
@@ -15,6 +16,7 @@ internal sealed class MoveService(ClientServices services)
     public async Task<(int[] Brokers, bool IsMoving)> MoveAsync(
         ServiceRequest request, string topic, int number, IReadOnlyList<int> brokers, int timeoutMs)
     {
+        request.Access.Cluster(AclOperation.Alter);
         request.AuditChange($"topic:{topic}", $"partition={number} brokers={string.Join(',', brokers)}");
         if (services.Metadata.Snapshot.FindPlaced(topic, number) is not { } partition)
         {
@@ -36,6 +38,7 @@ internal sealed class MoveService(ClientServices services)
 
     public async Task<MovingPartition[]> ListAsync(ServiceRequest request)
     {
+        request.Access.Cluster(AclOperation.Describe);
         services.RequireCaughtUp();
         var snapshot = services.Metadata.Snapshot;
         var moving = await Task.WhenAll(snapshot.ByGroup.Values.Where(static partition => partition.IsMoving).Select(DescribeAsync));
@@ -49,6 +52,7 @@ internal sealed class MoveService(ClientServices services)
 
     public async Task<MovingPartition[]> RebalanceAsync(ServiceRequest request, bool execute, int timeoutMs)
     {
+        request.Access.Cluster(execute ? AclOperation.Alter : AclOperation.Describe);
         if (execute)
         {
             request.AuditChange("cluster");
@@ -65,6 +69,7 @@ internal sealed class MoveService(ClientServices services)
     public async Task<TopicInfo> ResizeAsync(
         ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
     {
+        request.Access.Topic(name, AclOperation.Alter);
         request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} force={force}");
         services.RequireCaughtUp();
         var timeout = services.AdminTimeout(timeoutMs);

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Admin;
@@ -13,6 +14,7 @@ internal sealed class StatusService(ClientServices services)
 {
     public async Task<BrokerStatus> DescribeAsync(ServiceRequest request)
     {
+        request.Access.Cluster(AclOperation.Describe);
         var replicas = await services.Shards.AskAllAsync(static shard =>
             (IReadOnlyList<StatusReplica>)[.. shard.Replicas.Where(static replica => !replica.HasLeft).Select(Describe)]);
         var snapshot = services.Metadata.Snapshot;

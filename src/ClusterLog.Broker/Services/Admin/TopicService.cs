@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -14,6 +15,7 @@ internal sealed class TopicService(ClientServices services)
     public async Task<TopicInfo> CreateAsync(
         ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
+        request.Access.CreateTopic(name);
         request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} {AuditLog.Describe(settings)}");
         var config = TopicConfigText.Parse(settings);
         TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
@@ -29,6 +31,7 @@ internal sealed class TopicService(ClientServices services)
     public async Task<TopicConfig> AlterAsync(
         ServiceRequest request, string name, Guid topicId, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
+        request.Access.Topic(name, AclOperation.AlterConfigs);
         request.AuditChange($"topic:{name}", AuditLog.Describe(settings));
         var change = TopicConfigText.ParseChange(settings);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
@@ -45,12 +48,14 @@ internal sealed class TopicService(ClientServices services)
 
     public async Task DeleteAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
     {
+        request.Access.Topic(name, AclOperation.Delete);
         request.AuditChange($"topic:{name}");
         await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
     }
 
     public async Task<(TopicInfo Topic, DescribedPartition[] Partitions)> DescribeAsync(ServiceRequest request, string name)
     {
+        request.Access.Topic(name, AclOperation.Describe);
         if (!services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic))
         {
             var (code, message) = services.Metadata.UnknownPartition(name, partition: 0);

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -9,6 +10,7 @@ internal sealed class TrimService(ClientServices services)
 {
     public async Task<long> TrimAsync(ServiceRequest request, PartitionKey target, long offset, int timeoutMs)
     {
+        request.Access.Topic(target.Topic, AclOperation.Delete);
         if (offset < 0)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -164,6 +165,12 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         for (var i = 0; i < _wanted.Count; i++)
         {
             var wanted = _wanted[i];
+            if (_request!.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Read) is { } refusal)
+            {
+                _places[i].Refuse(wanted, refusal);
+                continue;
+            }
+
             _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait);
         }
 

@@ -61,6 +61,13 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         }
     }
 
+    /// <summary>Answers with an error instead of asking.</summary>
+    public void Refuse(FetchPartition wanted, BrokerException refusal)
+    {
+        (_wanted, _read) = (wanted, PartitionRead.Failed(refusal.Code, refusal.Message));
+        answered();
+    }
+
     /// <inheritdoc/>
     public void Run(Shard shard)
     {

@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -21,6 +22,7 @@ internal sealed class KeyService(ClientServices services)
     public async Task<(long Offset, byte[] Batch)?> GetAsync(
         ServiceRequest request, PartitionKey target, byte[] key, int timeoutMs)
     {
+        request.Access.Topic(target.Topic, AclOperation.Read);
         var partition = Find(target);
         var deadline = services.Time.GetMilliseconds() + Timeout(timeoutMs);
         var missing = -1L;

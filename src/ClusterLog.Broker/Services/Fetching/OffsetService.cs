@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Payloads;
@@ -21,7 +22,10 @@ internal sealed class OffsetService(ClientServices services)
     public async Task<ListedOffset[]> ListAsync(ServiceRequest request, IReadOnlyList<ListOffsetsPartition> partitions)
     {
         // Side by side: those that ask a majority wait for the same round trip.
-        return await Task.WhenAll(partitions.Select(FindAsync));
+        return await Task.WhenAll(partitions.Select(wanted =>
+            request.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Describe) is { } refusal
+                ? Task.FromResult(Answer(wanted, refusal.Code, NoneFound, NoneFound))
+                : FindAsync(wanted)));
     }
 
     private async Task<ListedOffset> FindAsync(ListOffsetsPartition wanted)

@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -23,6 +24,17 @@ internal sealed partial class GroupService
 
     public async Task<MemberAssignment> HeartbeatAsync(ServiceRequest request, HeartbeatArguments body)
     {
+        request.Access.Group(body.Group, AclOperation.Read);
+        foreach (var topic in body.Topics)
+        {
+            request.Access.Topic(topic, AclOperation.Read);
+        }
+
+        if (body.Pattern.Length > 0)
+        {
+            request.Access.ReadTopics(body.Pattern);
+        }
+
         var heartbeat = ToHeartbeat(request.Caller, body) with { WantsIds = request.Caller.WantsIds };
         while (true)
         {

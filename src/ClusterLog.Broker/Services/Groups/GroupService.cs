@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 
@@ -28,6 +29,7 @@ internal sealed partial class GroupService(ClientServices services)
     public async Task<(int Coordinator, int Coordinators, BrokerInfo Leader, Term Term)> FindCoordinatorAsync(
         ServiceRequest request, string group, int timeoutMs)
     {
+        request.Access.Group(group, AclOperation.Describe);
         RequireName(group);
         var timeout = services.AdminTimeout(timeoutMs);
         var coordinators = services.Metadata.Snapshot.Coordinators() ?? await MakeCoordinatorsAsync(request, timeout);
@@ -52,6 +54,7 @@ internal sealed partial class GroupService(ClientServices services)
 
     public async Task LeaveAsync(ServiceRequest request, string group, string memberId, int timeoutMs)
     {
+        request.Access.Group(group, AclOperation.Read);
         await AskAsync(new ChangeGroupWork(
             Find(group), machine => new LeaveCommand(group, [memberId], IsExpired: false, machine.UnixNow))
         {
@@ -62,6 +65,12 @@ internal sealed partial class GroupService(ClientServices services)
     public Task<IReadOnlyList<OffsetOutcome>> CommitAsync(
         ServiceRequest request, string group, string memberId, IReadOnlyList<OffsetToCommit> offsets, int timeoutMs)
     {
+        request.Access.Group(group, AclOperation.Read);
+        foreach (var offset in offsets)
+        {
+            request.Access.Topic(offset.Topic, AclOperation.Read);
+        }
+
         if (memberId.Length == 0)
         {
             request.AuditChange($"group:{group}", string.Join(' ', offsets.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
@@ -89,15 +98,31 @@ internal sealed partial class GroupService(ClientServices services)
         return AskAsync(new CommitOffsetsWork(coordinator, group, memberId, offsets) { DeadlineMilliseconds = Deadline(timeoutMs) });
     }
 
-    public async Task<GroupDetails> DescribeAsync(ServiceRequest request, string group, int timeoutMs) =>
-        await AskAsync(new DescribeGroupWork(Find(group), group)
+    public async Task<GroupDetails> DescribeAsync(ServiceRequest request, string group, int timeoutMs)
+    {
+        request.Access.Group(group, AclOperation.Describe);
+        var details = await AskAsync(new DescribeGroupWork(Find(group), group)
         {
             DeadlineMilliseconds = Deadline(timeoutMs),
             WantsIds = request.Caller.WantsIds,
         });
+        return details with
+        {
+            Offsets = [.. details.Offsets.Where(offset => CanSee(offset.Topic))],
+            Members = [.. details.Members.Select(member => member with
+            {
+                Topics = [.. member.Topics.Where(CanSee)],
+                Assigned = [.. member.Assigned.Where(held => CanSee(held.Topic))],
+                Revoked = [.. member.Revoked.Where(held => CanSee(held.Topic))],
+            })],
+        };
+
+        bool CanSee(string topic) => request.Access.CanSee(AclResourceType.Topic, topic);
+    }
 
     public async Task DeleteAsync(ServiceRequest request, string group, int timeoutMs)
     {
+        request.Access.Group(group, AclOperation.Delete);
         request.AuditChange($"group:{group}");
         await AskAsync(new ChangeGroupWork(
             Find(group), _ => new DeleteCommand(group), whenUnknown: ErrorCode.RequestTimedOut)
@@ -121,7 +146,9 @@ internal sealed partial class GroupService(ClientServices services)
         return (
             coordinators.Length,
             [.. led.Select(static coordinator => coordinator.Coordinator)],
-            [.. led.SelectMany(static coordinator => coordinator.Groups!).OrderBy(static group => group.Group, StringComparer.Ordinal)]);
+            [.. led.SelectMany(static coordinator => coordinator.Groups!)
+                .Where(group => request.Access.CanSee(AclResourceType.Group, group.Group))
+                .OrderBy(static group => group.Group, StringComparer.Ordinal)]);
     }
 
     /// <summary>The groups of a coordinator; null where it is not led here.</summary>

@@ -1,11 +1,13 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
@@ -28,7 +30,9 @@ internal sealed class ProduceService(ClientServices services)
     /// <summary>Gives a producer an id that no other ever gets.</summary>
     public ProducerId InitProducer(ServiceRequest request, string name)
     {
+        request.Access.InitProducer();
         var id = services.MetadataService.NextProducerId();
+        id = request.Access.Mode == AuthorizationMode.Off || request.Caller.Principal.IsAnonymous ? id : ProducerOwnership.ToOwned(id);
         services.Logger.ProducerStarted(id.Value, name);
         return id;
     }
@@ -59,7 +63,7 @@ internal sealed class ProduceService(ClientServices services)
         var reply = request.ProduceReply;
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);
-        if (Check(partition, batch, out var header) is { IsValid: false } refused)
+        if (Check(request, partition, batch, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
 
@@ -69,6 +73,7 @@ internal sealed class ProduceService(ClientServices services)
             return;
         }
 
+        ProducerOwnership.Bind(request.Caller.Principal.Name, batch.Span, ref header);
         reply.RecordCount = header.RecordCount;
         var work = ProduceWork.Of(_works, partition, batch, header, acks, reply);
         work.DeadlineMilliseconds = Deadline(timeoutMs);
@@ -82,13 +87,18 @@ internal sealed class ProduceService(ClientServices services)
     }
 
     /// <summary>What is wrong with a batch, as such and for this partition.</summary>
-    private BatchValidation Check(PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
+    private BatchValidation Check(ServiceRequest request, PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
     {
         var (metadata, recordBytesMax) = (services.Metadata.Snapshot, services.Options.Limits.RecordBytesMax);
         var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {
             return validation;
+        }
+
+        if (BatchAccess.Refuse(request.Access, partition, batch, header) is { } denial)
+        {
+            return new(denial.Code, denial.Message);
         }
 
         if (CompressionCheck.Refuse(header, metadata) is { } why)
@@ -131,6 +141,12 @@ internal sealed class ProduceService(ClientServices services)
 
     private PartitionInfo? FindPartition(ServiceRequest request, PartitionKey target)
     {
+        if (request.Access.Refuse(AclResourceType.Topic, target.Topic, AclOperation.Write) is { } denial)
+        {
+            request.FailWith(denial);
+            return null;
+        }
+
         if (services.Metadata.Snapshot.FindPartition(target.Topic, target.Partition, target.TopicId) is not { } partition)
         {
             var (code, message) = services.Metadata.UnknownPartition(target.Topic, target.Partition, target.TopicId);

@@ -18,6 +18,7 @@ internal sealed class PeekService(ClientServices services)
     public async Task<(IReadOnlyList<ReadOnlySequence<byte>> Batches, PeekedRecords[] Records)> PeekAsync(
         ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes)
     {
+        request.Access.Queue(subscription, target.Topic);
         if (maxRecords < 1 || !Enum.IsDefined(state))
         {
             throw new BrokerException(

@@ -1,10 +1,12 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Queues;
@@ -33,6 +35,7 @@ internal sealed class ReceiveService(ClientServices services)
 
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
     {
+        request.Access.Subscription(body.Subscription, AclOperation.Read);
         body = Check(body);
         request.Weigh(body.MaxBytes);
         List<AskedPartition> partitions =
@@ -123,6 +126,7 @@ internal sealed class ReceiveService(ClientServices services)
         var holdsSuspect = await request.Caller.Suspects.HoldsAsync(body.Subscription, services);
         foreach (var partition in partitions)
         {
+            request.Access.Queue(body.Subscription, partition.Topic);
             if (SubscribedPartition.TryFind(services, body.Subscription, partition.Topic, partition.Partition, out var asked) is { } unfit)
             {
                 refusal ??= unfit;
@@ -186,6 +190,14 @@ internal sealed class ReceiveService(ClientServices services)
         var (isGiven, unread) = (false, leases);
         try
         {
+            // The rights may have been revoked during the long poll.
+            request.Access.Queue(body.Subscription, asked.Partition.Topic);
+            if (request.Access.Mode != AuthorizationMode.Off)
+            {
+                // An anonymous client may log in on its next connection, while a cluster is being converted.
+                services.LeaseOwners.Add(asked, request.Caller.Principal.IsAnonymous ? [] : leases, request.Caller.Principal.Name);
+            }
+
             if (leases is [{ IsSuspect: true } suspect] && IsolationOf(body, asked.Subscription) == IsolationMode.ByBroker
                 && !request.Caller.Suspects.TryAdd(asked, suspect))
             {

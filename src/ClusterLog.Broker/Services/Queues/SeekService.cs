@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -12,6 +13,7 @@ internal sealed class SeekService(ClientServices services)
     public async Task<long> SeekAsync(
         ServiceRequest request, string subscription, PartitionKey target, long offset, bool skipsEarlier, int timeoutMs)
     {
+        request.Access.Queue(subscription, target.Topic, AclOperation.Alter);
         request.AuditChange($"subscription:{subscription}", $"topic={target.Topic} partition={target.Partition} offset={offset}");
         if (offset < 0)
         {

@@ -1,8 +1,10 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -12,6 +14,12 @@ internal sealed class SettleService(ClientServices services)
     public async Task<IReadOnlyList<ErrorCode>> SettleAsync(
         ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
+        request.Access.Queue(name, target.Topic);
+        if (items.Any(static item => item.Verb is SettleVerb.Redeliver or SettleVerb.Drop))
+        {
+            request.Access.Subscription(name, AclOperation.Alter);
+        }
+
         var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition);
         if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
         {
@@ -19,8 +27,18 @@ internal sealed class SettleService(ClientServices services)
             return [.. items.Select(static _ => ErrorCode.LeaseLost)];
         }
 
+        items = found.FromClient(items);
+        for (var i = 0; i < items.Count && request.Access.Mode != AuthorizationMode.Off; i++)
+        {
+            if (services.LeaseOwners.IsForeign(found, items[i].Token, items[i].Offset, items[i].Count, request.Caller.Principal.Name)
+                && request.Access.Deny($"subscription:{name}", "cannot settle another user's lease") is { } refusal)
+            {
+                throw refusal;
+            }
+        }
+
         var (partition, subscription) = found;
-        var work = new SettleWork(partition, subscription, found.FromClient(items), services.RandomOf(partition.Group))
+        var work = new SettleWork(partition, subscription, items, services.RandomOf(partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -20,8 +21,11 @@ internal sealed class SubscriptionService(ClientServices services)
 
     public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
     {
-        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
+        request.Access.Subscription(body.Name, AclOperation.Create);
+        request.Access.ReadTopics(body.Topic);
         var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
+        AuthorizeDeadLetters(request, settings.DeadLetterTopic);
+        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
         if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
         {
             throw new BrokerException(
@@ -39,6 +43,13 @@ internal sealed class SubscriptionService(ClientServices services)
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> AlterAsync(
         ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> changes, int timeoutMs)
     {
+        request.Access.Subscription(name, AclOperation.Alter);
+        if (services.Metadata.Snapshot.Subscriptions.TryGetValue(name, out var known))
+        {
+            // A filter and its match count reveal what the records contain.
+            request.Access.ReadTopics(known.Topic);
+        }
+
         request.AuditChange($"subscription:{name}", AuditLog.Describe(changes));
         var settings = await services.MetadataService.AlterSubscriptionAsync(
             name,
@@ -50,12 +61,18 @@ internal sealed class SubscriptionService(ClientServices services)
 
     public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
     {
+        request.Access.Subscription(name, AclOperation.Delete);
         request.AuditChange($"subscription:{name}");
         await services.MetadataService.DeleteSubscriptionAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
 
     public async Task<ListedSubscription[]> DescribeAsync(ServiceRequest request, IReadOnlyList<string> names)
     {
+        foreach (var name in names)
+        {
+            request.Access.Subscription(name, AclOperation.Describe);
+        }
+
         if (SubscribedPartition.RefuseUntilCaughtUp(services) is { } refusal)
         {
             throw refusal;
@@ -63,17 +80,30 @@ internal sealed class SubscriptionService(ClientServices services)
 
         var known = services.Metadata.Snapshot.Subscriptions;
         SubscriptionInfo[] asked = names.Count == 0
-            ? [.. known.Values]
+            ? [.. known.Values.Where(subscription => request.Access.CanSee(AclResourceType.Subscription, subscription.Name))]
             : [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => known.GetValueOrDefault(name)).OfType<SubscriptionInfo>()];
         var partitions = await _reader.ReadAsync(asked);
-        return [.. asked.Zip(partitions, static (subscription, topics) => new ListedSubscription(
+        return [.. asked.Zip(partitions, (subscription, topics) => new ListedSubscription(
             subscription.Name,
             subscription.Topic,
             SubscriptionSettingsText.Format(subscription.Settings),
             subscription.Patterns is null ? [.. topics.SelectMany(static topic => topic.Partitions)] : [])
         {
-            Topics = subscription.Patterns is null ? [] : topics,
+            Topics = subscription.Patterns is null ? [] : [.. topics.Where(topic => request.Access.CanSee(AclResourceType.Topic, topic.Topic))],
         })];
+    }
+
+    // Brokers write the dead letters, and create their topic, on behalf of the subscription's creator.
+    private void AuthorizeDeadLetters(ServiceRequest request, string topic)
+    {
+        if (topic.Length > 0)
+        {
+            request.Access.Topic(topic, AclOperation.Write);
+            if (!services.Metadata.Snapshot.Topics.ContainsKey(topic))
+            {
+                request.Access.CreateTopic(topic);
+            }
+        }
     }
 
     private static ImmutableSortedDictionary<string, ImmutableArray<long>> ReadStarts(NewSubscription body)

@@ -23,6 +23,7 @@ internal sealed class TraceService(ClientServices services)
     public async Task<(IReadOnlyList<TracedEvent> Events, ulong Next)> TraceAsync(
         ServiceRequest request, string subscription, PartitionKey target, long offset, ulong from)
     {
+        request.Access.Queue(subscription, target.Topic);
         services.RequireCaughtUp();
         FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", services.Metadata.Snapshot);
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);

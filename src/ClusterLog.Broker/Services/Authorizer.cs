@@ -1,0 +1,133 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>
+/// Checks a request against the current ACLs. Nothing is cached, so a revocation applies to the next check. Services check before they
+/// look a resource up, so that a denial does not reveal whether it exists. An allowed check does not allocate.
+/// </summary>
+internal readonly struct Authorizer(ServiceRequest request)
+{
+    private const int StartRetryMs = 100;
+
+    public AuthorizationMode Mode => request.Services.Options.Authorization.Mode;
+
+    private SecuritySnapshot Rules => request.Services.Metadata.Snapshot.Security;
+
+    private string User => request.Caller.Principal.Name;
+
+    /// <summary>Returns the error for the caller, or null if the request may proceed.</summary>
+    public BrokerException? Refuse(AclResourceType type, string name, AclOperation operation) =>
+        Mode == AuthorizationMode.Off ? null : Decide(Allows(type, name, operation), type, name, operation);
+
+    public void Topic(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Topic, name, operation));
+
+    public void Group(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Group, name, operation));
+
+    public void Subscription(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Subscription, name, operation));
+
+    public void Cluster(AclOperation operation) => Throw(Refuse(AclResourceType.Cluster, SecurityNames.Any, operation));
+
+    /// <summary>A subscription gives no access to a topic that the caller may not read.</summary>
+    public void Queue(string subscription, string topic, AclOperation operation = AclOperation.Read)
+    {
+        Subscription(subscription, operation);
+        Topic(topic, AclOperation.Read);
+    }
+
+    /// <summary>As in Kafka, Create on the cluster covers every topic.</summary>
+    public void CreateTopic(string name) => Throw(Decide(
+        Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Create) || Allows(AclResourceType.Topic, name, AclOperation.Create),
+        AclResourceType.Topic,
+        name,
+        AclOperation.Create));
+
+    public void InitProducer() => Throw(Decide(
+        Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.IdempotentWrite)
+            || Rules.AllowsAny(User, request.Caller.Host, AclResourceType.Topic, AclOperation.Write),
+        AclResourceType.Topic,
+        "(any)",
+        AclOperation.Write));
+
+    /// <summary>Requires Read on every topic that comma-separated names or patterns can match, now or later.</summary>
+    public void ReadTopics(string patterns)
+    {
+        foreach (var pattern in patterns.Split(',', StringSplitOptions.TrimEntries).Distinct())
+        {
+            var wildcard = pattern.AsSpan().IndexOfAny('*', '#');
+            if (wildcard < 0)
+            {
+                Topic(pattern, AclOperation.Read);
+                continue;
+            }
+
+            var isAllowed = Rules.AllowsPrefix(User, request.Caller.Host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read);
+            Throw(Decide(isAllowed, AclResourceType.Topic, pattern, AclOperation.Read));
+
+            // "orders.#" also matches "orders".
+            if (wildcard > 1 && pattern.AsSpan(wildcard - 1).TrimEnd(".#").IsEmpty)
+            {
+                Topic(pattern[..(wildcard - 1)], AclOperation.Read);
+            }
+        }
+    }
+
+    /// <summary>Whether a listing includes the resource. Omissions are not audited.</summary>
+    public bool CanSee(AclResourceType type, string name)
+    {
+        if (Mode != AuthorizationMode.Enforce)
+        {
+            return true;
+        }
+
+        request.Services.RequireCaughtUp();
+        return Allows(type, name, AclOperation.Describe);
+    }
+
+    /// <summary>Audits a denial and returns its error; null in audit mode.</summary>
+    /// <param name="reason">Follows the user's name in the message.</param>
+    public BrokerException? Deny(string resource, string reason)
+    {
+        var isEnforced = Mode == AuthorizationMode.Enforce;
+        request.Services.Audit.Record(request.Caller, request.ApiName, resource, isEnforced ? AuditOutcome.Denied : AuditOutcome.WouldDeny, reason);
+        return isEnforced ? new BrokerException(ErrorCode.AccessDenied, $"{request.Caller.Principal} {reason}.") : null;
+    }
+
+    /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
+    public bool Allows(AclResourceType type, string name, AclOperation operation) =>
+        Rules.Allows(User, request.Caller.Host, type, name, operation)
+        && (type != AclResourceType.Topic
+            || name is not (InternalTopics.Groups or InternalTopics.Audit)
+            || Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Describe));
+
+    private BrokerException? Decide(bool isAllowed, AclResourceType type, string name, AclOperation operation)
+    {
+        if (!request.Services.Metadata.HasCaughtUp)
+        {
+            return Mode == AuthorizationMode.Enforce
+                ? new BrokerException(ErrorCode.MetadataNotAvailable, "This broker is still loading the ACLs.", StartRetryMs)
+                : null;
+        }
+
+        if (isAllowed || Mode == AuthorizationMode.Off)
+        {
+            return null;
+        }
+
+        var kind = type.ToString().ToLowerInvariant();
+        return type == AclResourceType.Cluster ? Deny(kind, $"needs {operation} on the cluster") : Deny($"{kind}:{name}", $"needs {operation} on {kind} '{name}'");
+    }
+
+    private static void Throw(BrokerException? refusal)
+    {
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+    }
+}
