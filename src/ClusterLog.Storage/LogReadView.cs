@@ -201,7 +201,7 @@ internal sealed class LogReadView
             return false;
         }
 
-        var cursor = new SegmentCursor(file, from.Position, segment.Length, ChunkBytesMin, buffers);
+        var cursor = new SegmentCursor(file, _disk.Cipher, from.Position, segment.Length, ChunkBytesMin, buffers);
         for (var expected = from.Index; cursor.Position < segment.Length; expected = expected.Next)
         {
             var at = cursor.Position;

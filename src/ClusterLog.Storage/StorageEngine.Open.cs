@@ -66,6 +66,7 @@ internal sealed partial class StorageEngine
             SetLog.UsesPortableIo(logger, options.DataDirectory);
         }
 
+        disk = DirectoryEncryption.Unlock(disk, options).PrepareForWriting(identity, logger);
         var recovered = new DirectoryRecovery(disk, options, identity, logger).Run();
         return new StorageEngine(disk, options, time, logger, recovered, directoryLock, threads);
     }

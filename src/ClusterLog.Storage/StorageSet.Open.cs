@@ -77,6 +77,7 @@ internal sealed partial class StorageSet
         ILoggerFactory loggers,
         Func<IStorageDisk, IStorageDisk>? layer = null)
     {
+        VerifyKeys(directories);
         return Open(
             directories,
             isOnlyBroker,
@@ -174,6 +175,22 @@ internal sealed partial class StorageSet
         }
 
         return true;
+    }
+
+    // Before any directory is locked or recovered: a wrong key for one must leave all of them unchanged.
+    private static void VerifyKeys(IReadOnlyList<StorageOptions> directories)
+    {
+        foreach (var options in directories)
+        {
+            try
+            {
+                DirectoryEncryption.Unlock(LocalDisk.Create(options.IsPortable, options.DataDirectory, WalSyncMode.None), options);
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // A failed disk is reported when its directory is opened.
+            }
+        }
     }
 
     private static void RefuseCopies(IEnumerable<StorageEngine> opened)

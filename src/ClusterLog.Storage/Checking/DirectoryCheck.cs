@@ -36,14 +36,14 @@ internal sealed class DirectoryCheck
 
     private DirectoryCheck(IStorageDisk disk, StorageOptions options, ILogger logger)
     {
-        _disk = new ReadOnlyDisk(disk);
+        _disk = new ReadOnlyDisk(DirectoryEncryption.Unlock(disk, options).Disk);
         (_options, _logger, _inspector) = (options, logger, new SegmentInspector(_disk));
     }
 
     /// <summary>Takes the lock of a directory for as long as it is checked.</summary>
     /// <exception cref="DataDirectoryException">It is in use, none at all, or of another version of the
     /// format.</exception>
-    public static CheckResult Run(string directory, ILogger logger)
+    public static CheckResult Run(string directory, ILogger logger, EncryptionOptions? encryption = null)
     {
         if (!Directory.Exists(directory))
         {
@@ -52,16 +52,17 @@ internal sealed class DirectoryCheck
 
         var disk = LocalDisk.Create(PortableIo.IsSelected, directory, WalSyncMode.None);
         using var held = disk.LockForReading();
-        return Run(disk, directory, logger);
+        return Run(disk, directory, logger, encryption);
     }
 
-    /// <inheritdoc cref="Run(string, ILogger)"/>
-    internal static CheckResult Run(IStorageDisk disk, string directory, ILogger logger) =>
-        new DirectoryCheck(disk, new StorageOptions { DataDirectory = directory }, logger).Run();
+    /// <inheritdoc cref="Run(string, ILogger, EncryptionOptions)"/>
+    internal static CheckResult Run(IStorageDisk disk, string directory, ILogger logger, EncryptionOptions? encryption = null) =>
+        new DirectoryCheck(disk, new StorageOptions { DataDirectory = directory, Encryption = encryption ?? new() }, logger).Run();
 
     private CheckResult Run()
     {
         var identity = CheckIdentity();
+        CheckKeyring();
         var lost = CheckLost();
         var wal = TryReadWal(lost);
         var groups = new SegmentRecovery(_disk).Groups().Union(wal?.Starts.Keys ?? []).Order().ToArray();
@@ -96,6 +97,15 @@ internal sealed class DirectoryCheck
         }
 
         return Try(() => IdentityFile.Load(_disk, _options.DataDirectory), AllLose);
+    }
+
+    private void CheckKeyring()
+    {
+        foreach (var path in Keyring.Copies.Where(path => _disk.Cipher is not null && Keyring.TryLoad(_disk, path) is null))
+        {
+            var error = new CorruptLogException(null, path, 0, "the wrapped data keys", "a missing or corrupt file");
+            _findings.Add(CheckFinding.Of(error, "nothing is lost: the next start restores it from the other copy"));
+        }
     }
 
     private LostRecord CheckLost() => Try(() => LostFile.Load(_disk), AllLose) ?? LostRecord.None;

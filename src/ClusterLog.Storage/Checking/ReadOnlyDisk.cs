@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Storage.Checking;
 
@@ -18,6 +19,8 @@ internal sealed class ReadOnlyDisk(IStorageDisk disk) : IStorageDisk
     public long FreeBytes => disk.FreeBytes;
 
     public string? BootId => disk.BootId;
+
+    public DataCipher? Cipher => disk.Cipher;
 
     public IStorageFile Open(string path, FileUse use)
     {

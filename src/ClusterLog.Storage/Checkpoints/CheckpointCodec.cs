@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Checkpoints;
@@ -21,34 +22,39 @@ internal static class CheckpointCodec
 
     public const uint Version = 3;
 
+    /// <summary>The same layout with an encrypted state, which authenticates the bytes from 16 up to it.</summary>
+    public const uint EncryptedVersion = 4;
+
     /// <summary>"CLUSTCKP" read as a little-endian number.</summary>
     public const ulong Magic = 0x504B435453554C43;
 
-    public static byte[] Encode(GroupId group, RaftSnapshot snapshot)
+    public static byte[] Encode(GroupId group, RaftSnapshot snapshot, DataCipher? cipher = null)
     {
         byte[] configuration = snapshot.Configuration is { } logged ? ConfigurationCodec.Write(logged.Value) : [];
-        var bytes = new byte[checked(HeaderBytes + configuration.Length + snapshot.State.Length)];
+        var stateAt = HeaderBytes + configuration.Length;
+        var bytes = new byte[checked(stateAt + snapshot.State.Length + (cipher is null ? 0 : DataCipher.OverheadBytes))];
         var span = bytes.AsSpan();
         BinaryPrimitives.WriteUInt64LittleEndian(span, Magic);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[8..], Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(span[8..], cipher is null ? Version : EncryptedVersion);
         BinaryPrimitives.WriteUInt64LittleEndian(span[16..], group.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(span[24..], snapshot.Index.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(span[32..], snapshot.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(span[40..], snapshot.NextOffset);
         BinaryPrimitives.WriteUInt64LittleEndian(span[48..], snapshot.Configuration?.Index.Value ?? 0);
         BinaryPrimitives.WriteInt32LittleEndian(span[56..], configuration.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(span[60..], snapshot.State.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(span[60..], bytes.Length - stateAt);
         configuration.CopyTo(span[HeaderBytes..]);
-        snapshot.State.Span.CopyTo(span[(HeaderBytes + configuration.Length)..]);
+        snapshot.State.Span.CopyTo(span[stateAt..]);
+        cipher?.Encrypt(span.Slice(stateAt, snapshot.State.Length), span[stateAt..], span[16..stateAt]);
         BinaryPrimitives.WriteUInt32LittleEndian(span[12..], FormatVersion.Checksum(span));
         return bytes;
     }
 
     /// <summary>
     /// Reads a whole file. Null when it is not what was written for this group and index: <paramref name="problem"/>
-    /// then says what was found.
+    /// then says what was found. Decrypts in place.
     /// </summary>
-    public static RaftSnapshot? TryDecode(ReadOnlyMemory<byte> file, GroupId group, LogIndex index, out string problem)
+    public static RaftSnapshot? TryDecode(Memory<byte> file, GroupId group, LogIndex index, out string problem, DataCipher? cipher = null)
     {
         var bytes = file.Span;
         problem = FindFault(bytes);
@@ -71,6 +77,17 @@ internal static class CheckpointCodec
         {
             problem = $"{bytes.Length} bytes for {configurationBytes} of configuration and {stateBytes} of state";
             return null;
+        }
+
+        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]) == EncryptedVersion)
+        {
+            if (!DataCipher.Require(cipher).TryDecrypt(bytes[^stateBytes..], bytes[16..^stateBytes]))
+            {
+                problem = "a state that fails authentication";
+                return null;
+            }
+
+            file = file[..^DataCipher.OverheadBytes];
         }
 
         return new RaftSnapshot(

@@ -27,7 +27,7 @@ internal static class CheckpointFiles
         try
         {
             using var file = disk.Open(temporary, FileUse.Create);
-            file.WriteAt(0, CheckpointCodec.Encode(group, snapshot));
+            file.WriteAt(0, CheckpointCodec.Encode(group, snapshot, disk.Cipher));
             file.Sync();
         }
         catch (DiskFullException)
@@ -50,15 +50,13 @@ internal static class CheckpointFiles
             using var file = disk.Open(path, FileUse.Read);
             var bytes = new byte[file.Length];
             var count = file.ReadAt(0, bytes);
-            if (CheckpointCodec.TryDecode(bytes.AsMemory(0, count), group, index, out problem) is { } snapshot)
+            if (CheckpointCodec.TryDecode(bytes.AsMemory(0, count), group, index, out problem, disk.Cipher) is { } snapshot)
             {
                 return snapshot;
             }
 
-            FormatVersion.RefuseOther(
-                path,
-                FormatVersion.OtherVersion(bytes.AsSpan(0, count), CheckpointCodec.Magic, CheckpointCodec.Version),
-                CheckpointCodec.Version);
+            var other = FormatVersion.OtherVersion(bytes.AsSpan(0, count), CheckpointCodec.Magic, CheckpointCodec.Version);
+            FormatVersion.RefuseOther(path, other == CheckpointCodec.EncryptedVersion ? null : other, CheckpointCodec.Version);
         }
         catch (FileNotFoundException)
         {

@@ -98,7 +98,7 @@ internal sealed class SegmentRewriter
         SegmentSnapshot source, Func<RecordHeader, ReadOnlyMemory<byte>, bool> visit, CancellationToken cancellationToken)
     {
         using var file = Open(source);
-        var cursor = new SegmentCursor(file, SegmentHeader.SizeBytes, source.Length, ReadChunkBytes);
+        var cursor = new SegmentCursor(file, _disk.Cipher, SegmentHeader.SizeBytes, source.Length, ReadChunkBytes);
         var paced = cursor.Position;
         while (cursor.Position < source.Length)
         {
@@ -148,13 +148,13 @@ internal sealed class SegmentRewriter
             throw new InvalidOperationException($"Compaction refused: expected {builder.Expected}, found {problem}.");
         }
 
-        var size = RecordHeader.RecordBytes(payload.Length);
+        var size = RecordHeader.RecordBytes(payload.Length, _disk.Cipher);
         if (_count + size > _buffer.Length)
         {
             Array.Resize(ref _buffer, Math.Max(_count + size, _buffer.Length * 2));
         }
 
-        record.Write(_buffer.AsSpan(_count), payload.Span);
+        record.Write(_buffer.AsSpan(_count), payload.Span, _disk.Cipher);
         _count += size;
         builder.Add(record, payload, size);
     }

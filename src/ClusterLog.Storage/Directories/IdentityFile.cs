@@ -13,6 +13,10 @@ internal static class IdentityFile
 {
     private const string Title = "clusterlog data directory, format 4";
 
+    // Versions without encryption refuse this title. They would take ciphertext for records.
+    private const string EncryptedTitle = "clusterlog data directory, format 5, encrypted with data key ";
+    private const int BytesMax = 1 << 20;
+
     /// <summary>Checks a directory, or makes it the caller's if it is new; returns the identity that it bears.</summary>
     /// <exception cref="DataDirectoryException">The directory is another broker's or cluster's, or of another version.</exception>
     /// <exception cref="CorruptLogException">The file is damaged.</exception>
@@ -45,25 +49,32 @@ internal static class IdentityFile
         $"broker {identity.BrokerId.ToString(CultureInfo.InvariantCulture)} of cluster "
         + $"'{identity.ClusterName}' (members {identity.ClusterMembers})";
 
-    private static string Encode(DirectoryIdentity identity)
+    private static string Encode(DirectoryIdentity identity, uint? dataKey)
     {
+        var title = dataKey is null ? Title : $"{EncryptedTitle}{dataKey:x8}";
         return TextFile.WithChecksum(string.Create(
             CultureInfo.InvariantCulture,
-            $"{Title}\ncluster={identity.ClusterName}\nmembers={identity.ClusterMembers}\nbroker={identity.BrokerId}\n"
+            $"{title}\ncluster={identity.ClusterName}\nmembers={identity.ClusterMembers}\nbroker={identity.BrokerId}\n"
             + $"directory={identity.DirectoryId:x16}\n"
             + $"set={identity.Set.Id:x16} of={string.Join(',', identity.Set.Members.Select(static id => $"{id:x16}"))}\n"));
     }
 
     /// <summary>Returns once the file is durable, in place of the one before.</summary>
     public static void Save(IStorageDisk disk, DirectoryIdentity identity) =>
-        TextFile.Replace(disk, StorageLayout.IdentityFile, Encode(identity));
+        TextFile.Replace(disk, StorageLayout.IdentityFile, Encode(identity, disk.Cipher?.KeyId));
+
+    /// <summary>The id of the newest data key; null if the directory is not encrypted, or the file is missing or corrupt.</summary>
+    public static uint? DataKeyOf(IStorageDisk disk) =>
+        disk.Exists(StorageLayout.IdentityFile) && TextFile.Read(disk, StorageLayout.IdentityFile, BytesMax) is var text && IsIntact(text)
+            ? DataKeyIn(text.Split('\n')[0])
+            : null;
 
     /// <exception cref="DataDirectoryException">The file is of another version.</exception>
     /// <exception cref="CorruptLogException">It is damaged.</exception>
     public static DirectoryIdentity Load(IStorageDisk disk, string directory)
     {
         using var file = disk.Open(StorageLayout.IdentityFile, FileUse.Read);
-        var bytes = new byte[Math.Min(file.Length, 1 << 20)];
+        var bytes = new byte[Math.Min(file.Length, BytesMax)];
         var text = Encoding.UTF8.GetString(bytes, 0, file.ReadAt(0, bytes));
         var lines = text.Split('\n');
         if (lines.Length == 8
@@ -75,7 +86,7 @@ internal static class IdentityFile
             {
                 Set = set,
             };
-            if (Encode(identity) == text)
+            if (Encode(identity, DataKeyIn(lines[0])) == text)
             {
                 return identity;
             }
@@ -93,17 +104,19 @@ internal static class IdentityFile
     // What bears a good checksum was written so.
     private static void RefuseOtherVersion(string directory, string text)
     {
-        var end = text.LastIndexOf("crc32c=", StringComparison.Ordinal);
         var lines = text.Split('\n');
-        if (end > 0
-            && lines[0] != Title
-            && text == TextFile.WithChecksum(text[..end]))
+        if (lines[0] != Title && IsIntact(text))
         {
             throw new DataDirectoryException(
                 $"The data directory {directory} is of another version of the storage format: expected '{Title}', "
                 + $"found '{lines[0]}'.");
         }
     }
+
+    private static bool IsIntact(string text) =>
+        text.LastIndexOf("crc32c=", StringComparison.Ordinal) is > 0 and var end && text == TextFile.WithChecksum(text[..end]);
+
+    private static uint? DataKeyIn(string title) => TryReadId(Value(title, EncryptedTitle), out var id) ? (uint)id : null;
 
     private static DirectorySet? TryReadSet(string line)
     {

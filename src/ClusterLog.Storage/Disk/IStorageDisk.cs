@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Encryption;
+
 namespace ClusterLog.Storage.Disk;
 
 /// <summary>
@@ -42,4 +44,7 @@ internal interface IStorageDisk
 
     /// <summary>How many syncs are worth having under way at a time: a disk does many in little more time than one.</summary>
     int SyncsAtOnceMax => 1;
+
+    /// <summary>Must be applied by whoever writes user data to this directory. Null if the directory is not encrypted.</summary>
+    DataCipher? Cipher => null;
 }

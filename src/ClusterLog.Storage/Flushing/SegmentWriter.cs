@@ -275,8 +275,8 @@ internal sealed partial class SegmentWriter : IDisposable
     {
         var header = RecordHeader.ForEntry(entry, group, builder.BaseIndex.Value, 0);
         Check(builder, header);
-        _buffer.Grow(_count + RecordHeader.RecordBytes(entry.Payload.Length), _count);
-        var size = header.Write(_buffer.Span[_count..], entry.Payload.Span);
+        _buffer.Grow(_count + RecordHeader.RecordBytes(entry.Payload.Length, _disk.Cipher), _count);
+        var size = header.Write(_buffer.Span[_count..], entry.Payload.Span, _disk.Cipher);
         _count += size;
         builder.Add(header, entry.Payload, size);
     }

@@ -24,6 +24,9 @@ internal static class StorageLayout
     /// <summary>Whose the directory is.</summary>
     public const string IdentityFile = "IDENTITY";
 
+    /// <summary>The wrapped data keys; only in encrypted directories.</summary>
+    public const string KeyringFile = "KEYRING";
+
     /// <summary>Since which start of the machine blocks are synced later.</summary>
     public const string BootFile = "BOOT";
 

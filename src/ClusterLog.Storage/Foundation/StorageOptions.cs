@@ -6,6 +6,9 @@ internal sealed class StorageOptions
     /// <summary>The folder that holds everything; made if absent. Required.</summary>
     public string DataDirectory { get; set; } = "";
 
+    /// <summary>Encryption at rest. Default: off.</summary>
+    public EncryptionOptions Encryption { get; set; } = new();
+
     /// <summary>
     /// Bytes of one WAL file, zero-filled ahead of need. Default 64 MiB: large enough that rolling costs nothing, small
     /// enough to be recycled soon. From 64 KiB to 1 GiB, a multiple of 4,096; must hold the largest entry twice.

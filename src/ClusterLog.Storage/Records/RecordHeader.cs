@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Storage.Records;
 
@@ -8,7 +9,7 @@ namespace ClusterLog.Storage.Records;
 /// <code>
 ///  0 u32 crc32c of all that follows, payload included     40 u64 index
 ///  4 u32 payload length                                   48 u64 term
-///  8 u8 type | 9 u8 entry kind | 10 u16 zero              56 i64 base offset
+///  8 u8 type | 9 u8 entry kind | 10 u16 flags             56 i64 base offset
 /// 12 u32 offset count                                     64 i64 max timestamp
 /// 16 u64 epoch                                            72 payload, then zeros up to a multiple of 8
 /// 24 u64 commit sequence
@@ -31,9 +32,21 @@ internal readonly record struct RecordHeader(
     public const int SizeBytes = 72;
 
     private const int CrcBytes = sizeof(uint);
+    private const int FlagsAt = 10;
+    private const byte EncryptedFlag = 1;
+
+    /// <summary>Set by <see cref="TryRead"/>: the stored payload needs <see cref="TryDecrypt"/>.</summary>
+    public bool IsEncrypted { get; private init; }
 
     /// <summary>Bytes of a whole record: header, payload, zeros up to a multiple of 8.</summary>
     public static int RecordBytes(int payloadLength) => (SizeBytes + payloadLength + 7) & ~7;
+
+    /// <summary>Bytes of the record that <see cref="Write"/> makes of a plaintext payload.</summary>
+    public static int RecordBytes(int payloadLength, DataCipher? cipher) => RecordBytes(StoredLength(payloadLength, cipher));
+
+    /// <summary>Like <see cref="PayloadLengthOf"/>, after decryption.</summary>
+    public static int PlaintextLengthOf(ReadOnlySpan<byte> header) =>
+        PayloadLengthOf(header) - (header[FlagsAt] == EncryptedFlag ? DataCipher.OverheadBytes : 0);
 
     /// <summary>What a header says of the length of its payload, which may be damaged.</summary>
     public static int PayloadLengthOf(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt32LittleEndian(header[4..]);
@@ -54,13 +67,51 @@ internal readonly record struct RecordHeader(
         new(Index, Term, Kind, BaseOffset, OffsetCount, MaxTimestamp, payload);
 
     /// <summary>Writes header, payload and padding; returns the bytes taken. The checksum is computed here, once.</summary>
-    public int Write(Span<byte> target, ReadOnlySpan<byte> payload)
+    /// <param name="cipher">Encrypts the payload and authenticates the header. The checksum covers the ciphertext.</param>
+    public int Write(Span<byte> target, ReadOnlySpan<byte> payload, DataCipher? cipher = null)
     {
-        var size = RecordBytes(payload.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(target[4..], payload.Length);
+        var stored = target.Slice(SizeBytes, StoredLength(payload.Length, cipher));
+        var encrypts = stored.Length != payload.Length;
+        WriteFields(target, stored.Length, encrypts);
+        var checksum = Crc32C.Compute(target[CrcBytes..SizeBytes]);
+        if (encrypts)
+        {
+            cipher!.Encrypt(payload, stored, target[CrcBytes..SizeBytes]);
+        }
+
+        checksum = encrypts ? Crc32C.Append(checksum, stored) : Crc32C.AppendAndCopy(checksum, payload, stored);
+        var size = RecordBytes(stored.Length);
+        target[(SizeBytes + stored.Length)..size].Clear();
+        BinaryPrimitives.WriteUInt32LittleEndian(target, checksum);
+        return size;
+    }
+
+    /// <summary>Decrypts the stored payload in place, if it is encrypted. False if authentication fails.</summary>
+    public bool TryDecrypt(Memory<byte> stored, DataCipher? cipher, out ReadOnlyMemory<byte> payload)
+    {
+        payload = stored;
+        if (!IsEncrypted)
+        {
+            return true;
+        }
+
+        Span<byte> header = stackalloc byte[SizeBytes];
+        WriteFields(header, stored.Length, isEncrypted: true);
+        var isAuthentic = DataCipher.Require(cipher).TryDecrypt(stored.Span, header[CrcBytes..]);
+        payload = isAuthentic ? stored[..^DataCipher.OverheadBytes] : default;
+        return isAuthentic;
+    }
+
+    // An empty payload has nothing to hide.
+    private static int StoredLength(int payloadLength, DataCipher? cipher) =>
+        cipher is null || payloadLength == 0 ? payloadLength : payloadLength + DataCipher.OverheadBytes;
+
+    private void WriteFields(Span<byte> target, int storedLength, bool isEncrypted)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(target[4..], storedLength);
         target[8] = (byte)Type;
         target[9] = (byte)Kind;
-        BinaryPrimitives.WriteUInt16LittleEndian(target[10..], 0);
+        BinaryPrimitives.WriteUInt16LittleEndian(target[FlagsAt..], isEncrypted ? EncryptedFlag : default);
         BinaryPrimitives.WriteInt32LittleEndian(target[12..], OffsetCount);
         BinaryPrimitives.WriteUInt64LittleEndian(target[16..], Epoch);
         BinaryPrimitives.WriteUInt64LittleEndian(target[24..], Sequence);
@@ -69,10 +120,6 @@ internal readonly record struct RecordHeader(
         BinaryPrimitives.WriteUInt64LittleEndian(target[48..], Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(target[56..], BaseOffset);
         BinaryPrimitives.WriteInt64LittleEndian(target[64..], MaxTimestamp);
-        var checksum = Crc32C.AppendAndCopy(Crc32C.Compute(target[CrcBytes..SizeBytes]), payload, target[SizeBytes..]);
-        target[(SizeBytes + payload.Length)..size].Clear();
-        BinaryPrimitives.WriteUInt32LittleEndian(target, checksum);
-        return size;
     }
 
     /// <summary>
@@ -108,7 +155,7 @@ internal readonly record struct RecordHeader(
             return RecordReadResult.Bad;
         }
 
-        header = Parse(source);
+        header = Parse(source) with { IsEncrypted = source[FlagsAt] == EncryptedFlag };
         return RecordReadResult.Ok;
     }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Segments;
@@ -10,16 +11,18 @@ namespace ClusterLog.Storage.Segments;
 internal sealed class SegmentCursor
 {
     private readonly IStorageFile _file;
+    private readonly DataCipher? _cipher;
     private readonly long _end;
     private readonly ReadBuffers? _buffers;
     private byte[] _buffer = [];
     private int _start;
     private int _count;
 
-    public SegmentCursor(IStorageFile file, long position, long end, int chunkBytes, ReadBuffers? buffers = null)
+    public SegmentCursor(IStorageFile file, DataCipher? cipher, long position, long end, int chunkBytes, ReadBuffers? buffers = null)
     {
         _buffers = buffers;
         _file = file;
+        _cipher = cipher;
         Position = position;
         _end = end;
         ChunkBytes = chunkBytes;
@@ -29,7 +32,7 @@ internal sealed class SegmentCursor
     public int ChunkBytes { get; set; }
 
     /// <summary>The length of the next record's payload, not verified yet; 0 where its header has not been read.</summary>
-    public int NextPayloadBytes => _count < RecordHeader.SizeBytes ? 0 : RecordHeader.PayloadLengthOf(_buffer.AsSpan(_start));
+    public int NextPayloadBytes => _count < RecordHeader.SizeBytes ? 0 : RecordHeader.PlaintextLengthOf(_buffer.AsSpan(_start));
 
     /// <summary>Where the next record starts.</summary>
     public long Position { get; private set; }
@@ -48,7 +51,12 @@ internal sealed class SegmentCursor
             payload = default;
             if (result == RecordReadResult.Ok)
             {
-                payload = _buffer.AsMemory(_start + RecordHeader.SizeBytes, payloadLength);
+                if (!header.TryDecrypt(_buffer.AsMemory(_start + RecordHeader.SizeBytes, payloadLength), _cipher, out payload))
+                {
+                    Problem = "a payload that fails authentication";
+                    return RecordReadResult.Bad;
+                }
+
                 var size = RecordHeader.RecordBytes(payloadLength);
                 _start += size;
                 _count -= size;

@@ -28,7 +28,7 @@ internal sealed class SegmentScan
         IStorageDisk disk, string path, IStorageFile file, SegmentBuilder builder, long end, int chunkBytes, bool readsRuns)
     {
         (_disk, _path, _builder, _readsRuns, _chunkBytes) = (disk, path, builder, readsRuns, chunkBytes);
-        _cursor = new SegmentCursor(file, builder.FileLength, end, chunkBytes);
+        _cursor = new SegmentCursor(file, _disk.Cipher, builder.FileLength, end, chunkBytes);
     }
 
     /// <summary>Where the next record starts in the segment's own file.</summary>
@@ -77,7 +77,7 @@ internal sealed class SegmentScan
             return Damage(run, 0, $"a file that segment {_builder.BaseIndex} has entries in", "no such file");
         }
 
-        var cursor = new SegmentCursor(file, run.Position, run.Position + run.Bytes, _chunkBytes);
+        var cursor = new SegmentCursor(file, _disk.Cipher, run.Position, run.Position + run.Bytes, _chunkBytes);
         var (index, offset) = (run.First, run.BaseOffset);
         while (index <= run.Last)
         {

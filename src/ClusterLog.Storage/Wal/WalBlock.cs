@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Wal;
@@ -8,10 +9,12 @@ namespace ClusterLog.Storage.Wal;
 internal sealed class WalBlock : IDisposable
 {
     private readonly AlignedBuffer _buffer;
+    private readonly DataCipher? _cipher;
     private ulong _epoch;
 
-    public WalBlock(int initialBytes)
+    public WalBlock(int initialBytes, DataCipher? cipher = null)
     {
+        _cipher = cipher;
         _buffer = new AlignedBuffer(initialBytes);
     }
 
@@ -28,10 +31,13 @@ internal sealed class WalBlock : IDisposable
         (RecordCount, Length) = (0, WalBlockHeader.SizeBytes);
     }
 
+    /// <summary>The bytes that <see cref="AddEntry"/> takes.</summary>
+    public int BytesOf(LogEntry entry) => RecordHeader.RecordBytes(entry.Payload.Length, _cipher);
+
     public void AddEntry(GroupId group, LogEntry entry)
     {
-        var target = Reserve(RecordHeader.RecordBytes(entry.Payload.Length));
-        RecordHeader.ForEntry(entry, group, _epoch, Sequence).Write(target, entry.Payload.Span);
+        var target = Reserve(BytesOf(entry));
+        RecordHeader.ForEntry(entry, group, _epoch, Sequence).Write(target, entry.Payload.Span, _cipher);
     }
 
     public void AddGroupState(in GroupStateRecord state) =>

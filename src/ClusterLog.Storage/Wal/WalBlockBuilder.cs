@@ -162,7 +162,7 @@ internal sealed class WalBlockBuilder(
     private Fit TryAddEntry(WalGroup group, LogEntry entry, HardState? hardState)
     {
         var completesState = entry.Kind == EntryKind.Configuration && hardState?.ConfigurationIndex == entry.Index;
-        var bytes = RecordHeader.RecordBytes(entry.Payload.Length);
+        var bytes = writer.Block.BytesOf(entry);
         var fit = writer.FitOf(completesState ? bytes + GroupStateRecord.RecordBytes : bytes);
         if (fit != Fit.Yes)
         {
@@ -191,7 +191,7 @@ internal sealed class WalBlockBuilder(
 
         writer.Block.AddEntry(id, entry);
         var end = (int)writer.Current!.Position + writer.Block.Length;
-        runs.NoteEntry(group, entry, RecordHeader.RecordBytes(entry.Payload.Length), end);
+        runs.NoteEntry(group, entry, writer.Block.BytesOf(entry), end);
         group.LastIndex = entry.Index;
         writer.Current.LiveThrough[id] = entry.Index;
     }

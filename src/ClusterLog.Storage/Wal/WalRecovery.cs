@@ -249,7 +249,10 @@ internal sealed partial class WalRecovery
                 file.LiveThrough[header.Group] = header.Index;
                 if (group.Wants(header.Index, header.Term, header.Sequence))
                 {
-                    group.OnEntry(header.ToEntry(payload.ToArray()));
+                    group.OnEntry(header.TryDecrypt(payload.ToArray(), _disk.Cipher, out var plaintext)
+                        ? header.ToEntry(plaintext)
+                        : throw new CorruptLogException(
+                            null, file.Path, 0, $"entry {header.Index} of group {header.Group}", "a payload that fails authentication"));
                 }
 
                 break;

@@ -37,7 +37,7 @@ internal sealed class WalWriter(
     private long _writtenAt;
 
     /// <summary>The block being built.</summary>
-    public WalBlock Block { get; } = new(256 << 10);
+    public WalBlock Block { get; } = new(256 << 10, disk.Cipher);
 
     /// <summary>The file being written; null before the first <see cref="BeginHead"/>.</summary>
     public WalFile? Current { get; private set; }
