@@ -6,6 +6,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Hosting;
@@ -33,6 +34,7 @@ internal static class BrokerOptionsMapping
         return [.. options.DataDirectories.Select(directory =>
         {
             var storage = options.Storage.ToStorageOptions(directory);
+            storage.Encryption = options.Encryption;
             storage.TailBytesMax /= count;
             storage.SegmentFilesOpenMax = OpenFileLimit.CachedSegments(storage.SegmentFilesOpenMax) / count;
             storage.UnsyncedBytesMax /= count;
@@ -53,9 +55,10 @@ internal static class BrokerOptionsMapping
     };
 
     /// <param name="directory">The data directory that it is in.</param>
-    public static KeyIndexOptions ToKeyIndexOptions(this BrokerOptions options, string directory) => new()
+    public static KeyIndexOptions ToKeyIndexOptions(this BrokerOptions options, string directory, DataCipher? cipher) => new()
     {
         Folder = Path.Combine(directory, "keys"),
+        Cipher = cipher,
         MemoryBytes = options.Compaction.IndexMemoryBytes,
         CheckpointInterval = options.Compaction.IndexCheckpointInterval,
         MinFreeBytes = options.Storage.MinFreeBytes,

@@ -146,7 +146,7 @@ internal sealed partial class BrokerParts
         loggers.CreateLogger(LogCategories.Compactor));
 
     private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(
-        Options.ToKeyIndexOptions(Storage.Engines[0].Directory),
+        Options.ToKeyIndexOptions(Storage.Engines[0].Directory, Storage.Engines[0].Disk.Cipher),
         Options.BrokerId,
         () => Metadata.Snapshot,
         () => Shards,

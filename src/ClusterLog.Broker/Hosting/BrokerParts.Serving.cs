@@ -134,7 +134,7 @@ internal sealed partial class BrokerParts
     private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
 
     private MessageIdArchive NewMessageIdArchive(ILogger logger) => new(
-        Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger);
+        Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger, Storage.Engines[0].Disk.Cipher);
 
     private Random RandomOf(GroupId group) => ShardRandoms[Shards.IndexOf(group)];
 

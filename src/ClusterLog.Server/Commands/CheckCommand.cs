@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Server.Configuration;
 using ClusterLog.Storage.Checking;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -15,7 +16,7 @@ internal sealed class CheckCommand
         startup recovery, but never required: a broker isolates corruption automatically.
 
         Exits with 0 if the data is intact, 1 if it is corrupt, and 2 if it cannot be checked: the broker is
-        running, or this is not a data directory of a supported version.
+        running, the encryption key is missing or wrong, or this is not a data directory of a supported version.
 
         Examples:
           clusterlog-server check /var/lib/clusterlog
@@ -28,6 +29,12 @@ internal sealed class CheckCommand
         Arity = ArgumentArity.OneOrMore,
     };
 
+    private readonly Option<string> _keyFile = new(EncryptionSettings.KeyFile.Option!)
+    {
+        Description = $"Master key of encrypted directories. Default: {EncryptionSettings.KeyFile.Variable}.",
+        HelpName = "FILE",
+    };
+
     private readonly ServerConsole _console;
 
     private CheckCommand(ServerConsole console) => _console = console;
@@ -38,6 +45,7 @@ internal sealed class CheckCommand
         var command = new CommandWithExamples("check", "Verify the data directory of a stopped broker.", Examples)
         {
             check._directories,
+            check._keyFile,
         };
         command.SetAction(check.Execute);
         return command;
@@ -47,6 +55,8 @@ internal sealed class CheckCommand
     private int Execute(ParseResult parsed)
     {
         var directories = parsed.GetValue(_directories)!;
+        var keyFile = parsed.GetValue(_keyFile) ?? _console.Variables[EncryptionSettings.KeyFile.Variable] as string ?? "";
+        var encryption = new EncryptionOptions { KeyFile = HomePath.Expand(keyFile) };
         var code = ExitCode.Stopped;
         foreach (var directory in directories)
         {
@@ -55,17 +65,17 @@ internal sealed class CheckCommand
                 _console.Output.WriteLine($"{directory}:");
             }
 
-            code = Math.Max(code, Check(HomePath.Expand(directory)));
+            code = Math.Max(code, Check(HomePath.Expand(directory), encryption));
         }
 
         return code;
     }
 
-    private int Check(string directory)
+    private int Check(string directory, EncryptionOptions encryption)
     {
         try
         {
-            return Write(DirectoryCheck.Run(directory, NullLogger.Instance));
+            return Write(DirectoryCheck.Run(directory, NullLogger.Instance, encryption));
         }
         catch (Exception error) when (error is DataDirectoryException or IOException or UnauthorizedAccessException)
         {

@@ -37,6 +37,7 @@ internal static class ServerCommand
             run.Command,
             DevCommand.Create(console),
             CheckCommand.Create(console),
+            KeygenCommand.Create(console),
             HealthCommand.Create(console),
             CertsCommand.Create(console),
         };

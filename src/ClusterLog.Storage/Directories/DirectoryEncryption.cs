@@ -21,6 +21,11 @@ internal sealed class DirectoryEncryption
     private DirectoryEncryption(IStorageDisk disk, StorageOptions options)
     {
         (_disk, _options) = (disk, options);
+        if (options.Encryption is { KeyFile: "", PreviousKeyFile: not "" })
+        {
+            throw new DataDirectoryException("Encryption.PreviousKeyFile requires Encryption.KeyFile: a directory cannot be decrypted in place.");
+        }
+
         _master = options.Encryption.KeyFile.Length > 0 ? MasterKeyFile.Read(options.Encryption.KeyFile) : null;
         _identityKeyId = IdentityFile.DataKeyOf(disk);
         if (_identityKeyId is null && !Keyring.Copies.Any(disk.Exists))

@@ -1,3 +1,4 @@
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Broker.Foundation.Options;
@@ -95,6 +96,8 @@ internal sealed class BrokerOptions
     public RaftTimingOptions Raft { get; } = new();
 
     public StorageSettings Storage { get; } = new();
+
+    public EncryptionOptions Encryption { get; } = new();
 
     public CompactionOptions Compaction { get; } = new();
 

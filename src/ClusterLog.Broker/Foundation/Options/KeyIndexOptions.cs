@@ -1,3 +1,5 @@
+using ClusterLog.Storage.Encryption;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>What the index of keys takes from the broker's options.</summary>
@@ -5,6 +7,9 @@ internal sealed class KeyIndexOptions
 {
     /// <summary>Its folder, which is its alone.</summary>
     public required string Folder { get; init; }
+
+    /// <summary>Encrypts its files; null for plaintext.</summary>
+    public DataCipher? Cipher { get; init; }
 
     /// <summary>Memory to take, about; 1 MiB or more.</summary>
     public long MemoryBytes { get; init; } = 64L << 20;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 using FASTER.core;
 using Microsoft.Win32.SafeHandles;
 
@@ -12,11 +13,13 @@ namespace ClusterLog.Broker.State.Keys;
 /// <param name="path">The files' path, to which a dot and the segment number are appended.</param>
 /// <param name="checksums">What reads are verified against; null for checkpoint files, which the manifest verifies.</param>
 /// <param name="onDamage">Receives the reason, on any thread.</param>
-internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksums, Action<string> onDamage)
+/// <param name="cipher">Encrypts the files; null for plaintext.</param>
+internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksums, Action<string> onDamage, DataCipher? cipher)
     : StorageDeviceBase(path, SectorChecksums.SectorBytes, Devices.CAPACITY_UNSPECIFIED)
 {
     // Held during I/O: once Dispose returns, neither the files nor the store's buffers are accessed again.
     private readonly Lock _gate = new();
+    private readonly SectorCipher? _sectors = cipher is null ? null : new(cipher);
     private SafeFileHandle? _file;
     private int _fileSegment;
     private bool _isDisposed;
@@ -77,7 +80,9 @@ internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksu
     }
 
     /// <inheritdoc/>
-    public override long GetFileSize(int segment) => new FileInfo(PathOf(segment)) is { Exists: true } file ? file.Length : 0;
+    public override long GetFileSize(int segment) => new FileInfo(PathOf(segment)) is not { Exists: true } file ? 0
+        : _sectors is null ? file.Length
+        : SectorCipher.PlaintextLength(file.Length);
 
     /// <inheritdoc/>
     public override void Dispose()
@@ -96,7 +101,10 @@ internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksu
         {
             int[] segments = [.. checksums!.Segments.Where(segment => segment >= firstSegment)];
             Array.ForEach(segments, segment => DiskSync.SyncFile(Open(segment, FileMode.Open), PathOf(segment)));
-            return checksums.Encode(segments);
+            var encoded = checksums.Encode(segments);
+
+            // They are checksums of plaintext.
+            return cipher?.Encrypt(encoded, "sector checksums"u8) ?? encoded;
         }
     }
 
@@ -104,7 +112,9 @@ internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksu
     /// <exception cref="InvalidDataException">A segment is missing or truncated.</exception>
     public void Restore(byte[] captured)
     {
-        checksums!.Load(captured);
+        checksums!.Load(cipher is null ? captured
+            : cipher.TryDecrypt(captured, "sector checksums"u8) ? captured[..^DataCipher.OverheadBytes]
+            : throw new InvalidDataException("The sector checksums fail authentication."));
         foreach (var segment in checksums.Segments)
         {
             if (GetFileSize(segment) < checksums.LengthOf(segment))
@@ -120,7 +130,16 @@ internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksu
         {
             try
             {
-                RandomAccess.Write(Open(segment, FileMode.OpenOrCreate), bytes, position);
+                var file = Open(segment, FileMode.OpenOrCreate);
+                if (_sectors is null)
+                {
+                    RandomAccess.Write(file, bytes, position);
+                }
+                else
+                {
+                    _sectors.Write(file, bytes, position);
+                }
+
                 checksums?.Record(segment, position, bytes);
             }
             catch (Exception exception)
@@ -145,7 +164,9 @@ internal sealed unsafe class CheckedDevice(string path, SectorChecksums? checksu
                 var written = (int)Math.Clamp((checksums?.LengthOf(segment) ?? GetFileSize(segment)) - position, 0, buffer.Length);
                 for (var done = 0; done < written;)
                 {
-                    var count = RandomAccess.Read(Open(segment, FileMode.Open), buffer[done..written], position + done);
+                    var file = Open(segment, FileMode.Open);
+                    var rest = buffer[done..written];
+                    var count = _sectors?.Read(file, rest, position + done) ?? RandomAccess.Read(file, rest, position + done);
                     done += count > 0 ? count : throw new EndOfStreamException($"The file is truncated before byte {position + done}.");
                 }
 

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.State.MessageIds;
@@ -17,7 +18,8 @@ namespace ClusterLog.Broker.State.MessageIds;
 /// </remarks>
 /// <param name="folder">The stores' folder, which may be deleted whenever the broker does not run.</param>
 /// <param name="idsMax">How many ids make it full.</param>
-internal sealed class MessageIdArchive(string folder, long idsMax, TimeProvider time, ILogger logger) : IMessageIdArchive, IAsyncDisposable
+internal sealed class MessageIdArchive(string folder, long idsMax, TimeProvider time, ILogger logger, DataCipher? cipher = null)
+    : IMessageIdArchive, IAsyncDisposable
 {
     /// <summary>The longest window of a store is less than so many times the shortest one, as a power of two.</summary>
     private const int WindowBits = 2;
@@ -103,7 +105,7 @@ internal sealed class MessageIdArchive(string folder, long idsMax, TimeProvider 
         var length = BitOperations.Log2((ulong)windowMs) / WindowBits;
         if (!_stores.TryGetValue(length, out var store))
         {
-            store = new MessageIdStore(Path.Combine(folder, $"{length}"), idsMax);
+            store = new MessageIdStore(Path.Combine(folder, $"{length}"), idsMax, cipher);
             _stores.Add(length, store);
         }
 

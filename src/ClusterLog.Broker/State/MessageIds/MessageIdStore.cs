@@ -1,6 +1,7 @@
 using System.Numerics;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
 using FASTER.core;
 
 namespace ClusterLog.Broker.State.MessageIds;
@@ -25,10 +26,10 @@ internal sealed class MessageIdStore : IDisposable
 
     /// <param name="folder">Its folder, which there is not yet.</param>
     /// <param name="idsMax">How many ids there may be, about.</param>
-    public MessageIdStore(string folder, long idsMax)
+    public MessageIdStore(string folder, long idsMax, DataCipher? cipher)
     {
         Directory.CreateDirectory(folder);
-        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), reason => Damage ??= reason);
+        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), reason => Damage ??= reason, cipher);
 
         // The table is allocated at once. A smaller one still holds every id, in overflow buckets.
         var buckets = Math.Min(idsMax / IdsPerBucket, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / BucketBytes);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.State.Keys;
+using ClusterLog.Storage.Encryption;
 using FASTER.core;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Keys;
@@ -8,7 +9,7 @@ namespace ClusterLog.Broker.Controllers.Compaction.Keys;
 /// Routes checkpoint I/O through <see cref="CheckedDevice"/>. With its own devices FASTER reports a checkpoint as complete after a failed
 /// write, and the manifest would then record the checksum of an incomplete file.
 /// </summary>
-internal sealed class CheckpointDevices(Action<string> onDamage) : INamedDeviceFactory, IDisposable
+internal sealed class CheckpointDevices(Action<string> onDamage, DataCipher? cipher) : INamedDeviceFactory, IDisposable
 {
     private readonly LocalStorageNamedDeviceFactory _files = new();
     private readonly ConcurrentQueue<CheckedDevice> _opened = new();
@@ -22,7 +23,7 @@ internal sealed class CheckpointDevices(Action<string> onDamage) : INamedDeviceF
     {
         var folder = Path.Combine(_folder, fileInfo.directoryName);
         Try(() => Directory.CreateDirectory(folder));
-        var device = new CheckedDevice(Path.Combine(folder, fileInfo.fileName), checksums: null, onDamage);
+        var device = new CheckedDevice(Path.Combine(folder, fileInfo.fileName), checksums: null, onDamage, cipher);
         _opened.Enqueue(device);
         return device;
     }

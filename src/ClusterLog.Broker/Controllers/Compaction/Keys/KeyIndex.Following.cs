@@ -60,7 +60,7 @@ internal sealed partial class KeyIndex
 
     private void Open()
     {
-        _store = KeyStore.Open(_options.Folder, _options.MemoryBytes, out var whyEmpty);
+        _store = KeyStore.Open(_options.Folder, _options.MemoryBytes, out var whyEmpty, _options.Cipher);
         (_appliedSinceCheckpoint, _checkpointAt) = (0, _time.GetTimestamp());
         (_failure, _isDown) = (whyEmpty ?? _failure, false);
         foreach (var group in _followed.Keys)

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
 using FASTER.core;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Keys;
@@ -21,12 +22,12 @@ internal sealed class KeyStore : IDisposable
     private readonly CheckpointDevices _checkpoints;
     private string? _damage;
 
-    private KeyStore(string folder, KeyStoreLayout layout, bool recovers)
+    private KeyStore(string folder, KeyStoreLayout layout, DataCipher? cipher, bool recovers)
     {
         Layout = layout;
-        _manifest = new StoreManifest(folder, layout);
-        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), OnDamage);
-        _checkpoints = new CheckpointDevices(OnDamage);
+        _manifest = new StoreManifest(folder, layout, cipher is not null);
+        _device = new CheckedDevice(Path.Combine(folder, "log"), new SectorChecksums(), OnDamage, cipher);
+        _checkpoints = new CheckpointDevices(OnDamage, cipher);
         var names = new DefaultCheckpointNamingScheme(_manifest.CheckpointFolder);
         _store = new FasterKV<IndexKey, long>(
             1L << layout.BucketBits,
@@ -69,17 +70,18 @@ internal sealed class KeyStore : IDisposable
     /// <param name="folder">Its folder, which is the store's alone.</param>
     /// <param name="memoryBytes">Memory to take, about.</param>
     /// <param name="whyEmpty">What was wrong with the checkpoint, in words; null when nothing was.</param>
-    public static KeyStore Open(string folder, long memoryBytes, out string? whyEmpty)
+    /// <param name="cipher">Encrypts the files; null for plaintext.</param>
+    public static KeyStore Open(string folder, long memoryBytes, out string? whyEmpty, DataCipher? cipher = null)
     {
         whyEmpty = null;
         Directory.CreateDirectory(folder);
         var layout = KeyStoreLayout.For(memoryBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        var manifest = new StoreManifest(folder, layout);
+        var manifest = new StoreManifest(folder, layout, cipher is not null);
         try
         {
             if (manifest.Check())
             {
-                return new KeyStore(folder, layout, recovers: true);
+                return new KeyStore(folder, layout, cipher, recovers: true);
             }
         }
         catch (Exception exception)
@@ -90,7 +92,7 @@ internal sealed class KeyStore : IDisposable
 
         Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
-        return new KeyStore(folder, layout, recovers: false);
+        return new KeyStore(folder, layout, cipher, recovers: false);
     }
 
     /// <summary>The index up to which a group was applied; zero if it was not.</summary>

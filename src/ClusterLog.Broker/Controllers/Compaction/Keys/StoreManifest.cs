@@ -17,14 +17,15 @@ namespace ClusterLog.Broker.Controllers.Compaction.Keys;
 ///    the sectors' checksums, as SectorChecksums encodes them
 /// </code>
 /// </remarks>
-internal sealed class StoreManifest(string folder, KeyStoreLayout layout)
+internal sealed class StoreManifest(string folder, KeyStoreLayout layout, bool isEncrypted)
 {
     private const ulong Magic = 0x59454B5453554C43;
     private const uint Version = 2;
     private const int HeaderBytes = 20;
 
     // Version 1, named "manifest", has no layout. With separate names, each version finds no checkpoint of the other and rebuilds.
-    private readonly string _path = Path.Combine(folder, "manifest.v2");
+    // In the same way, a plaintext store is deleted when encryption is enabled.
+    private readonly string _path = Path.Combine(folder, isEncrypted ? "manifest.v2.encrypted" : "manifest.v2");
 
     /// <summary>Where the store keeps its checkpoints.</summary>
     public string CheckpointFolder { get; } = Path.Combine(folder, "checkpoint");

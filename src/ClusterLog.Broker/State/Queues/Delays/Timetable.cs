@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.State.Queues.Delays;
 
@@ -11,9 +12,9 @@ namespace ClusterLog.Broker.State.Queues.Delays;
 /// An external priority queue: what is added becomes a sorted run, and the earliest records are merged from the fronts of all runs
 /// (Knuth, The Art of Computer Programming, volume 3, 5.4.1). The file is a cache. It is never synced, and nobody else can read it.
 /// </remarks>
-internal sealed class Timetable
+internal sealed class Timetable(DataCipher? cipher = null)
 {
-    private readonly TimetableBlocks _blocks = new();
+    private readonly TimetableBlocks _blocks = new(cipher);
     private readonly List<TimetableRun> _runs = [];
 
     /// <summary>How many sorted runs it has: one for so many records as are given at a time, when it had most, and one more.</summary>

@@ -48,5 +48,5 @@ internal sealed class TimetableRun
     /// <summary>No more are taken for now: none stays in memory.</summary>
     public void Rest() => _front = null;
 
-    private SortedRecord[] Front(IStorageFile file) => _front ??= TimetableBlocks.Read(file, _chain.Peek());
+    private SortedRecord[] Front(IStorageFile file) => _front ??= _blocks.Read(file, _chain.Peek());
 }

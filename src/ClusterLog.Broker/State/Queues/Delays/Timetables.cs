@@ -66,7 +66,7 @@ internal sealed class Timetables(IStorageDisk disk, Func<bool> hasRoom, ILogger 
         if (exchange.IsFirst)
         {
             disk.CreateDirectory(Folder);
-            _byPath[path] = new Timetable();
+            _byPath[path] = new Timetable(disk.Cipher);
         }
 
         using var file = disk.Open(path, exchange.IsFirst ? FileUse.Create : FileUse.Write);
