@@ -114,6 +114,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="ClusterLogLeadersUnstable", job="shaky"}', value: 1}
 
+  - name: certificates with 13 and 15 days left, and a lasting and a brief reload failure
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_tls_expiry_timestamp_seconds{instance="a", certificate="broker"}', values: "1123200x20"}
+      - {series: 'clusterlog_broker_tls_expiry_timestamp_seconds{instance="b", certificate="broker"}', values: "1296000x20"}
+      - {series: 'clusterlog_broker_tls_reload_failed{instance="a"}', values: "1x20"}
+      - {series: 'clusterlog_broker_tls_reload_failed{instance="b"}', values: "0x13 1 1 0x5"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogCertificateExpiring", instance="a"}', value: 1}
+          - {labels: '{alertname="ClusterLogCertificateReloadFailed", instance="a"}', value: 1}
+
   - name: a group that is behind, one that catches up, and faults of a broker
     interval: 1m
     input_series:

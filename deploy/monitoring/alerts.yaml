@@ -146,3 +146,19 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to write and fsync.
           runbook: docs/operations/alerts.md#clusterlogdiskslow
+
+      - alert: ClusterLogCertificateExpiring
+        expr: clusterlog_broker_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+          runbook: docs/operations/alerts.md#clusterlogcertificateexpiring
+
+      - alert: ClusterLogCertificateReloadFailed
+        expr: clusterlog_broker_tls_reload_failed > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The TLS files of {{ $labels.instance }} cannot be used, so it would fail to restart.
+          runbook: docs/operations/alerts.md#clusterlogcertificatereloadfailed
