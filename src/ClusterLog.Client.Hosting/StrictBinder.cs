@@ -41,6 +41,11 @@ internal static class StrictBinder
             return Bind(setting, (current as RetryPolicy ?? new RetryPolicy()) with { });
         }
 
+        if (type == typeof(Credentials))
+        {
+            return Bind(setting, (current as Credentials ?? new Credentials()) with { });
+        }
+
         if (type == typeof(IReadOnlyList<string>))
         {
             return string.IsNullOrEmpty(setting.Value)

@@ -19,6 +19,9 @@ public sealed class ClusterLogClientOptions
     /// <summary>TLS; off by default.</summary>
     public TlsOptions Tls { get; set; } = new();
 
+    /// <summary>A password or token to log in with; none by default.</summary>
+    public Credentials Credentials { get; set; } = new();
+
     /// <summary>What the client calls itself in brokers' logs.</summary>
     public string ClientName { get; set; } = "clusterlog-dotnet";
 
@@ -85,6 +88,8 @@ public sealed class ClusterLogClientOptions
         ParseBootstrap();
         ArgumentNullException.ThrowIfNull(Tls);
         Tls.Validate();
+        ArgumentNullException.ThrowIfNull(Credentials);
+        Credentials.Validate();
         ArgumentException.ThrowIfNullOrEmpty(ClientName);
         ArgumentNullException.ThrowIfNull(TimeProvider);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ConnectTimeout, TimeSpan.Zero);

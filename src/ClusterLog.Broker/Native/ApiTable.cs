@@ -24,6 +24,7 @@ internal sealed class ApiTable
         ApiRoute[] routes =
         [
             ApiRoute.Inline<HandshakeRequest>(new HandshakeHandler(services).Handle),
+            ApiRoute.Async<AuthenticateRequest>(LoginHandler.HandleAsync),
             .. Discovery(new(services)),
             .. Records(new(services), new(services), new(services), new(services)),
             .. Groups(new(services)),

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
@@ -64,6 +65,11 @@ internal sealed class ClientConnection
     /// <summary>True once the handshake has succeeded.</summary>
     public bool HasShakenHands { get; set; }
 
+    /// <summary>Null if authentication is off.</summary>
+    public LoginSession? Login { get; set; }
+
+    private bool IsEstablished => HasShakenHands && Login is not { IsPending: true };
+
     /// <summary>Serves the client until it leaves or breaks a rule.</summary>
     public async Task RunAsync()
     {
@@ -94,9 +100,13 @@ internal sealed class ClientConnection
         {
             Abort("write_timeout", $"The client has not read its replies for {limits.WriteTimeout}.");
         }
-        else if (!HasShakenHands && IsOver(now, _connectedAt, limits.HandshakeTimeout))
+        else if (Login?.CheckRevoked() == true)
         {
-            Abort("handshake_timeout", $"No handshake came within {limits.HandshakeTimeout}.");
+            Abort("login_revoked", "The login has expired, or its account has changed.");
+        }
+        else if (!IsEstablished && IsOver(now, _connectedAt, limits.HandshakeTimeout))
+        {
+            Abort("handshake_timeout", $"No {(HasShakenHands ? "login" : "handshake")} came within {limits.HandshakeTimeout}.");
         }
         else if (IsOver(now, Interlocked.Read(ref _partialFrameSince), limits.FrameTimeout))
         {
@@ -163,7 +173,7 @@ internal sealed class ClientConnection
         goesOn = true;
         while (goesOn)
         {
-            var frameBytesMax = HasShakenHands
+            var frameBytesMax = IsEstablished
                 ? Services.Options.Limits.FrameBytesMax
                 : Services.Options.Limits.HandshakeFrameBytesMax;
             var rest = buffer;
@@ -235,7 +245,7 @@ internal sealed class ClientConnection
     private void Refuse(FrameStatus status, int frameBytesMax)
     {
         var (code, message) = status == FrameStatus.TooLarge
-            ? (ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes{(HasShakenHands ? "" : " before the handshake")}; the one announced is longer.")
+            ? (ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes{(IsEstablished ? "" : HasShakenHands ? " before login" : " before the handshake")}; the one announced is longer.")
             : (ErrorCode.MalformedRequest, "A frame of 0 bytes was announced; every request has at least one.");
         Services.Metrics.ConnectionClosedByBroker(status == FrameStatus.TooLarge ? "frame_too_large" : "malformed");
         Window.Enter();

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
@@ -23,6 +24,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private readonly ClientServices _services;
     private readonly RequestDispatcher _dispatcher;
     private readonly StreamLayer? _layer;
+    private readonly Authenticator? _authenticator;
     private readonly Task _checking;
     private int _count;
 
@@ -30,6 +32,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     {
         _layer = services.Options.Tls.ClientMode == TlsMode.Off ? null : certificates!.AcceptAsync;
         _services = services;
+        _authenticator = services.Options.Authentication.Mode == AuthenticationMode.Off ? null : new(services);
         _dispatcher = new RequestDispatcher(services);
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
         _checking = Task.Run(CheckDeadlinesAsync);
@@ -96,6 +99,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         await _stopping.CancelAsync();
         await _checking;
         _stopping.Dispose();
+        _authenticator?.Dispose();
     }
 
     private async Task<bool> TryAddLayerAsync(ConnectionContext connection, KestrelTransport transport, StreamLayer layer)
@@ -131,6 +135,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         }
 
         var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused, TlsRefusal = CheckTls(tls) };
+        client.Login = _authenticator is null ? null : new(_authenticator, _services, client.Caller, connection.Features.Get<ITlsConnectionFeature>());
         _connections.TryAdd(client, true);
         try
         {

@@ -9,11 +9,31 @@ internal sealed class HandshakeHandler(ClientServices services)
 {
     public void Handle(ClientRequest request, HandshakeRequest body)
     {
-        request.Connection.HasShakenHands = true;
         request.Caller.ClientName = body.ClientName;
+        try
+        {
+            if (!request.Connection.HasShakenHands)
+            {
+                request.Connection.Login?.UseCertificate();
+            }
+        }
+        catch (BrokerException error)
+        {
+            request.FailWith(error);
+            return;
+        }
+
+        request.Connection.HasShakenHands = true;
         request.Caller.WantsIds = body.WantsIds;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
+        if (request.Connection.Login is { IsPending: true })
+        {
+            // The APIs are listed so that clients without login support get as far as AuthenticationRequired.
+            request.Succeed(new HandshakeResponse(0, string.Empty, string.Empty, options.Limits.HandshakeFrameBytesMax, 0, ApiRegistry.Ranges));
+            return;
+        }
+
         request.Succeed(new HandshakeResponse(
             options.BrokerId,
             options.ClusterName,

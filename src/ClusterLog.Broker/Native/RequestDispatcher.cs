@@ -70,6 +70,12 @@ internal sealed class RequestDispatcher
             return false;
         }
 
+        if (connection.Login is { } login && header.Api is not (ApiKey.Handshake or ApiKey.Authenticate) && !login.TryAdmit())
+        {
+            request.FailWith(login.Deny(request.ApiName));
+            return false;
+        }
+
         var known = ApiRegistry.Check(header.Api, header.Version);
         if (known != ErrorCode.None)
         {

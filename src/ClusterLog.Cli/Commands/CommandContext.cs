@@ -29,6 +29,7 @@ internal sealed class CommandContext
         {
             Bootstrap = GlobalOptions.BootstrapOf(parse, host.Variable),
             Tls = TlsFlags.Read(parse, host.Variable),
+            Credentials = LoginFlags.Read(parse, host.Variable),
             ClientName = "clusterlog-cli",
             RequestTimeout = timeout,
             ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,

@@ -39,7 +39,7 @@ internal static class GlobalOptions
     };
 
     /// <summary>All of them, in the order of the help.</summary>
-    public static IReadOnlyList<Option> All { get; } = MakeRecursive([Bootstrap, Output, Timeout, Verbose, .. TlsFlags.All]);
+    public static IReadOnlyList<Option> All { get; } = MakeRecursive([Bootstrap, Output, Timeout, Verbose, .. TlsFlags.All, .. LoginFlags.All]);
 
     /// <summary>The option, else the variable, else the default.</summary>
     public static IReadOnlyList<string> BootstrapOf(ParseResult parse, Func<string, string?> variable)

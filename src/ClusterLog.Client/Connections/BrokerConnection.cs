@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Net.Sockets;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -24,6 +25,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private readonly ConnectionTransport _transport;
     private readonly ITimer _deadlineTimer;
     private readonly Task _run;
+    private Task _renewing = Task.CompletedTask;
     private HandshakeResponse? _handshake;
     private ClusterLogException? _closeReason;
 
@@ -47,6 +49,8 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     /// <summary>What the broker said of itself.</summary>
     public HandshakeResponse Handshake => _handshake ?? throw new InvalidOperationException("No handshake yet.");
 
+    public bool IsEncrypted => _transport.Input is SslStream;
+
     /// <summary>Whether it can take no more requests.</summary>
     public bool IsClosed => CloseReason is not null;
 
@@ -55,13 +59,13 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
 
     /// <summary>Connects and shakes hands, within the connect timeout.</summary>
     public static async Task<BrokerConnection> ConnectAsync(
-        BrokerAddress address, ClusterLogClientOptions options, ILogger logger, CancellationToken cancellationToken)
+        BrokerAddress address, ClusterLogClientOptions options, ClientLogin login, ILogger logger, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.ConnectTimeout, options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ConnectOnceAsync(address, options, logger, either.Token).ConfigureAwait(false);
+            return await ConnectOnceAsync(address, options, login, logger, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -91,10 +95,11 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     {
         Close(new ClusterLogException(ErrorCode.ShuttingDown, $"The connection to broker {Address} was closed."));
         await _run.ConfigureAwait(false);
+        await _renewing.ConfigureAwait(false);
     }
 
     private static async Task<BrokerConnection> ConnectOnceAsync(
-        BrokerAddress address, ClusterLogClientOptions options, ILogger logger, CancellationToken cancellationToken)
+        BrokerAddress address, ClusterLogClientOptions options, ClientLogin login, ILogger logger, CancellationToken cancellationToken)
     {
         var transport = await ConnectionTransport.ConnectAsync(address.Host, address.Port, options.Layer, cancellationToken)
             .ConfigureAwait(false);
@@ -112,7 +117,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         var connection = new BrokerConnection(address, transport, options, logger);
         try
         {
-            await connection.ShakeHandsAsync(cancellationToken).ConfigureAwait(false);
+            await connection.OpenAsync(login, cancellationToken).ConfigureAwait(false);
             return connection;
         }
         catch (Exception)
@@ -144,6 +149,22 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private static ClusterLogException Unreachable(BrokerAddress address, string why, Exception? inner) =>
         new(ErrorCode.LeaderNotAvailable, $"Broker {address} cannot be reached: {why}.", inner);
 
+    private async Task OpenAsync(ClientLogin login, CancellationToken cancellationToken)
+    {
+        await ShakeHandsAsync(cancellationToken).ConfigureAwait(false);
+        if (await login.LogInAsync(this, cancellationToken).ConfigureAwait(false) is { } lifetime)
+        {
+            _renewing = RunLoopAsync(closing => login.RenewAsync(this, lifetime, closing));
+        }
+
+        if (Handshake.NeedsLogin)
+        {
+            await ShakeHandsAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        ConnectionLog.Connected(_logger, Address, Handshake.BrokerId, Handshake.ServerVersion);
+    }
+
     private async Task ShakeHandsAsync(CancellationToken cancellationToken)
     {
         var version = typeof(BrokerConnection).Assembly.GetName().Version?.ToString(3) ?? "0";
@@ -152,7 +173,6 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
             .ConfigureAwait(false);
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });
-        ConnectionLog.Connected(_logger, Address, _handshake.BrokerId, _handshake.ServerVersion);
     }
 
     private async Task RunAsync()

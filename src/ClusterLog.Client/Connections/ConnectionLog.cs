@@ -11,6 +11,12 @@ internal static partial class ConnectionLog
     [LoggerMessage(1001, LogLevel.Debug, "The connection to {Address} has ended: {Reason}")]
     public static partial void Closed(ILogger logger, BrokerAddress address, string reason);
 
+    [LoggerMessage(1030, LogLevel.Warning, "Cannot renew the token at {Address}; retrying until it expires. {Reason}")]
+    public static partial void RenewalFailed(ILogger logger, BrokerAddress address, string reason);
+
+    [LoggerMessage(1031, LogLevel.Warning, "Broker {Address} has authentication off; continuing anonymously.")]
+    public static partial void CredentialsIgnored(ILogger logger, BrokerAddress address);
+
     // The command line prints this event by its name.
     [LoggerMessage(1002, LogLevel.Warning, "{Problem}")]
     public static partial void LeaderUnavailable(ILogger logger, string problem);

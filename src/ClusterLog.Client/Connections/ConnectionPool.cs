@@ -11,6 +11,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly ClusterLogClientOptions _options;
     private readonly ILogger _logger;
+    private readonly ClientLogin _login;
     private volatile bool _hasConnected;
     private bool _closed;
 
@@ -18,6 +19,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         _options = options;
         _logger = logger;
+        _login = new ClientLogin(options, logger);
         Skew = new ClockSkew(options.TimeProvider);
     }
 
@@ -146,7 +148,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
 
         var startedAt = _options.TimeProvider.GetTimestamp();
-        var connection = await BrokerConnection.ConnectAsync(address, _options, _logger, _closing.Token)
+        var connection = await BrokerConnection.ConnectAsync(address, _options, _login, _logger, _closing.Token)
             .ConfigureAwait(false);
         Skew.Add(connection.Handshake.BrokerId, connection.Handshake.TimeMs, startedAt);
         _hasConnected = true;

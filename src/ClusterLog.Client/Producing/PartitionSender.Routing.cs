@@ -177,6 +177,11 @@ internal sealed partial class PartitionSender
     /// leader.</summary>
     private long PauseAfter(ClusterLogException error, long now)
     {
+        if (error.Code is ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed && _outstanding == 0)
+        {
+            FailAll(wasSent => new ClusterLogException(error.Code, error.Message, error) { IsOutcomeUnknown = wasSent });
+        }
+
         _failingSince = _failures == 0 ? now : _failingSince;
         _access.Outages.OnRetry(Leader, error.At(_partition, Leader), _failingSince);
         Pause(error, ++_failures, now);

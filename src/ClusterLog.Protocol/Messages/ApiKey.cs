@@ -114,6 +114,9 @@ internal enum ApiKey : short
     /// <summary>Deletes the oldest records of a partition; see <see cref="TrimPartitionRequest"/>.</summary>
     TrimPartition = 36,
 
+    /// <summary>Logs in; see <see cref="AuthenticateRequest"/>.</summary>
+    Authenticate = 37,
+
     /// <summary>Changes users, ACLs or quotas; see <see cref="AlterSecurityRequest"/>.</summary>
     AlterSecurity = 40,
 

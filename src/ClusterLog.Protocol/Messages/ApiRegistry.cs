@@ -48,6 +48,7 @@ internal static class ApiRegistry
         new(ApiKey.Peek, "Peek", 1, 1),
         new(ApiKey.TraceRecord, "TraceRecord", 1, 1),
         new(ApiKey.TrimPartition, "TrimPartition", 1, 1),
+        new(ApiKey.Authenticate, "Authenticate", 1, 1),
         new(ApiKey.AlterSecurity, "AlterSecurity", 1, 1),
         new(ApiKey.DescribeSecurity, "DescribeSecurity", 1, 1),
     ];

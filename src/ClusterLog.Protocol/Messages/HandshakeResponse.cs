@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <summary>Tells the client whom it reached, and what holds there.</summary>
 /// <remarks>
 /// <code>
-/// brokerId        int                       the broker, 1 or higher
+/// brokerId        int                       the broker, 1 or higher; 0 before a required login
 /// clusterId       str                       the cluster; a client that knows another one is lost
 /// serverVersion   str                       for people
 /// frameBytesMax   int                       the most bytes of a frame to this broker, prefix not counted
@@ -29,6 +29,9 @@ internal sealed record HandshakeResponse(
 
     /// <summary>The broker's clock in Unix milliseconds; 0 if absent. Sent with <see cref="HandshakeRequest.WantsIds"/>.</summary>
     public long TimeMs { get; init; }
+
+    /// <summary>Whether the broker withholds its identity until the client has logged in and repeats the handshake.</summary>
+    public bool NeedsLogin => BrokerId == 0;
 
     /// <inheritdoc/>
     public int AppendedFieldCount => TimeMs != 0 ? 1 : 0;

@@ -64,6 +64,8 @@ internal static partial class GoldenMessages
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
         new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
         Response(ApiKey.TrimPartition, 37, new TrimPartitionResponse(1L << 33)),
+        new GoldenRequest<AuthenticateRequest>("AuthenticateRequest", 38, new("PLAIN", new("\0a\0b"u8.ToArray()))),
+        Response(ApiKey.Authenticate, 38, new AuthenticateResponse(new("v="u8.ToArray()), "a", 60000)),
         new GoldenRequest<AlterSecurityRequest>("AlterSecurityRequest", 40, new(7, new(SecurityAction.CreateUser, "ann")
         {
             Roles = ["ops"],

@@ -191,6 +191,8 @@ FRAMES = {
     "SeekResponse": [34, 0, 2**33],
     "TrimPartitionRequest": [36, 1, 37, TOPIC, 3, 30000, 2**33, TOPIC_ID],
     "TrimPartitionResponse": [37, 0, 2**33],
+    "AuthenticateRequest": [37, 1, 38, "PLAIN", b"\0a\0b"],
+    "AuthenticateResponse": [38, 0, b"v=", "a", 60000],
     "AlterSecurityRequest": [40, 1, 40, 7, [1, "ann", ["ops"], [[1, 4096, b"s", b"k", b"K"]], [], [None] * 4], 30000],
     "AlterSecurityResponse": [40, 0],
     "DescribeSecurityRequest": [41, 1, 41, 2],

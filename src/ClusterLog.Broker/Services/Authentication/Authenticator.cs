@@ -1,0 +1,110 @@
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Authentication;
+
+/// <summary>
+/// Turns credentials into principals, for all connections of a broker. Wrong credentials throw <see cref="AuthenticationException"/>,
+/// and transient failures <see cref="BrokerException"/>. Thread safe.
+/// </summary>
+internal sealed class Authenticator(ClientServices services) : IDisposable
+{
+    private const int RetryMs = 100;
+    private const int NameLengthMax = 255;
+    private const string CommonNameOid = "2.5.4.3";
+
+    private readonly LoginThrottle _throttle = new(services.Options.Authentication.FailuresPerMinuteMax, services.Time);
+    private readonly SemaphoreSlim _hashing = new(Math.Max(1, Environment.ProcessorCount / 4));
+    private readonly TokenValidator? _tokens =
+        services.Options.Authentication.Oidc is { Issuer.Length: > 0 } oidc ? new(oidc, services.Time, services.Logger) : null;
+
+    /// <summary>Fails while the accounts may be stale, or the first admin is still to be created.</summary>
+    public void RequireReady()
+    {
+        if (!services.Metadata.HasCaughtUp
+            || (services.Metadata.Snapshot.Security.Users.IsEmpty && !string.IsNullOrEmpty(services.Options.Authentication.AdminPasswordFile)))
+        {
+            throw new BrokerException(ErrorCode.MetadataNotAvailable, "The broker is starting and cannot check logins yet.", RetryMs);
+        }
+    }
+
+    public UserAccount? Find(string user) => services.Metadata.Snapshot.Security.Users.GetValueOrDefault(user);
+
+    /// <summary>The account's verifier, or a decoy whose salt is as stable across brokers and restarts as a real one.</summary>
+    public ScramVerifier VerifierOf(string user, UserAccount? account, ScramMechanism mechanism)
+    {
+        // Computed for known users too, so that both cases take the same time.
+        var salt = HMACSHA256.HashData(
+            BitConverter.GetBytes(services.Metadata.Snapshot.ClusterId), Encoding.UTF8.GetBytes($"{mechanism},{user}"));
+        var key = RandomNumberGenerator.GetBytes(ScramVerifier.KeyBytesOf(mechanism));
+        return account?.FindVerifier(mechanism)
+            ?? new(mechanism, ScramVerifier.IterationsDefault, salt.AsMemory(0, ScramVerifier.SaltBytes), key, key);
+    }
+
+    /// <summary>Hashes a password on the calling thread or the pool. At most a quarter of the cores do so at once.</summary>
+    public async Task<Principal> CheckPasswordAsync(Caller caller, string user, UserAccount? account, string password)
+    {
+        _throttle.Check(caller.Host, user, hasFailed: false);
+        await _hashing.WaitAsync(caller.Closed);
+        try
+        {
+            var verifier = VerifierOf(user, account, account?.Verifiers.FirstOrDefault()?.Mechanism ?? ScramMechanism.Sha256);
+            return Conclude(caller, user, verifier.Matches(password) ? account : null, SaslMechanisms.Plain);
+        }
+        finally
+        {
+            _hashing.Release();
+        }
+    }
+
+    /// <summary>Ends a password check.</summary>
+    /// <param name="proven">The account, if the password was right.</param>
+    public Principal Conclude(Caller caller, string user, UserAccount? proven, string mechanism)
+    {
+        var isValid = proven is not null && proven.CredentialVersion == Find(user)?.CredentialVersion;
+        _throttle.Check(caller.Host, user, hasFailed: !isValid);
+        return isValid
+            ? new(user, mechanism) { CredentialVersion = proven!.CredentialVersion }
+            : throw new AuthenticationException("wrong user name or password");
+    }
+
+    public async Task<Principal> CheckTokenAsync(string token, CancellationToken cancellationToken)
+    {
+        var tokens = _tokens ?? throw new AuthenticationException("this broker has no Authentication.Oidc.Issuer and accepts no tokens");
+        var (user, expiresAt) = await tokens.ValidateAsync(token, cancellationToken);
+        if (user.Length > NameLengthMax || user.Any(char.IsControl))
+        {
+            throw new AuthenticationException($"the token's user name has control characters or more than {NameLengthMax} characters");
+        }
+
+        var account = Find(user);
+        return user is SecurityNames.Admin or SecurityNames.Anonymous or SecurityNames.Any || account is { Verifiers.IsEmpty: false }
+            ? throw new AuthenticationException("a token cannot log in as a reserved user or a user who has a password")
+            : new(user, SaslMechanisms.OAuthBearer) { CredentialVersion = account?.CredentialVersion, ExpiresAt = expiresAt };
+    }
+
+    /// <summary>The subject's common name; empty unless there is exactly one.</summary>
+    public static string UserOf(X509Certificate2 certificate) => certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+        .Where(static part => !part.HasMultipleElements && part.GetSingleElementType().Value == CommonNameOid)
+        .Select(static part => part.GetSingleElementValue()).ToArray() is [{ } name] ? name : string.Empty;
+
+    /// <summary>The user of a certificate that TLS has verified. Null without an account, so deleting the user revokes it.</summary>
+    public Principal? Identify(X509Certificate2 certificate) =>
+        Find(UserOf(certificate)) is { } account && certificate.NotAfter.ToUniversalTime() is var expiresAt && expiresAt > services.Time.GetUtcNow()
+            ? new(account.Name, SaslMechanisms.External) { CredentialVersion = account.CredentialVersion, ExpiresAt = expiresAt }
+            : null;
+
+    /// <summary>False once a login has expired, or its account was created, deleted or given a new password.</summary>
+    public bool IsValid(Principal principal) => principal.IsAnonymous
+        || (Find(principal.Name)?.CredentialVersion == principal.CredentialVersion && !(principal.ExpiresAt <= services.Time.GetUtcNow()));
+
+    // The semaphore has no wait handle, and a hash in progress still releases it.
+    public void Dispose() => _tokens?.Dispose();
+}

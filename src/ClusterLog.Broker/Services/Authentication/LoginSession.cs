@@ -1,0 +1,185 @@
+using System.Security.Authentication;
+using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Security;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace ClusterLog.Broker.Services.Authentication;
+
+/// <summary>The SASL exchanges of one connection, of any protocol. Sets <see cref="Caller.Principal"/>.</summary>
+/// <param name="tls">Null on a plaintext connection.</param>
+internal sealed class LoginSession(Authenticator authenticator, ClientServices services, Caller caller, ITlsConnectionFeature? tls)
+{
+    private static readonly TimeSpan FailureDelay = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _gate = new();
+    private int _invalidChecks;
+    private bool _isBusy;
+    private bool _isUserFixed;
+    private volatile bool _hasAttempted;
+    private string _mechanism = string.Empty;
+    private string _user = string.Empty;
+    private UserAccount? _account;
+    private ScramServer? _scram;
+
+    /// <summary>Whether the client must still log in. One that has tried cannot fall back to anonymous.</summary>
+    public bool IsPending =>
+        caller.Principal.IsAnonymous && (_hasAttempted || services.Options.Authentication.Mode == AuthenticationMode.Required);
+
+    /// <summary>
+    /// Call once a second; true if the connection must be closed. One call of grace lets a renewal finish, and a user who changes
+    /// their own password get the answer.
+    /// </summary>
+    public bool CheckRevoked() => (_invalidChecks = authenticator.IsValid(caller.Principal) ? 0 : _invalidChecks + 1) > 1;
+
+    /// <summary>Audits a request from a client without credentials, and returns its error.</summary>
+    public BrokerException Deny(string action)
+    {
+        services.Audit.Record(caller, action, "cluster", AuditOutcome.Denied, "no credentials");
+        return new(ErrorCode.AuthenticationRequired, "The broker requires a login: a user name and password, a token or a client certificate.");
+    }
+
+    /// <summary>Whether a service may be called. From then on, only the same user can log in again.</summary>
+    public bool TryAdmit()
+    {
+        if (!_isUserFixed)
+        {
+            lock (_gate)
+            {
+                _isUserFixed = !IsPending;
+            }
+        }
+
+        return _isUserFixed;
+    }
+
+    /// <summary>Logs in by the client certificate, if there is one and it names a user.</summary>
+    /// <exception cref="BrokerException">The accounts are not known yet.</exception>
+    public void UseCertificate()
+    {
+        if (tls?.ClientCertificate is { } certificate && !_hasAttempted)
+        {
+            authenticator.RequireReady();
+            if (authenticator.Identify(certificate) is { } principal)
+            {
+                Accept(principal);
+            }
+        }
+    }
+
+    /// <summary>Answers one SASL message, on the thread pool. The principal is null while the exchange continues.</summary>
+    /// <param name="mechanism">Starts an exchange; empty continues one.</param>
+    /// <exception cref="BrokerException">The exchange has failed.</exception>
+    public async Task<(byte[] Reply, Principal? Principal)> StepAsync(string mechanism, byte[] message)
+    {
+        if (Interlocked.Exchange(ref _isBusy, true))
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, "Wait for the answer to a SASL message before sending the next.");
+        }
+
+        try
+        {
+            var scram = BeginStep(mechanism);
+            await Task.Yield();
+            authenticator.RequireReady();
+            var text = SaslText.Decode(message);
+            var (reply, principal) = mechanism.Length > 0 ? await StartAsync(mechanism, text) : FinishScram(scram, text);
+            if (principal is not null)
+            {
+                Accept(principal);
+            }
+
+            return (Encoding.UTF8.GetBytes(reply), principal);
+        }
+        catch (Exception error) when (error is AuthenticationException or BrokerException { Code: ErrorCode.TooManyRequests })
+        {
+            throw await FailAsync(error);
+        }
+        finally
+        {
+            Volatile.Write(ref _isBusy, false);
+        }
+    }
+
+    private ScramServer? BeginStep(string mechanism)
+    {
+        lock (_gate)
+        {
+            if (!_isUserFixed)
+            {
+                (_hasAttempted, caller.Principal) = (true, Principal.Anonymous);
+            }
+        }
+
+        if (mechanism.Length > 0)
+        {
+            (_mechanism, _user, _account) = (mechanism, string.Empty, null);
+        }
+
+        return Interlocked.Exchange(ref _scram, null);
+    }
+
+    private async Task<(string, Principal?)> StartAsync(string mechanism, string message)
+    {
+        switch (mechanism)
+        {
+            case SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512:
+                var hash = mechanism == SaslMechanisms.ScramSha256 ? ScramMechanism.Sha256 : ScramMechanism.Sha512;
+                _scram = new ScramServer(message, name => authenticator.VerifierOf(name, Claim(name), hash), Scram.NewNonce());
+                return (_scram.First, null);
+            case SaslMechanisms.Plain or SaslMechanisms.OAuthBearer when tls is null:
+                throw new AuthenticationException($"{mechanism} requires TLS");
+            case SaslMechanisms.Plain:
+                var (user, password) = SaslText.ParsePlain(message);
+                return (string.Empty, await authenticator.CheckPasswordAsync(caller, user, Claim(user), password));
+            case SaslMechanisms.OAuthBearer:
+                var (actAs, token) = SaslText.ParseBearer(message);
+                var bearer = await authenticator.CheckTokenAsync(token, caller.Closed);
+                SaslText.RequireSelf(actAs, bearer.Name);
+                return (string.Empty, bearer);
+            case SaslMechanisms.External:
+                var certificate = tls?.ClientCertificate ?? throw Deny(AuditLog.Login);
+                Claim(Authenticator.UserOf(certificate));
+                SaslText.RequireSelf(message, _user);
+                return (string.Empty, authenticator.Identify(certificate)
+                    ?? throw new AuthenticationException("the client certificate has expired, or its common name is not a user"));
+            default:
+                _mechanism = "unknown";
+                throw new AuthenticationException("the mechanism must be SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER or EXTERNAL");
+        }
+    }
+
+    private (string, Principal?) FinishScram(ScramServer? scram, string message)
+    {
+        var final = (scram ?? throw new AuthenticationException("no exchange is in progress")).Verify(message);
+        return (final!, authenticator.Conclude(caller, _user, final is null ? null : _account, _mechanism));
+    }
+
+    private UserAccount? Claim(string user) => _account = authenticator.Find(_user = user);
+
+    private void Accept(Principal principal)
+    {
+        lock (_gate)
+        {
+            caller.Principal = !_isUserFixed || principal.Name == caller.Principal.Name
+                ? principal
+                : throw new AuthenticationException("a connection in use cannot change its user");
+        }
+
+        services.Audit.Record(caller, AuditLog.Login, $"user:{principal.Name}", AuditOutcome.Succeeded, principal.Mechanism);
+    }
+
+    // The delay slows guessing. It also lets this broker apply an account change that another has just acknowledged.
+    private async Task<BrokerException> FailAsync(Exception error)
+    {
+        services.Audit.Record(caller, AuditLog.Login, $"user:{_user}", AuditOutcome.Failed, $"{_mechanism}: {error.Message}");
+        await Task.Delay(FailureDelay, services.Time, caller.Closed);
+        return error as BrokerException ?? (authenticator.Find(_user)?.CredentialVersion == _account?.CredentialVersion
+            ? new BrokerException(ErrorCode.AuthenticationFailed, $"Login failed: {error.Message}.")
+            : new BrokerException(ErrorCode.MetadataNotAvailable, "The accounts changed during the login."));
+    }
+}
