@@ -46,6 +46,7 @@ internal sealed class CommandLine
             RoleCommand.Create(host),
             AclCommand.Create(host),
             QuotaCommand.Create(host),
+            AuditCommand.Create(host),
             BenchCommand.Create(host),
             CompletionCommand.Create(host),
         };
