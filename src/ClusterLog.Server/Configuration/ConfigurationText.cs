@@ -14,7 +14,7 @@ internal static class ConfigurationText
             : $"clusterlog-server: the configuration has {errors.Count} errors:");
         foreach (var error in errors)
         {
-            writer.WriteLine(PrintableText.Escape($"  {error}"));
+            writer.WriteLine(PrintableText.Escape(SecretText.Mask($"  {error}")));
         }
     }
 
@@ -35,7 +35,7 @@ internal static class ConfigurationText
         {
             var origin = configuration.Origins.GetValueOrDefault(setting.Path, "default");
             var value = setting.Read(configuration.Options);
-            value = setting.IsSecret && value.Length > 0 ? "(a secret)" : value;
+            value = setting.IsSecret && value.Length > 0 ? "(a secret)" : SecretText.Mask(value);
             writer.WriteLine(PrintableText.Escape($"{setting.Path.PadRight(width)} = {(value.Length == 0 ? "(none)" : value)}  [{origin}]"));
         }
     }
