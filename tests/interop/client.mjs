@@ -4,14 +4,19 @@
 // Usage: client.mjs HOST:PORT TOPIC COUNT
 // Creates TOPIC with 3 partitions unless it exists, produces COUNT records, fetches them back and compares. Then the same
 // with a compacted topic of one partition, TOPIC-keys, whose keys are asked for. Batches are compressed with what Node brings.
+//
+// CLUSTERLOG_TLS_CA turns on TLS, with CLUSTERLOG_TLS_CERT and CLUSTERLOG_TLS_KEY as the client certificate. CLUSTERLOG_USER and
+// CLUSTERLOG_PASSWORD log in by SCRAM-SHA-512.
 import assert from 'node:assert/strict';
+import { createHash, createHmac, pbkdf2Sync, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import net from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import tls from 'node:tls';
 import zlib from 'node:zlib';
 import { decode, decodeMulti, encode } from '@msgpack/msgpack';
 
-const api = { handshake: 0, metadata: 1, createTopic: 2, produce: 5, fetch: 6, initProducer: 9, get: 10 };
+const api = { handshake: 0, metadata: 1, createTopic: 2, produce: 5, fetch: 6, initProducer: 9, get: 10, authenticate: 37 };
 const topicAlreadyExists = 13;
 const keyRequired = 31;
 const unsupportedCompression = 49;
@@ -20,7 +25,7 @@ const codecs = {
   1: { compress: zlib.gzipSync, decompress: zlib.gunzipSync },
   5: { compress: zlib.brotliCompressSync, decompress: zlib.brotliDecompressSync },
 };
-const transient = new Set([7, 8, 9, 10, 17, 18, 26, 27, 28]);
+const transient = new Set([7, 8, 9, 10, 17, 18, 26, 27, 28, 60]);
 
 const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
   for (let bit = 0; bit < 8; bit++) byte = (byte >>> 1) ^ (byte & 1 ? 0x82f63b78 : 0);
@@ -33,9 +38,10 @@ function crc32c(bytes) {
 }
 
 class BrokerError extends Error {
-  constructor(code, message) {
+  constructor(code, message, retryAfterMs = 0) {
     super(`error ${code}: ${message}`);
     this.code = code;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
@@ -48,11 +54,33 @@ class Connection {
 
   static async open(host, port) {
     const connection = new Connection();
-    connection.#socket = net.connect(port, host);
+    const { env } = process;
+    const [ca, cert, key] = [env.CLUSTERLOG_TLS_CA, env.CLUSTERLOG_TLS_CERT, env.CLUSTERLOG_TLS_KEY || env.CLUSTERLOG_TLS_CERT]
+      .map((path) => (path ? readFileSync(path) : undefined));
+    connection.#socket = ca ? tls.connect({ host, port, ca, cert, key }) : net.connect(port, host);
     connection.#socket.on('data', (data) => connection.#receive(data));
     connection.#socket.on('error', (error) => connection.#waiting.forEach(({ reject }) => reject(error)));
     await connection.call(api.handshake, 'javascript-interop', '1');
+    if (env.CLUSTERLOG_USER) await connection.#logIn(env.CLUSTERLOG_USER, env.CLUSTERLOG_PASSWORD);
     return connection;
+  }
+
+  /** SCRAM-SHA-512 (RFC 5802). */
+  async #logIn(user, password) {
+    const hmac = (key, text) => createHmac('sha512', key).update(text).digest();
+    const step = async (mechanism, text) => Buffer.from((await this.call(api.authenticate, mechanism, Buffer.from(text)))[0]).toString();
+    const nonce = randomBytes(18).toString('hex');
+    const first = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`;
+    const challenge = await step('SCRAM-SHA-512', `n,,${first}`);
+    const { r, s, i } = Object.fromEntries(challenge.split(',').map((field) => [field[0], field.slice(2)]));
+    assert(r.startsWith(nonce) && i >= 4096 && i <= 16384, "the broker's SCRAM nonce or iteration count is invalid");
+    const salted = pbkdf2Sync(password, Buffer.from(s, 'base64'), Number(i), 64, 'sha512');
+    const clientKey = hmac(salted, 'Client Key');
+    const final = `c=biws,r=${r}`;
+    const transcript = `${first},${challenge},${final}`;
+    const proof = hmac(createHash('sha512').update(clientKey).digest(), transcript).map((byte, index) => byte ^ clientKey[index]);
+    const signature = Buffer.from((await step('', `${final},p=${proof.toString('base64')}`)).slice(2), 'base64');
+    assert(timingSafeEqual(signature, hmac(hmac(salted, 'Server Key'), transcript)), "the broker's SCRAM signature is wrong");
   }
 
   call(key, ...body) {
@@ -76,7 +104,7 @@ class Connection {
       this.#received = this.#received.subarray(end);
       const { resolve, reject } = this.#waiting.get(correlation);
       this.#waiting.delete(correlation);
-      if (error) reject(new BrokerError(error, answer[0]));
+      if (error) reject(new BrokerError(error, answer[0], answer[1]));
       else resolve(answer);
     }
   }
@@ -134,7 +162,7 @@ class Client {
         return await this.#leaders.get(id).call(key, ...body);
       } catch (error) {
         if (!transient.has(error.code)) throw error;
-        await delay(Math.min(1000, 20 * 2 ** attempt));
+        await delay(Math.max(error.retryAfterMs, Math.min(1000, 20 * 2 ** attempt)));
       }
     }
     throw new Error(`${topic}/${partition} stayed unavailable`);

@@ -8,23 +8,32 @@ there is a library for.
 
 Usage: client.py HOST:PORT TOPIC --lines FILE
 Fetches the partition 0 of TOPIC, and compares its values with the lines of a file.
+
+CLUSTERLOG_TLS_CA turns on TLS, with CLUSTERLOG_TLS_CERT and CLUSTERLOG_TLS_KEY as the client certificate. CLUSTERLOG_USER and
+CLUSTERLOG_PASSWORD log in by SCRAM-SHA-256.
 """
+import base64
+import hashlib
+import hmac
+import os
 import pathlib
+import secrets
 import socket
+import ssl
 import struct
 import sys
 import time
 
 import msgpack
-
 from batch_codecs import CODECS
 
 HANDSHAKE, METADATA, CREATE_TOPIC, PRODUCE, FETCH, INIT_PRODUCER, GET, TRACED = 0, 1, 2, 5, 6, 9, 10, 1000
+AUTHENTICATE = 37
 TOPIC_ALREADY_EXISTS = 13
 KEY_REQUIRED = 31
 UNSUPPORTED_COMPRESSION = 49
 GOLDEN = pathlib.Path(__file__).resolve().parent.parent / "ClusterLog.Protocol.Tests/Golden/frames.hex"
-TRANSIENT = {7, 8, 9, 10, 17, 18, 26, 27, 28}
+TRANSIENT = {7, 8, 9, 10, 17, 18, 26, 27, 28, 60}
 
 CRC_TABLE = []
 for byte in range(256):
@@ -41,9 +50,10 @@ def crc32c(data):
 
 
 class BrokerError(Exception):
-    def __init__(self, code, message):
+    def __init__(self, code, message, retry_after_ms=0):
         super().__init__(f"error {code}: {message}")
         self.code = code
+        self.retry_after_ms = retry_after_ms
 
 
 class Connection:
@@ -51,9 +61,34 @@ class Connection:
 
     def __init__(self, host, port):
         self.socket = socket.create_connection((host, port), timeout=30)
+        if ca := os.environ.get("CLUSTERLOG_TLS_CA"):
+            context = ssl.create_default_context(cafile=ca)
+            if certificate := os.environ.get("CLUSTERLOG_TLS_CERT"):
+                context.load_cert_chain(certificate, os.environ.get("CLUSTERLOG_TLS_KEY") or None)
+            self.socket = context.wrap_socket(self.socket, server_hostname=host)
         self.correlation = 0
         *_, apis = self.call(HANDSHAKE, "python-interop", "1")
         self.apis = {api[0] for api in apis}
+        if user := os.environ.get("CLUSTERLOG_USER"):
+            self.log_in(user, os.environ["CLUSTERLOG_PASSWORD"])
+
+    def log_in(self, user, password):
+        """SCRAM-SHA-256 (RFC 7677)."""
+        nonce = secrets.token_hex(18)
+        first = f"n={user.replace('=', '=3D').replace(',', '=2C')},r={nonce}"
+        challenge = self.call(AUTHENTICATE, "SCRAM-SHA-256", f"n,,{first}".encode())[0].decode()
+        fields = dict(field.split("=", 1) for field in challenge.split(","))
+        if not fields["r"].startswith(nonce) or not 4096 <= int(fields["i"]) <= 16384:
+            raise ConnectionError("the broker's SCRAM nonce or iteration count is invalid")
+        salted = hashlib.pbkdf2_hmac("sha256", password.encode(), base64.b64decode(fields["s"]), int(fields["i"]))
+        client_key, server_key = (hmac.digest(salted, name, "sha256") for name in (b"Client Key", b"Server Key"))
+        final = f"c=biws,r={fields['r']}"
+        transcript = f"{first},{challenge},{final}".encode()
+        signature = hmac.digest(hashlib.sha256(client_key).digest(), transcript, "sha256")
+        proof = base64.b64encode(bytes(a ^ b for a, b in zip(client_key, signature)))
+        answer = self.call(AUTHENTICATE, "", f"{final},p=".encode() + proof)[0]
+        if not hmac.compare_digest(answer, b"v=" + base64.b64encode(hmac.digest(server_key, transcript, "sha256"))):
+            raise ConnectionError("the broker's SCRAM signature is wrong")
 
     def call(self, api, *body):
         self.correlation += 1
@@ -63,7 +98,7 @@ class Connection:
         correlation, error, *answer = msgpack.unpackb(self.receive(length))
         assert correlation == self.correlation, (correlation, self.correlation)
         if error:
-            raise BrokerError(error, answer[0])
+            raise BrokerError(error, *answer[:2])
         return answer
 
     def receive(self, count):
@@ -131,7 +166,7 @@ class Client:
             except BrokerError as error:
                 if error.code not in TRANSIENT:
                     raise
-                time.sleep(min(1.0, 0.02 * 2 ** attempt))
+                time.sleep(max(error.retry_after_ms / 1000, min(1.0, 0.02 * 2 ** attempt)))
         raise TimeoutError(f"{topic}/{partition} stayed unavailable")
 
 

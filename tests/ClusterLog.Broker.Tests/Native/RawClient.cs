@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 
@@ -12,11 +14,14 @@ internal sealed class RawClient : IAsyncDisposable
     private readonly TcpClient _socket = new() { NoDelay = true };
     private readonly CancellationToken _cancelled;
     private uint _lastId;
+    private SslStream? _tls;
 
     private RawClient(CancellationToken cancelled)
     {
         _cancelled = cancelled;
     }
+
+    private Stream Stream => _tls ?? (Stream)_socket.GetStream();
 
     /// <summary>A connection on which nothing has been said.</summary>
     public static async Task<RawClient> ConnectAsync(IPEndPoint broker, CancellationToken cancelled)
@@ -35,7 +40,7 @@ internal sealed class RawClient : IAsyncDisposable
     }
 
     public async Task SendAsync(ReadOnlyMemory<byte> bytes) =>
-        await _socket.GetStream().WriteAsync(bytes, _cancelled);
+        await Stream.WriteAsync(bytes, _cancelled);
 
     public Task SendAsync<TRequest>(uint id, TRequest body)
         where TRequest : IRequest<TRequest> => SendAsync(RawFrames.Of(id, body));
@@ -46,13 +51,13 @@ internal sealed class RawClient : IAsyncDisposable
         try
         {
             var prefix = new byte[FrameReader.PrefixBytes];
-            if (await _socket.GetStream().ReadAtLeastAsync(prefix, prefix.Length, false, _cancelled) < prefix.Length)
+            if (await Stream.ReadAtLeastAsync(prefix, prefix.Length, false, _cancelled) < prefix.Length)
             {
                 return null;
             }
 
             var payload = new byte[BinaryPrimitives.ReadInt32LittleEndian(prefix)];
-            await _socket.GetStream().ReadExactlyAsync(payload, _cancelled);
+            await Stream.ReadExactlyAsync(payload, _cancelled);
             return RawReply.Parse(payload);
         }
         catch (IOException)
@@ -117,8 +122,17 @@ internal sealed class RawClient : IAsyncDisposable
         return replies;
     }
 
+    public Task StartTlsAsync(string caFile)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(caFile);
+        _tls = new SslStream(_socket.GetStream());
+        return _tls.AuthenticateAsClientAsync(new() { TargetHost = "127.0.0.1", CertificateChainPolicy = policy }, _cancelled);
+    }
+
     public ValueTask DisposeAsync()
     {
+        _tls?.Dispose();
         _socket.Dispose();
         return ValueTask.CompletedTask;
     }

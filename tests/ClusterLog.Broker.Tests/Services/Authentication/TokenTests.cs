@@ -1,0 +1,102 @@
+using ClusterLog.Client;
+using ClusterLog.Client.Connections;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Sasl;
+using ClusterLog.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.IdentityModel.Tokens;
+using static ClusterLog.Broker.Tests.Services.Authentication.LoginCluster;
+
+namespace ClusterLog.Broker.Tests.Services.Authentication;
+
+public sealed class TokenTests : IAsyncDisposable
+{
+    private readonly LoginCluster _login = new();
+
+    public ValueTask DisposeAsync() => _login.DisposeAsync();
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task InvalidTokens_FailWithTheReason()
+    {
+        await _login.StartAsync(options => options.Authentication.Oidc.UserPrefix = "");
+        var issuer = _login.Issuer;
+        await _login.LogInAsync(Bearer(issuer.Issue("carol")));
+        (string Token, string Reason)[] cases =
+        [
+            ("garbage", "not a valid JWT"),
+            (issuer.Issue("carol", seconds: -2), "expired"),
+            (Changed(token => token.Expires = null), "no expiry"),
+            (Changed(token => token.NotBefore = token.Expires!.Value.AddSeconds(-1)), "not valid yet"),
+            (Changed(token => token.Audience = "other"), "another audience"),
+            (Changed(token => token.Issuer = "other"), "another issuer"),
+            (Changed(token => token.SigningCredentials = null), "not signed"),
+            (Changed(token => token.SigningCredentials = new(LoopbackIssuer.NewKey(issuer.Key.KeyId), "ES256")), "not signed"),
+            (Changed(token => token.SigningCredentials = new(new SymmetricSecurityKey(new byte[32]) { KeyId = issuer.Key.KeyId }, "HS256")), "not signed"),
+            (issuer.Issue(""), "no text claim"),
+            (issuer.Issue("a\nb"), "control characters"),
+            (issuer.Issue("admin"), "reserved"),
+            (issuer.Issue("ANONYMOUS"), "reserved"),
+            (issuer.Issue("alice"), "has a password"),
+        ];
+
+        await Task.WhenAll(cases.Select(one => AssertFailsAsync(_login.LogInAsync(Bearer(one.Token)), one.Reason)));
+        await AssertFailsAsync(_login.LogInAsync(Bearer(issuer.Issue("carol")), new()), "only sent over TLS");
+
+        string Changed(Action<SecurityTokenDescriptor> change) => issuer.Issue("carol", change: change);
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Issuer_DownThenRotatingItsKey_IsFollowed()
+    {
+        await _login.StartAsync();
+        var (issuer, old) = (_login.Issuer, _login.Issuer.Issue("admin"));
+        var raw = await _login.OpenAsync(isEncrypted: true);
+        var request = Sasl("OAUTHBEARER", SaslText.FormatBearer(old));
+        issuer.IsDown = true;
+        Assert.Equal(ErrorCode.MetadataNotAvailable, (await raw.TryAskAsync(request)).Error);
+
+        issuer.IsDown = false;
+        await _login.LogInAsync(Bearer(old));
+        raw = await _login.OpenAsync(isEncrypted: true);
+        Assert.Equal("oidc/admin", (await raw.TryAskAsync(request)).Body<AuthenticateResponse>().User);
+
+        issuer.Key = LoopbackIssuer.NewKey();
+        var file = _login.Certificates.PathOf("token");
+        await File.WriteAllTextAsync(file, $"Bearer {issuer.Issue("carol")}\r\n", Cancel);
+        await _login.LogInAsync(new() { TokenFile = file });
+        await AssertFailsAsync(_login.LogInAsync(Bearer(old)), "not signed");
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task TokenProvider_FailingOnce_RenewsOnTheSameConnection()
+    {
+        await _login.StartAsync();
+        await _login.LogInAsync(Bearer(_login.Issuer.Issue("carol")));
+        var (calls, time) = (0, new ManualTimeProvider());
+        var options = new ClusterLogClientOptions { TimeProvider = time, RequestTimeout = TimeSpan.FromDays(10), Credentials = new() { TokenProvider = Provide } };
+        options.Layer = new ClientTls(_login.Certificates.Trust().ToFiles()!, NullLogger.Instance).ConnectAsync;
+        await using var pool = new ConnectionPool(options, NullLogger.Instance);
+        var connection = await pool.GetAsync(BrokerAddress.Parse($"{_login.Cluster[1].ClientEndPoint}"));
+
+        // A fourth call shows that the broker has answered the third.
+        while (Volatile.Read(ref calls) < 4)
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            var answer = await connection.SendAsync<MetadataRequest, MetadataResponse>(new(["orders"]), options.RequestTimeout, Cancel);
+            Assert.Equal(ErrorCode.None, Assert.Single(answer.Topics).Error);
+        }
+
+        // It came after half of the renewed lifetime, not of the first.
+        Assert.True(time.GetElapsedTime(0) > TimeSpan.FromSeconds(1000));
+
+        ValueTask<string> Provide(CancellationToken _) => Interlocked.Increment(ref calls) switch
+        {
+            1 => new(_login.Issuer.Issue("carol", seconds: 200)),
+            2 => throw new IOException("down"),
+            _ => new(_login.Issuer.Issue("carol", seconds: 3000)),
+        };
+    }
+
+    private static Credentials Bearer(string token) => new() { TokenProvider = _ => new(token) };
+}
