@@ -276,6 +276,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             ColdFetches = coldFetches,
             ReadAhead = NewReadAhead(coldFetches),
             Keys = Keys,
+            Usage = new(Time),
             Audit = new(Options.Audit.Enabled, AuditBuffers),
             Groups = Groups,
             RandomOf = RandomOf,

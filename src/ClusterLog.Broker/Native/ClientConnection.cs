@@ -86,6 +86,7 @@ internal sealed class ClientConnection
         finally
         {
             NotePartialFrame(0);
+            Caller.Quota.Disconnect(Services);
             Replies.Complete();
             await writing;
             await Window.WhenEmptyAsync();
@@ -157,6 +158,7 @@ internal sealed class ClientConnection
 
             // Between frames, before the time of the next one counts.
             await (takenBytes > 0 ? Caller.ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
+            await (takenBytes > 0 && Caller.Quota.ReadPause is { Ticks: > 0 } pause ? Task.Delay(pause, Services.Time, Closed) : Task.CompletedTask);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;

@@ -83,7 +83,25 @@ internal sealed class RequestDispatcher
             return true;
         }
 
-        _apis.Routes[header.Api].Start(ref reader, request);
+        return StartWithinQuota(ref reader, request, frame.Length);
+    }
+
+    private bool StartWithinQuota(ref WireReader reader, ClientRequest request, long bytes)
+    {
+        if (ApiQuotas.ClassOf(request.Header.Api) is { } kind)
+        {
+            if (!request.Caller.Quota.TryConnect(request))
+            {
+                return false;
+            }
+
+            if (!request.Caller.Quota.TryAdmit(request, kind, bytes))
+            {
+                return true;
+            }
+        }
+
+        _apis.Routes[request.Header.Api].Start(ref reader, request);
         return true;
     }
 }

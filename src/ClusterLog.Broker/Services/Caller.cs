@@ -36,6 +36,8 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Who has the records that it is given, for those who trace them.</summary>
     public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);
 
+    public CallerQuota Quota { get; } = new();
+
     public HeldSuspects Suspects { get; } = new();
 
     /// <summary>A connection waits for changes of the metadata once: whoever did so before is answered.</summary>

@@ -12,6 +12,7 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -72,6 +73,8 @@ internal sealed class ClientServices
     public required ReadAhead ReadAhead { get; init; }
 
     public required KeyIndex Keys { get; init; }
+
+    public required UsageTable Usage { get; init; }
 
     public required AuditLog Audit { get; init; }
 

@@ -77,6 +77,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
                 $"Clients have not taken {services.BytesBuffered.Taken} bytes of this broker's replies; the limit BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
                 BusyRetryMs);
         }
+
+        caller.Quota.ChargeFetch(bytes);
     }
 
     /// <summary>Keeps the memory that the reply is made of until that is sent. Once.</summary>

@@ -78,6 +78,11 @@ internal sealed partial class PartitionSender
                 StopCompressing(batch, error, now);
             }
 
+            if (error.Code == ErrorCode.QuotaExceeded)
+            {
+                _throttledUntil = now + _access.Time.ToTimestamps(2 * error.RetryAfter);
+            }
+
             if (error.Leader is { } leader)
             {
                 // Where it is news, all go there as soon as the last of them has come back, without a pause.
@@ -88,7 +93,7 @@ internal sealed partial class PartitionSender
             if (!_isRecovering || (_isRetryImmediate && error.Code is not (ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer)))
             {
                 (_isRecovering, _isRetryImmediate) = (true, false);
-                if (error.Code == ErrorCode.QueueFull)
+                if (error.Code is ErrorCode.QueueFull or ErrorCode.QuotaExceeded)
                 {
                     // It comes again when the leader says, which is the right one: nothing has failed.
                     Pause(error, failures: 1, now);

@@ -40,6 +40,7 @@ internal sealed partial class PartitionSender
     private ProducerIdentity? _spentIdentity;
     private int _nextSequence;
     private bool _isRecovering;
+    private long _throttledUntil = long.MinValue;
     private bool _isSequenceBroken;
     private bool _mustReseal;
     private int _isDirty;
@@ -185,7 +186,8 @@ internal sealed partial class PartitionSender
 
     private long SendNew(long now)
     {
-        while (HasRoom)
+        // Over a quota, pipelined batches would only be rejected and sent again.
+        while (HasRoom && (_inFlight.Count == 0 || now >= _throttledUntil))
         {
             if (_isSequenceBroken)
             {

@@ -45,6 +45,7 @@ public sealed class ReplyWriterTests
                 BytesBuffered = new ByteBudget(1 << 20),
                 ColdFetches = null!,
                 ReadAhead = null!,
+                Usage = null!,
                 Audit = null!,
                 Keys = null!,
                 Groups = null!,

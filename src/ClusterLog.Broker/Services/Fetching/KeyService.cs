@@ -38,6 +38,7 @@ internal sealed class KeyService(ClientServices services)
             var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value);
             if (batch is not null && request.TryHold(batch.Length))
             {
+                request.Caller.Quota.ChargeFetch(batch.Length);
                 return (offset.Value, batch);
             }
 

@@ -36,7 +36,7 @@ internal sealed class ReceiveService(ClientServices services)
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
     {
         request.Access.Subscription(body.Subscription, AclOperation.Read);
-        body = Check(body);
+        body = Check(body with { MaxBytes = request.Caller.Quota.LimitFetch(body.MaxBytes) });
         request.Weigh(body.MaxBytes);
         List<AskedPartition> partitions =
             [.. body.Partitions.SelectMany(static topic => topic.Partitions.Select(partition => new AskedPartition(topic.Topic, partition)))];
