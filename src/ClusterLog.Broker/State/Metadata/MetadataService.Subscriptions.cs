@@ -89,7 +89,7 @@ internal sealed partial class MetadataService
         {
             // The last thing that is asked for: so no topic is made for the dead letters of a subscription that cannot be.
             await WaitUntilKnownAsync(result, "The metadata has changed", Left(timeout, started), cancellationToken);
-            if (topic is null || _group.Snapshot.Topics.ContainsKey(topic))
+            if (topic is null || _group.Snapshot.Topics.GetValueOrDefault(topic) is { IsInternal: false })
             {
                 await MakeDeadLetterTopicAsync(deadLetters, Left(timeout, started), cancellationToken);
                 result = await ProposeWhenRisenAsync(command, Left(timeout, started), cancellationToken);
