@@ -24,6 +24,8 @@ internal static class SettingSamples
         var type when type == typeof(OtlpProtocol) => ("http", OtlpProtocol.Http),
         var type when type == typeof(TlsMode) => ("optional", TlsMode.Optional),
         var type when type == typeof(WalSync) => ("FDATASYNC", WalSync.Fdatasync),
+        var type when type == typeof(bool) => ("true", true),
+        { IsEnum: true } type => (Enum.GetNames(type)[1], Enum.GetValues(type).GetValue(1)!),
         var type when type.IsAssignableFrom(typeof(ListenAddress[])) =>
             ("a:1, b:2", new[] { new ListenAddress("a", 1), new ListenAddress("b", 2) }),
         _ => ("7=a:1, 8=b:2", new[] { new PeerAddress(7, "a", 1), new PeerAddress(8, "b", 2) }),
