@@ -105,6 +105,9 @@ internal enum Invariant
     /// <summary>No queue holds an expired record, and the retention state stays within the partition's offsets.</summary>
     ExpiryIsConsistent,
 
+    /// <summary>Users, ACLs and quotas result from applying each change once, in order. A retry never restores a revoked right.</summary>
+    AccountsMatchHistory,
+
     /// <summary>Once faults have stopped and workers go on, they get all records, and none stays outstanding.</summary>
     QueueDrains,
 
