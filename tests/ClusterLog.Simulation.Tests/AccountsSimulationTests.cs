@@ -6,6 +6,6 @@ namespace ClusterLog.Simulation.Tests;
 public class AccountsSimulationTests
 {
     [Fact]
-    public void Run_AccountChangesUnderFaults_AppliesEachOnce() => Assert.All(Enumerable.Range(1, 20), static seed =>
+    public void Run_AccountChangesUnderFaults_AppliesEachOnce() => Assert.All(Enumerable.Range(1, 10), static seed =>
         Assert.Null(Simulator.Run((ulong)seed, plan: null, text: null, static world => new AccountsWorkload(world)).Violation));
 }

@@ -66,7 +66,7 @@ internal sealed class ApiTable
 
     private static ApiRoute[] Records(ProduceService produce, FetchService fetch, OffsetService offsets, KeyService keys) =>
     [
-        ApiRoute.Inline<InitProducerRequest>((request, body) => request.Succeed(new InitProducerResponse(
+        ApiRoute.Pooled<InitProducerRequest>((request, body) => request.Succeed(new InitProducerResponse(
             produce.InitProducer(request, body.ProducerName).Value, ProducerEpoch: 0))),
         ApiRoute.Inline<ProduceRequest>((request, body) =>
             produce.Produce(request, new(body.Topic, body.Partition, body.TopicId), body.Batch, body.Acks, body.TimeoutMs, body.Backlog)),

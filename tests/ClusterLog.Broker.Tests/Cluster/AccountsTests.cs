@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -71,6 +72,17 @@ public class AccountsTests
         {
             File.Delete(file);
         }
+    }
+
+    [Fact]
+    public async Task SecurityAdmin_AuthorizationOff_DeniesChangesOnceThereIsAnAdmin()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancel, static options => options.Authentication.Mode = AuthenticationMode.Optional);
+        await cluster.WaitUntilLevelAsync(FeatureLevel.Security, Cancel);
+        await using var client = cluster.CreateClient();
+        await client.Admin.Security.CreateUserAsync("ann", "pencil", ["admin"], Cancel);
+
+        await FailsAsync(ErrorCode.AccessDenied, client.Admin.Security.SetPasswordAsync("ann", "other", Cancel));
     }
 
     private static async Task<UserAccount> AdminAfterAsync(TestCluster cluster, int changes)

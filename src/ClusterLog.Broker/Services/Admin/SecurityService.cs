@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -11,6 +12,7 @@ internal sealed class SecurityService(ClientServices services)
 {
     public async Task AlterAsync(ServiceRequest request, long changeId, SecurityChange change, int timeoutMs)
     {
+        AuthorizeChange(request);
         var error = changeId == 0 ? "A change needs a random id other than 0." : SecurityValidation.Check(change);
         request.AuditChange(change.User.Length > 0 ? $"user:{change.User}" : "cluster", error ?? change.ToString());
         if (error is not null)
@@ -29,8 +31,26 @@ internal sealed class SecurityService(ClientServices services)
 
     public IReadOnlyList<KeyValuePair<string, Quota>> ListQuotas(ServiceRequest request) => [.. Read(request).Quotas];
 
+    // Enforced in every authorization mode once an admin can log in: otherwise anyone could take over any account.
+    private void AuthorizeChange(ServiceRequest request)
+    {
+        services.RequireCaughtUp();
+        var login = services.Options.Authentication;
+        if (login.Mode != AuthenticationMode.Off
+            && (services.Metadata.Snapshot.Security.HasAdmin || !string.IsNullOrEmpty(login.AdminPasswordFile))
+            && !request.Access.Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Alter))
+        {
+            const string Reason = "needs Alter on the cluster";
+            services.Audit.Record(request.Caller, request.ApiName, "cluster", AuditOutcome.Denied, Reason);
+            throw new BrokerException(ErrorCode.AccessDenied, $"{request.Caller.Principal} {Reason}.");
+        }
+
+        request.Access.Cluster(AclOperation.Alter);
+    }
+
     private SecuritySnapshot Read(ServiceRequest request)
     {
+        request.Access.Cluster(AclOperation.Describe);
         services.RequireCaughtUp();
         return services.Metadata.Snapshot.Security;
     }
