@@ -47,6 +47,7 @@ internal sealed class CommandLine
             AclCommand.Create(host),
             QuotaCommand.Create(host),
             AuditCommand.Create(host),
+            ProfileCommand.Create(host),
             BenchCommand.Create(host),
             CompletionCommand.Create(host),
         };

@@ -23,13 +23,14 @@ internal sealed class CommandContext
     {
         _host = host;
         Format = parse.GetValue(GlobalOptions.Output);
+        var variable = new ProfileStore(host.Variable).Select(parse);
         var defaults = new ClusterLogClientOptions();
         var timeout = parse.GetValue(GlobalOptions.Timeout) ?? defaults.RequestTimeout;
         _clientOptions = new ClusterLogClientOptions
         {
-            Bootstrap = GlobalOptions.BootstrapOf(parse, host.Variable),
-            Tls = TlsFlags.Read(parse, host.Variable),
-            Credentials = LoginFlags.Read(parse, host.Variable),
+            Bootstrap = GlobalOptions.BootstrapOf(parse, variable),
+            Tls = TlsFlags.Read(parse, variable),
+            Credentials = LoginFlags.Read(parse, variable),
             ClientName = "clusterlog-cli",
             RequestTimeout = timeout,
             ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,
@@ -46,6 +47,9 @@ internal sealed class CommandContext
 
     /// <summary>How to write results.</summary>
     public OutputFormat Format { get; }
+
+    /// <summary>The connection that options, variables and the profile resolve to.</summary>
+    public ClusterLogClientOptions ClientOptions => _clientOptions;
 
     /// <summary>The clock.</summary>
     public TimeProvider Time => _host.Time;

@@ -23,6 +23,13 @@ internal static class GlobalOptions
         CustomParser = result => Options.Read<string[]?>(result, "a comma list of HOST:PORT", TryParseBootstrap),
     };
 
+    /// <summary>A saved connection.</summary>
+    public static Option<string?> Profile { get; } = new("--profile")
+    {
+        Description = "Use this saved connection instead of the variables. Default: CLUSTERLOG_PROFILE",
+        HelpName = "NAME",
+    };
+
     /// <summary>For people or for programs.</summary>
     public static Option<OutputFormat> Output { get; } =
         Options.Choice("--output", "Output format", OutputFormat.Text, "-o");
@@ -39,7 +46,7 @@ internal static class GlobalOptions
     };
 
     /// <summary>All of them, in the order of the help.</summary>
-    public static IReadOnlyList<Option> All { get; } = MakeRecursive([Bootstrap, Output, Timeout, Verbose, .. TlsFlags.All, .. LoginFlags.All]);
+    public static IReadOnlyList<Option> All { get; } = MakeRecursive([Bootstrap, Profile, Output, Timeout, Verbose, .. TlsFlags.All, .. LoginFlags.All]);
 
     /// <summary>The option, else the variable, else the default.</summary>
     public static IReadOnlyList<string> BootstrapOf(ParseResult parse, Func<string, string?> variable)

@@ -50,6 +50,9 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(RoleListJson))]
 [JsonSerializable(typeof(AclListJson))]
 [JsonSerializable(typeof(QuotaListJson))]
+[JsonSerializable(typeof(ProfileListJson))]
+[JsonSerializable(typeof(ProfileFileJson))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
 internal sealed partial class CliJson : JsonSerializerContext
 {
     /// <summary>The value as indented JSON with a final newline.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Transports;
 
 namespace ClusterLog.Broker.Foundation.Tls;
@@ -114,24 +115,7 @@ internal sealed class CertificateAuthority : IDisposable
         return names.Build();
     }
 
-    private static void WriteAtomically(string path, string pem, bool isSecret)
-    {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (isSecret && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        var temporary = path + ".tmp";
-        File.Delete(temporary);
-        using (var file = new FileStream(temporary, options))
-        {
-            file.Write(Encoding.ASCII.GetBytes(pem + "\n"));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(temporary, path, overwrite: true);
-    }
+    private static void WriteAtomically(string path, string pem, bool isSecret) => CredentialFile.Write(path, Encoding.ASCII.GetBytes(pem + "\n"), isSecret);
 
     private void CreateRoot()
     {
