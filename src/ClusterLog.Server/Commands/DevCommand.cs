@@ -24,6 +24,7 @@ internal sealed class DevCommand
 
         Examples:
           clusterlog-server dev
+          clusterlog-server dev --secure
           clusterlog-server dev --data-dir /tmp/clusterlog --port-base 19400
         """;
 
@@ -52,6 +53,11 @@ internal sealed class DevCommand
         DefaultValueFactory = _ => "warning",
     };
 
+    private readonly Option<bool> _secure = new("--secure")
+    {
+        Description = "Turn on TLS, logins, ACLs, audit and encryption at rest. Writes the admin's login to DIR/admin.env.",
+    };
+
     private readonly ServerConsole _console;
 
     private DevCommand(ServerConsole console) => _console = console;
@@ -64,6 +70,7 @@ internal sealed class DevCommand
             dev._data,
             dev._port,
             dev._level,
+            dev._secure,
         };
         command.SetAction((parsed, _) => dev.ExecuteAsync(parsed));
         return command;
@@ -90,6 +97,14 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
+        var security = new DevSecurity(data, brokers);
+        var isSecure = parsed.GetValue(_secure);
+        if (Prepare(security, isSecure) is { } problem)
+        {
+            await _console.Error.WriteLineAsync($"clusterlog-server: {PrintableText.Escape(problem)}");
+            return ExitCode.Usage;
+        }
+
         // That the second broker is not there while the first one starts is no news, and neither is it at the end.
         using var logs = new ServerLogging(
             level, LogFormat.Text, quietCategory: level == LogLevel.Warning ? PeersCategory : null);
@@ -98,7 +113,25 @@ internal sealed class DevCommand
         using var export = OtlpExport.Start(ConfigurationLoader.Load(telemetry).Options, brokers, logs.Factory);
         using var signals = new StopSignals();
         var runner = new BrokerRunner(brokers, logs, signals, _console);
-        return await runner.RunAsync(() => _console.Output.WriteLine(DevCluster.Welcome(brokers)));
+        return await runner.RunAsync(() => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)));
+    }
+
+    private static string? Prepare(DevSecurity security, bool isSecure)
+    {
+        try
+        {
+            var mismatch = security.FindMismatch(isSecure);
+            if (isSecure && mismatch is null)
+            {
+                security.Enable(TimeProvider.System);
+            }
+
+            return mismatch;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return $"cannot set up --secure: {error.Message}";
+        }
     }
 
     private static int ReadPortBase(string text, List<OptionError> errors)

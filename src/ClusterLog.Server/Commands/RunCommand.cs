@@ -81,6 +81,11 @@ internal sealed class RunCommand
         using var signals = new StopSignals();
         var broker = configuration.Options.Broker;
         var runner = new BrokerRunner([broker], logs, signals, _console);
+        foreach (var (address, missing) in OpenListeners.Find(broker))
+        {
+            runner.Logger.ListenerIsOpen(address.ToString(), missing);
+        }
+
         return await runner.RunAsync(() => runner.Logger.BrokerReady(broker.BrokerId));
     }
 }

@@ -14,6 +14,7 @@ internal static partial class MisspelledVariables
         where letters.StartsWith(Product, StringComparison.Ordinal)
             && !name.StartsWith(SettingTable.VariablePrefix, StringComparison.OrdinalIgnoreCase)
             && !KubernetesServiceLink().IsMatch(name)
+            && name is not ("CLUSTERLOG_PASSWORD_FILE" or "CLUSTERLOG_TLS_PASSWORD_FILE") // The CLI reads these.
         let setting = Intended(letters[Product.Length..])
         where setting is not null
         select $"the variable {name} is ignored; did you mean {setting.Variable}?";

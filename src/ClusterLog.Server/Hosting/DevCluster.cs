@@ -24,14 +24,15 @@ internal static class DevCluster
     }
 
     /// <summary>What is said once every group has a leader.</summary>
-    public static string Welcome(IReadOnlyList<BrokerOptions> brokers)
+    public static string Welcome(IReadOnlyList<BrokerOptions> brokers, string? loginCommand)
     {
         var clients = string.Join(",", brokers.Select(broker => broker.ClientListen));
         var data = Path.GetDirectoryName(brokers[0].DataDirectory);
         var isDefault = brokers[0].ClientListen.Port == PortBaseDefault;
         var bootstrap = isDefault ? "" : $" --bootstrap {brokers[0].ClientListen}";
+        var login = loginCommand is null ? "" : $"{loginCommand} && ";
         return $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
-            + $"Try: clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)";
+            + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)";
     }
 
     private static BrokerOptions Create(PeerAddress member, List<PeerAddress> members, string dataDirectory) => new()

@@ -28,4 +28,7 @@ internal static partial class ServerLog
 
     [LoggerMessage(6007, LogLevel.Warning, "OTLP export failed (repeats are logged once a minute): {Reason}")]
     public static partial void ExportFailed(this ILogger logger, string reason);
+
+    [LoggerMessage(6008, LogLevel.Warning, "Listener {Address} is open beyond loopback without {Settings}. See docs/security/README.md")]
+    public static partial void ListenerIsOpen(this ILogger logger, string address, string settings);
 }

@@ -1,0 +1,29 @@
+using System.Net;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+
+namespace ClusterLog.Server.Configuration;
+
+/// <summary>Finds listeners that other machines can use without TLS or access control.</summary>
+internal static class OpenListeners
+{
+    /// <summary>Returns each such listener with the settings that it lacks.</summary>
+    public static IEnumerable<(ListenAddress Address, string Missing)> Find(BrokerOptions options)
+    {
+        (ListenAddress Address, bool IsSet, string Setting)[] protections =
+        [
+            (options.ClientListen, options.Tls.ClientMode == TlsMode.Required, "Tls.ClientMode=required"),
+            (options.ClientListen, options.Authentication.Mode == AuthenticationMode.Required, "Authentication.Mode=required"),
+            (options.ClientListen, options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
+            (options.PeerListen, options.Tls.PeerMode == TlsMode.Required, "Tls.PeerMode=required"),
+            (options.HttpListen, options.Tls.HttpMode == TlsMode.Required, "Tls.HttpMode=required"),
+        ];
+        return from protection in protections
+               where !protection.IsSet && !IsLoopback(protection.Address.Host)
+               group protection.Setting by protection.Address into listener
+               select (listener.Key, string.Join(", ", listener));
+    }
+
+    private static bool IsLoopback(string host) =>
+        IPAddress.TryParse(host, out var ip) ? IPAddress.IsLoopback(ip) : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+}
