@@ -15,6 +15,15 @@ RUN dotnet publish src/ClusterLog.Server -c Release -o /image/opt/clusterlog \
  && cp LICENSE /image/opt/clusterlog/ \
  && mkdir -p /data/clusterlog
 
+# The setup job of compose.yaml, which needs a shell. Its volumes take their owner from these directories.
+FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble AS setup
+COPY --from=build /image/opt/ /opt/
+COPY deploy/create-secrets deploy/docker/setup /opt/clusterlog/
+RUN install -d -o 1654 -g 1654 /secrets/ca /secrets/broker /secrets/client /brokers/1 /brokers/2 /brokers/3
+USER 1654
+ENV PATH=/opt/clusterlog:/usr/bin:/bin XDG_CONFIG_HOME=/secrets/client
+ENTRYPOINT ["setup", "/secrets", "/brokers"]
+
 FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled
 COPY --from=build /image/opt/ /opt/
 # A volume takes its owner from here: 1654 is the user "app" of the base image, which the process runs as.

@@ -5,6 +5,7 @@
 #   docker compose -f deploy/docker/compose.yaml run --rm -T client produce greetings < file
 #   docker compose -f deploy/docker/compose.yaml run --rm client cluster status
 #
+# A new cluster has TLS, logins, ACLs, audit and encryption at rest. The service "client" logs in as admin.
 # Clients are told the brokers' names in the network "clusterlog", so they run in containers of that network. For brokers
 # on machines of their own see docs/operations/deployment.md.
 
@@ -15,6 +16,9 @@ x-broker: &broker
   build:
     context: ../..
     dockerfile: deploy/docker/Dockerfile
+  command: [run, --config, /secrets/broker/security.json]
+  depends_on:
+    setup: {condition: service_completed_successfully}
   restart: unless-stopped
   # Above ShutdownTimeout, which is 30 s.
   stop_grace_period: 45s
@@ -36,6 +40,20 @@ x-settings: &settings
   CLUSTERLOG__Storage__WalFileBytes: 32 MiB
 
 services:
+  setup:
+    image: clusterlog-setup
+    build: {context: ../.., dockerfile: deploy/docker/Dockerfile, target: setup}
+    command: [broker-1, broker-2, broker-3]
+    network_mode: none
+    cap_drop: [ALL]
+    volumes:
+      - ca:/secrets/ca
+      - broker-secrets:/secrets/broker
+      - client-secrets:/secrets/client
+      - broker-1:/brokers/1:ro
+      - broker-2:/brokers/2:ro
+      - broker-3:/brokers/3:ro
+
   broker-1:
     <<: *broker
     environment:
@@ -43,7 +61,7 @@ services:
       CLUSTERLOG__BrokerId: 1
       CLUSTERLOG__ClientAdvertised: broker-1:9400
     ports: ["127.0.0.1:9402:9402"]
-    volumes: ["broker-1:/var/lib/clusterlog"]
+    volumes: ["broker-1:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   broker-2:
     <<: *broker
@@ -52,7 +70,7 @@ services:
       CLUSTERLOG__BrokerId: 2
       CLUSTERLOG__ClientAdvertised: broker-2:9400
     ports: ["127.0.0.1:9412:9402"]
-    volumes: ["broker-2:/var/lib/clusterlog"]
+    volumes: ["broker-2:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   broker-3:
     <<: *broker
@@ -61,7 +79,7 @@ services:
       CLUSTERLOG__BrokerId: 3
       CLUSTERLOG__ClientAdvertised: broker-3:9400
     ports: ["127.0.0.1:9422:9402"]
-    volumes: ["broker-3:/var/lib/clusterlog"]
+    volumes: ["broker-3:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   client:
     image: clusterlog
@@ -69,7 +87,8 @@ services:
     entrypoint: [clusterlog]
     command: [cluster, status]
     environment:
-      CLUSTERLOG_BOOTSTRAP: broker-1:9400,broker-2:9400,broker-3:9400
+      XDG_CONFIG_HOME: /secrets/client
+    volumes: ["client-secrets:/secrets/client:ro"]
     depends_on:
       broker-1: {condition: service_healthy}
       broker-2: {condition: service_healthy}
@@ -80,6 +99,9 @@ networks:
     name: clusterlog
 
 volumes:
+  ca:
+  broker-secrets:
+  client-secrets:
   broker-1:
   broker-2:
   broker-3:

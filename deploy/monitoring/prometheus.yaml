@@ -7,5 +7,8 @@ rule_files:
 
 scrape_configs:
   - job_name: clusterlog
+    # Remove these two lines for brokers without TLS. Targets must be named in the brokers' certificates.
+    scheme: https
+    tls_config: {ca_file: /etc/prometheus/clusterlog-ca.crt}
     static_configs:
-      - targets: ["10.0.0.1:9402", "10.0.0.2:9402", "10.0.0.3:9402"]
+      - targets: ["log-1.example:9402", "log-2.example:9402", "log-3.example:9402"]

@@ -2,6 +2,7 @@
 # Installs a broker on a machine with systemd, upgrades it, or takes it off. Run as root; running it again does no harm.
 #
 #   install.sh BUILD         installs the published build in the folder BUILD, or upgrades to it and waits until it is ready
+#   install.sh --secrets DIR installs or renews the files in DIR, the folder "broker" that deploy/create-secrets writes
 #   install.sh --uninstall   removes the program and the service; configuration and data stay
 #
 # A build is made by: dotnet publish src/ClusterLog.Server -c Release -o out/clusterlog, and the same for src/ClusterLog.Cli.
@@ -12,6 +13,7 @@ set -euo pipefail
 user=clusterlog
 program=/opt/clusterlog
 config=/etc/clusterlog/broker.json
+secrets=/etc/clusterlog/secrets
 data=/var/lib/clusterlog
 unit=/etc/systemd/system/clusterlog.service
 commands=(clusterlog clusterlog-server)
@@ -20,8 +22,9 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 main() {
   ((EUID == 0)) || fail "run it as root"
   case ${1-} in
+    --secrets) install_secrets "${2-}" ;;
     --uninstall) uninstall ;;
-    '' | -*) sed -n '2,5s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
+    '' | -*) sed -n '2,6s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
     *) install_build "$1" ;;
   esac
 }
@@ -40,6 +43,7 @@ install_build() {
     check_configuration "$kept"
   else
     install -m 0640 -o root -g "$user" "$here/broker.json" "$config"
+    [[ -d $secrets ]] || echo "the broker needs certificates and keys: run deploy/create-secrets, then $0 --secrets DIR"
   fi
 
   local before
@@ -52,6 +56,20 @@ install_build() {
   systemctl daemon-reload
   [[ $kept == "$before" ]] || forget_builds_but "$kept" "$before"
   start_anew "$kept" "$before"
+}
+
+install_secrets() {
+  local file files=("$1"/{ca.crt,broker.crt,broker.key,master.key,admin.password})
+  for file in "${files[@]}"; do
+    [[ -s $file ]] || fail "$file is missing or empty; deploy/create-secrets creates it"
+  done
+  [[ ! -e $secrets/master.key ]] || cmp -s "$1/master.key" "$secrets/master.key" \
+    || fail "nothing was changed: $secrets/master.key differs, and the data cannot be read without it"
+
+  make_places
+  install -d -m 0750 -o root -g "$user" "$secrets"
+  install -C -m 0640 -o root -g "$user" "${files[@]}" "$secrets"
+  echo "installed the secrets in $secrets"
 }
 
 make_places() {

@@ -1,4 +1,4 @@
-# Three brokers that found a cluster. Meant to be the base of an overlay; see docs/operations/kubernetes.md.
+# Three brokers that found a cluster. Use it in an overlay, with the component ../security; see docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

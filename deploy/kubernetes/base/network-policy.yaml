@@ -1,4 +1,4 @@
-# There is neither encryption nor authentication between clients and brokers yet, so who may connect is said here.
+# Who may connect. Health checks and metrics need no login, so only this policy restricts them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

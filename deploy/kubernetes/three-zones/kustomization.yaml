@@ -1,5 +1,5 @@
 # Five brokers in three zones. Brokers 1 to 3 found the cluster, 4 and 5 join it. The loss of a zone stops nothing, where pods
-# know their zone (Kubernetes 1.35). Needs the Secret, the image and the Prometheus operator; see
+# know their zone (Kubernetes 1.35). Needs the Secrets, the image and the Prometheus operator; see
 # docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
@@ -10,6 +10,8 @@ resources:
 
 components:
   - ../monitoring
+  # A cluster that already runs without it must convert in steps; see docs/operations/kubernetes.md.
+  - ../security
 
 patches:
   - path: size.yaml

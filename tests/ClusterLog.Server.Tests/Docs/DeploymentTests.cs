@@ -30,6 +30,7 @@ public sealed partial class DeploymentTests
 
         Assert.Empty(loaded.Errors);
         Assert.Equal(3, loaded.Options.Broker.Cluster.Count);
+        AssertSecure(loaded);
     }
 
     [Theory]
@@ -41,11 +42,14 @@ public sealed partial class DeploymentTests
         {
             ["CLUSTERLOG__BrokerId"] = $"{broker}",
             ["CLUSTERLOG__Rack"] = "",
+            ["CLUSTERLOG__ClientListen"] = "0.0.0.0:9400",
+            ["CLUSTERLOG__PeerListen"] = "0.0.0.0:9401",
+            ["CLUSTERLOG__HttpListen"] = "0.0.0.0:9402",
             ["CLUSTERLOG__ClientAdvertised"] = $"clusterlog-{broker}.clusterlog-brokers.some-namespace.svc:9400",
             ["CLUSTERLOG__PeerAdvertised"] = $"clusterlog-{broker}.clusterlog-brokers:9401",
             ["CLUSTERLOG__JoinToken"] = "0123456789abcdef",
         };
-        foreach (Match line in Assignment().Matches(Files("kubernetes/base/settings.env").Single()))
+        foreach (Match line in Assignment().Matches(string.Concat(Files("kubernetes/base/settings.env", "kubernetes/security/settings.env"))))
         {
             variables[line.Groups[1].Value] = line.Groups[2].Value;
         }
@@ -54,6 +58,15 @@ public sealed partial class DeploymentTests
 
         Assert.Empty(loaded.Errors);
         Assert.Equal(founders, loaded.Options.Broker.Cluster.Count);
+        AssertSecure(loaded);
+    }
+
+    private static void AssertSecure(LoadedConfiguration loaded)
+    {
+        Assert.Empty(loaded.Warnings);
+        Assert.Empty(OpenListeners.Find(loaded.Options.Broker));
+        Assert.True(loaded.Options.Broker.Audit.Enabled);
+        Assert.NotEmpty(loaded.Options.Broker.Encryption.KeyFile);
     }
 
     private static IEnumerable<string> Files(params string[] paths) =>
@@ -62,6 +75,6 @@ public sealed partial class DeploymentTests
     [GeneratedRegex(@"CLUSTERLOG__\w+")]
     private static partial Regex Variable();
 
-    [GeneratedRegex("^(CLUSTERLOG__[^=\n]+)=(.*)$", RegexOptions.Multiline)]
+    [GeneratedRegex("^(CLUSTERLOG_[^=\n]+)=(.*)$", RegexOptions.Multiline)]
     private static partial Regex Assignment();
 }
