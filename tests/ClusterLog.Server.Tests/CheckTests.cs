@@ -1,3 +1,9 @@
+using System.Collections;
+using ClusterLog.Server.Commands;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace ClusterLog.Server.Tests;
 
 /// <summary>`check` as a process: what it prints, its exit codes, and that it changes nothing.</summary>
@@ -60,6 +66,21 @@ public sealed class CheckTests : IDisposable
         Assert.Equal(2, (await CheckAsync(Path.Combine(_data, "nowhere"))).Code);
         (code, output, error) = await CheckAsync(_data, Path.Combine(_data, "nowhere"));
         Assert.Equal((2, 2, 2), (code, output.Count, error.Count));
+    }
+
+    [Fact]
+    public async Task Check_OfAnEncryptedDirectory_NeedsTheKeyThatKeygenNeverOverwrites()
+    {
+        var (key, directory) = (Path.Combine(_data, "master.key"), Path.Combine(_data, "broker"));
+        var console = new ServerConsole(TextWriter.Null, TextWriter.Null, new Hashtable());
+        Assert.Equal(0, await ServerCommand.InvokeAsync(["keygen", key], console));
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(key) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        var options = new StorageOptions { DataDirectory = directory, WalFileBytes = 64 << 10, Encryption = { KeyFile = key } };
+        await StorageEngine.Open(options, new("test", "1=127.0.0.1:1", 1, 7), TimeProvider.System, NullLoggerFactory.Instance).DisposeAsync();
+
+        Assert.Equal(2, await ServerCommand.InvokeAsync(["keygen", key], console));
+        Assert.Equal(2, await ServerCommand.InvokeAsync(["check", directory], console));
+        Assert.Equal(0, await ServerCommand.InvokeAsync(["check", directory, "--encryption-key-file", key], console));
     }
 
     private async Task<(int Code, IReadOnlyList<string> Output, IReadOnlyList<string> Error)> CheckAsync(

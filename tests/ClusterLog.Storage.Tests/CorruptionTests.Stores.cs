@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace ClusterLog.Storage.Tests;
 
 /// <content>Damage in WAL files that are kept since segments have entries in them.</content>
-public sealed partial class CorruptionTests
+public partial class CorruptionTests
 {
     private const int EntriesStored = 6;
     private const int PageBytes = 4096;
@@ -26,7 +26,7 @@ public sealed partial class CorruptionTests
         var (machine, store, entries) = Stored();
         var page = PageOf(Group, 5);
         machine.Disk.Flip(store, page + position);
-        var findings = DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance).Findings;
+        var findings = DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance, machine.Options.Encryption).Findings;
         machine.Restart(powerLost: true);
         Assert.Equal(0, machine.Engine.LostIdentities);
         var log = machine.Engine.OpenLog(Group);
@@ -60,7 +60,7 @@ public sealed partial class CorruptionTests
         Entries.AssertSame(entries.Take(4), ModelGroup.ReadAll(machine.Engine.OpenLog(Group)));
         Entries.AssertSame(entries, ModelGroup.ReadAll(machine.Engine.OpenLog(Other)));
         machine.RunAll();
-        Assert.Empty(DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance).Findings);
+        Assert.Empty(DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance, machine.Options.Encryption).Findings);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed partial class CorruptionTests
         var (machine, store, _) = Stored();
         Write(machine, new GroupId(3), 1);
         machine.Disk.Delete(store);
-        var findings = DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance).Findings;
+        var findings = DirectoryCheck.Run(machine.Disk, "/simulated", NullLogger.Instance, machine.Options.Encryption).Findings;
         Assert.Equal([(store, Group), (store, Other)], findings.Select(finding => (finding.File, finding.Group!.Value)));
         machine.Restart(powerLost: false);
         Assert.Equal((store, "no such file"), (machine.Engine.DamageOf(Other)!.File, machine.Engine.DamageOf(Other)!.Found));
@@ -137,7 +137,7 @@ public sealed partial class CorruptionTests
     private static int PageOf(GroupId group, int index) => ((index * 2) - 1 + (int)group.Value) * PageBytes;
 
     // The same entries in two groups, all in one file, which the WAL needs no more.
-    private static (Machine Machine, string Store, LogEntry[] Entries) Stored()
+    private (Machine Machine, string Store, LogEntry[] Entries) Stored()
     {
         var machine = NewMachine();
         for (var index = 1; index <= EntriesStored; index++)
@@ -152,16 +152,17 @@ public sealed partial class CorruptionTests
         return (machine, store, [.. Enumerable.Range(1, EntriesStored).Select(Stored)]);
     }
 
-    private static Machine NewMachine() => new(
+    private Machine NewMachine() => new(
         1,
         options =>
         {
             (options.SegmentBytesMax, options.SegmentFlushBytes, options.TailBytesMax) = (8 << 10, 1, 0);
             options.ScrubBytesPerSecond = 0;
+            options.Encryption = TestKeys.Options(IsEncrypted);
         },
         keepsRecordsInWal: true);
 
-    private static void Write(Machine machine, GroupId group, int index)
+    private void Write(Machine machine, GroupId group, int index)
     {
         var log = machine.Engine.FindLog(group) ?? machine.Engine.OpenLog(group);
         log.Append([Stored(index)]);
@@ -171,5 +172,5 @@ public sealed partial class CorruptionTests
         machine.RunAll();
     }
 
-    private static LogEntry Stored(int index) => Entries.Make((ulong)index, 1, index - 1, bytes: 3_001);
+    private LogEntry Stored(int index) => Entries.Make((ulong)index, 1, index - 1, bytes: PayloadBytes(3_001));
 }

@@ -1,13 +1,16 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests;
 
-public sealed partial class CorruptionTests
+public partial class CorruptionTests
 {
     private static readonly GroupId Group = new(1);
+
+    protected virtual bool IsEncrypted => false;
 
     [Fact]
     public void Open_BadBlockWithALaterOneBehindIt_CostsAllGroupsTheirIdentity()
@@ -245,15 +248,19 @@ public sealed partial class CorruptionTests
         Entries.AssertSame(entries, ModelGroup.ReadAll(machine.Engine.OpenLog(Group)));
     }
 
+    // Keeps every record at the same position with and without encryption.
+    private int PayloadBytes(int stored) => IsEncrypted ? stored - DataCipher.OverheadBytes : stored;
+
     // Ten entries, each in a block of one page behind the header and the head: entry i stands in page i + 1.
-    private static (Machine Machine, LogEntry[] Entries) Written(ulong commit, bool keepsRecordsInWal = false)
+    private (Machine Machine, LogEntry[] Entries) Written(ulong commit, bool keepsRecordsInWal = false)
     {
         var machine = new Machine(1, options =>
         {
             options.SegmentBytesMax = 8 << 10;
             options.SegmentFlushBytes = 1;
+            options.Encryption = TestKeys.Options(IsEncrypted);
         }, keepsRecordsInWal);
-        var entries = Enumerable.Range(1, 10).Select(i => Entries.Make((ulong)i, 1, i - 1, bytes: 3_000)).ToArray();
+        var entries = Enumerable.Range(1, 10).Select(i => Entries.Make((ulong)i, 1, i - 1, bytes: PayloadBytes(3_000))).ToArray();
         var log = machine.Engine.OpenLog(Group);
         foreach (var entry in entries)
         {

@@ -61,7 +61,10 @@ public sealed class CrashTests
         public History(int seed)
         {
             _random = new Random(seed);
-            _machine = new Machine(seed, options => options.UnsyncedBytesMax = _random.Next(3) * (16 << 10), seed % 4 != 0);
+            _machine = new Machine(
+                seed,
+                options => (options.UnsyncedBytesMax, options.Encryption) = (_random.Next(3) * (16 << 10), TestKeys.Options(seed % 3 == 0)),
+                seed % 4 != 0);
         }
 
         public void Run(int crashes)

@@ -15,7 +15,7 @@ public sealed class RotTests
 {
     private const int Stride = 997;
 
-    private static readonly StorageOptions Options = new()
+    private readonly StorageOptions _options = new()
     {
         DataDirectory = "/simulated",
         WalFileBytes = 64 << 10,
@@ -37,15 +37,17 @@ public sealed class RotTests
     private bool _keepsRecordsInWal;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
     [Trait("Category", "Sweep")]
-    public void Open_AnyBitFlipped_ServesNothingWrongAndKeepsNoIdentityThatHasLostSomething(bool keepsRecordsInWal)
+    public void Open_AnyBitFlipped_ServesNothingWrongAndKeepsNoIdentityThatHasLostSomething(bool keepsRecordsInWal, bool isEncrypted)
     {
+        _options.Encryption = TestKeys.Options(isEncrypted);
         _keepsRecordsInWal = keepsRecordsInWal;
         var files = Write();
         Assert.Equal(keepsRecordsInWal, files.Keys.Any(path => path.EndsWith(StorageLayout.StoreExtension, StringComparison.Ordinal)));
-        Assert.Empty(DirectoryCheck.Run(Fill(files), "/simulated", NullLogger.Instance).Findings);
+        Assert.Empty(DirectoryCheck.Run(Fill(files), "/simulated", NullLogger.Instance, _options.Encryption).Findings);
         var before = Read(Open(Fill(files)), "nothing");
         foreach (var (path, bytes) in files.OrderBy(file => file.Key, StringComparer.Ordinal))
         {
@@ -67,7 +69,7 @@ public sealed class RotTests
     private void Check(SimulatedDisk disk, Dictionary<GroupId, Found> before, string path, int position)
     {
         var place = $"{path} at byte {position}";
-        var findings = DirectoryCheck.Run(disk, "/simulated", NullLogger.Instance).Findings.Count;
+        var findings = DirectoryCheck.Run(disk, "/simulated", NullLogger.Instance, _options.Encryption).Findings.Count;
         var engine = Open(disk);
         var lostAtStart = before.Keys.Where(group => group != Damaged).Count(engine.HasLostIdentity);
         var isNewDirectory = engine.DirectoryId != Submissions.Identity.DirectoryId;
@@ -191,7 +193,7 @@ public sealed class RotTests
 
     private StorageEngine Open(SimulatedDisk disk)
     {
-        var engine = StorageEngine.OpenByHand(Options, Submissions.Identity, disk, new ManualTime(), NullLoggerFactory.Instance);
+        var engine = StorageEngine.OpenByHand(_options, Submissions.Identity, disk, new ManualTime(), NullLoggerFactory.Instance);
         if (_keepsRecordsInWal)
         {
             engine.KeepRecordsInWal();

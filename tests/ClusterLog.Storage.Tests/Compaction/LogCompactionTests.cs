@@ -5,8 +5,10 @@ using ClusterLog.Storage.Tests.Support;
 
 namespace ClusterLog.Storage.Tests.Compaction;
 
-public sealed class LogCompactionTests
+public class LogCompactionTests
 {
+    protected virtual bool IsEncrypted => false;
+
     [Fact]
     public void Rewrite_OfSealedSegments_LeavesTheLastOfEachKeyAndEveryEntry()
     {
@@ -86,7 +88,11 @@ public sealed class LogCompactionTests
         log.Log.SaveCheckpoint(new RaftSnapshot(at, log.Log.TermAt(at)!.Value, 280 * 3, null, new byte[10]));
         machine.RunAll();
         Assert.True(log.Log.TrimTo(at));
-        machine.Engine.Lane.RunOnce();
+        while (machine.Engine.Files.RunOnce() | machine.Engine.Lane.RunOnce())
+        {
+            // The trim may need a new WAL file first.
+        }
+
         Assert.False(log.Compact(compaction));
         machine.RunAll();
         machine.Restart(powerLost: true);
@@ -175,7 +181,7 @@ public sealed class LogCompactionTests
     }
 
     // Two compactions and merges, with the power going at one call. True when it was not reached.
-    private static bool CrashAt(int call, int seed)
+    private bool CrashAt(int call, int seed)
     {
         var (machine, log) = Make(seed, keepsRecordsInWal: seed == 0);
         log.Append(90, keys: 8);
@@ -216,9 +222,10 @@ public sealed class LogCompactionTests
     private static long SegmentBytes(Machine machine) =>
         machine.Disk.Paths(".log").Sum(path => (long)machine.Disk.ReadAll(path).Length);
 
-    private static (Machine Machine, KeyedLog Log) Make(int seed, bool keepsRecordsInWal = false)
+    private (Machine Machine, KeyedLog Log) Make(int seed, bool keepsRecordsInWal = false)
     {
-        var machine = new Machine(seed, options => options.TailBytesMax = 0, keepsRecordsInWal);
+        var machine = new Machine(
+            seed, options => (options.TailBytesMax, options.Encryption) = (0, TestKeys.Options(IsEncrypted)), keepsRecordsInWal);
         return (machine, new KeyedLog(machine, new Random(seed)));
     }
 }

@@ -14,8 +14,9 @@ internal static class CrashPointMachine
     /// <summary>The start of the machine at which a workload runs.</summary>
     public const string BootId = "before the loss of power";
 
-    private static readonly StorageOptions Options = new()
+    private static StorageOptions Options(bool isEncrypted) => new()
     {
+        Encryption = TestKeys.Options(isEncrypted),
         DataDirectory = "/simulated",
         WalFileBytes = 64 << 10,
         WalSpareFilesMax = 1,
@@ -28,9 +29,9 @@ internal static class CrashPointMachine
         RunPercentMin = 0,
     };
 
-    public static StorageEngine Open(IStorageDisk disk, ManualTime time)
+    public static StorageEngine Open(IStorageDisk disk, ManualTime time, bool isEncrypted)
     {
-        var engine = StorageEngine.OpenByHand(Options, Submissions.Identity, disk, time, NullLoggerFactory.Instance);
+        var engine = StorageEngine.OpenByHand(Options(isEncrypted), Submissions.Identity, disk, time, NullLoggerFactory.Instance);
         engine.KeepRecordsInWal();
         return engine;
     }
@@ -45,17 +46,17 @@ internal static class CrashPointMachine
     }
 
     /// <summary>Recovers what a crash has left, checks it, goes on with it, and opens it again.</summary>
-    public static void Check(DiskImage image, Expectation expected, bool powerLost, bool goesOn)
+    public static void Check(DiskImage image, Expectation expected, bool powerLost, bool goesOn, bool isEncrypted)
     {
         var disk = new MemoryDisk(image, powerLost ? "after the loss of power" : BootId);
         var time = new ManualTime();
-        var engine = Open(disk, time);
+        var engine = Open(disk, time, isEncrypted);
         var logs = CheckFound(engine, expected, powerLost);
         if (goesOn && logs.Count > 0)
         {
             var hardStates = GoOn(engine, logs);
             engine.Lane.Dispose();
-            engine = Open(disk, time);
+            engine = Open(disk, time, isEncrypted);
             foreach (var (before, hardState) in hardStates)
             {
                 var log = engine.OpenLog(before.Group);

@@ -22,7 +22,7 @@ internal sealed partial class CrashPointPhase
         // What is found now is known for certain: only that may be found from here on, after a crash in recovery too.
         Adopt(left);
         Expect();
-        _engine = CrashPointMachine.Open(_disk, _time);
+        _engine = CrashPointMachine.Open(_disk, _time, IsEncrypted);
         _groups.ForEach(group => group.Recovered(_engine.OpenLog(group.Id), powerLost: false));
         while (steps-- > 0)
         {
@@ -36,7 +36,7 @@ internal sealed partial class CrashPointPhase
 
     private void Adopt(Expectation left)
     {
-        var engine = CrashPointMachine.Open(new MemoryDisk(_start, CrashPointMachine.BootId), _time);
+        var engine = CrashPointMachine.Open(new MemoryDisk(_start, CrashPointMachine.BootId), _time, IsEncrypted);
         foreach (var (group, moment) in left.Groups)
         {
             if (left.Gone.Contains(group.Id) || engine.IsRemoved(group.Id)

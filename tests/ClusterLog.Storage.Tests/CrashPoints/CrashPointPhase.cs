@@ -39,6 +39,8 @@ internal sealed partial class CrashPointPhase
         _disk = new RecordingDisk(new MemoryDisk(start, CrashPointMachine.BootId), _journal, 0, start, _directLasts);
     }
 
+    public bool IsEncrypted { get; init; }
+
     /// <summary>One of the states that were tried, and what it was to hold.</summary>
     public DiskImage Chosen { get; private set; } = DiskImage.Empty;
 
@@ -82,7 +84,7 @@ internal sealed partial class CrashPointPhase
         try
         {
             var goesOn = _random.Next(GoingOnApart) == 0;
-            CrashPointMachine.Check(state.Image, expected, state.Kind != CrashKind.NothingLost, goesOn);
+            CrashPointMachine.Check(state.Image, expected, state.Kind != CrashKind.NothingLost, goesOn, IsEncrypted);
             _counts.WentOn += goesOn ? 1 : 0;
             if (_random.Next(RecoveriesApart) == 0)
             {
@@ -101,7 +103,7 @@ internal sealed partial class CrashPointPhase
     {
         var journal = new DiskJournal();
         var recording = new RecordingDisk(new MemoryDisk(image, "in recovery"), journal, 0, image, _directLasts);
-        CrashPointMachine.Open(recording, new ManualTime()).Lane.Dispose();
+        CrashPointMachine.Open(recording, new ManualTime(), IsEncrypted).Lane.Dispose();
         var disk = new CrashedDisk(image, recording.Start);
         var seen = new HashSet<ulong> { image.Identity() };
         foreach (var item in journal.Events)
@@ -110,7 +112,7 @@ internal sealed partial class CrashPointPhase
             foreach (var state in disk.States(_random, SubsetsMax).Where(state => seen.Add(state.Image.Identity())))
             {
                 _counts.Add("InRecovery");
-                CrashPointMachine.Check(state.Image, expected, powerLost: true, goesOn: false);
+                CrashPointMachine.Check(state.Image, expected, powerLost: true, goesOn: false, IsEncrypted);
             }
         }
     }

@@ -60,8 +60,12 @@ public sealed class CrashPointTests(ITestOutputHelper output)
         var (image, expected) = (DiskImage.Empty, new Expectation([], new HashSet<GroupId>()));
         for (var i = 0; i < Phases; i++)
         {
+            // Every third seed enables encryption: from the start, or on what the first crash has left.
             var phase = new CrashPointPhase(
-                random, image, expected.Groups.Select(item => item.Group), expected.Gone, counts);
+                random, image, expected.Groups.Select(item => item.Group), expected.Gone, counts)
+            {
+                IsEncrypted = seed % 3 == 0 && i >= seed % 2,
+            };
             phase.Work(expected, StepsOfPhase, () => new GroupId(groups++));
             phase.CrashEverywhere();
             (image, expected) = (phase.Chosen, phase.ChosenExpected);
