@@ -41,6 +41,8 @@ internal sealed class Broker : IAsyncDisposable
 
     public int Id => Place.Id;
 
+    public int? ProcessId => _process?.Id;
+
     /// <summary>Its disk, to be made worse.</summary>
     public BrokerDisk Disk { get; }
 

@@ -33,13 +33,15 @@ internal static class BrokerCommand
         Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory),
         $"{Name}.dll"));
 
+    public static string Server { get; } = Path.Combine(Path.GetDirectoryName(Program)!, "clusterlog-server.dll");
+
     /// <param name="place">Whose.</param>
     /// <param name="wayIn">How it finds the others: <c>Cluster=…</c> or <c>Join=…</c>.</param>
     /// <param name="cluster">The run's.</param>
     public static IEnumerable<string> Arguments(BrokerPlace place, string wayIn, ClusterSettings cluster)
     {
         yield return "dotnet";
-        yield return cluster.IsReal ? Path.Combine(Path.GetDirectoryName(Program)!, "clusterlog-server.dll") : Program;
+        yield return cluster.IsReal ? Server : Program;
         yield return "run";
         string[] own =
         [
@@ -51,6 +53,7 @@ internal static class BrokerCommand
             $"HttpListen={place.Http}",
             $"DataDirectory={place.Data}",
             wayIn,
+            .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];
         foreach (var setting in own.Concat(cluster.IsReal ? [] : Settings))

@@ -14,11 +14,11 @@ internal sealed record BrokerHealth(bool IsReady, IReadOnlyList<string> Reasons,
         : null;
 
     /// <summary>Asks a broker; null where it does not answer.</summary>
-    public static async Task<BrokerHealth?> AskAsync(HttpClient http, BrokerPlace place, CancellationToken cancellationToken)
+    public static async Task<BrokerHealth?> AskAsync(HttpClient http, BrokerPlace place, bool usesTls, CancellationToken cancellationToken)
     {
         try
         {
-            using var response = await http.GetAsync(new Uri($"http://{place.Http}/health/ready"), cancellationToken);
+            using var response = await http.GetAsync(new Uri($"{(usesTls ? "https" : "http")}://{place.Http}/health/ready"), cancellationToken);
             var body = await response.Content.ReadAsStringAsync(cancellationToken);
             return JsonSerializer.Deserialize<BrokerHealth>(body, Format)! with { IsReady = response.IsSuccessStatusCode };
         }

@@ -14,14 +14,14 @@ internal sealed class Cluster : IAsyncDisposable
 {
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(200);
 
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
     private readonly Dictionary<int, Broker> _brokers = [];
     private readonly List<Proxy> _doors = [];
     private readonly ClusterSettings _settings;
     private readonly RunClock _clock;
     private readonly TimeProvider _time;
     private readonly Action<BrokerExit> _onExit;
-    private readonly ClusterLogClient _client;
+    private ClusterLogClient _client;
+    private HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
 
     /// <param name="onExit">Told when a broker ended by itself; it is started again.</param>
     public Cluster(ClusterSettings settings, RunClock clock, TimeProvider time, Action<BrokerExit> onExit)
@@ -29,15 +29,15 @@ internal sealed class Cluster : IAsyncDisposable
         (_settings, _clock, _time, _onExit) = (settings, clock, time, onExit);
         Links = new Links(settings.Seed, time);
         Founders = [.. Enumerable.Range(1, settings.Brokers)];
-        _client = new ClusterLogClient(new ClusterLogClientOptions
-        {
-            Bootstrap = Bootstrap,
-            ClientName = "chaos",
-            RequestTimeout = TimeSpan.FromSeconds(60),
-        });
+        _client = new ClusterLogClient(ClientOptions());
     }
 
     public Links Links { get; }
+
+    public ClusterSecurity Security => _settings.Security;
+
+    /// <summary>Clients and health probes use TLS.</summary>
+    public bool UsesTls { get; private set; }
 
     /// <summary>The ids of those that it began with, who are there to the end.</summary>
     public IReadOnlyList<int> Founders { get; }
@@ -80,10 +80,26 @@ internal sealed class Cluster : IAsyncDisposable
             await AddAsync(id, "Cluster=" + string.Join(',', Founders.Select(each => $"{each}={PlaceOf(each).PeerDoor}")));
         }
 
+        if (Security.Mode != SecurityMode.Off)
+        {
+            await LogInAsync(cancellationToken);
+        }
+
         if (await WaitUntilWellAsync(TimeSpan.FromMinutes(2), cancellationToken) is { } complaint)
         {
             throw new IOException($"The cluster does not come up: {complaint}. Logs are in {_settings.Folder}.");
         }
+    }
+
+    /// <summary>Switches <see cref="Admin"/> and the health probes to TLS, and creates the workload's user.</summary>
+    public async Task LogInAsync(CancellationToken cancellationToken)
+    {
+        await _client.DisposeAsync();
+        _client = new ClusterLogClient(Security.LogIn(ClientOptions(), ClusterSecurity.Admin));
+        using var plaintext = _http;
+        _http = new HttpClient(new SocketsHttpHandler { SslOptions = Security.Trust() }) { Timeout = plaintext.Timeout };
+        UsesTls = true;
+        await Security.CreateUserAsync(Admin.Security, _time, cancellationToken);
     }
 
     /// <summary>Starts a new broker that joins by the founders.</summary>
@@ -106,7 +122,7 @@ internal sealed class Cluster : IAsyncDisposable
     public async Task<IReadOnlyDictionary<int, BrokerHealth?>> LookAsync(CancellationToken cancellationToken)
     {
         var members = Members;
-        var answers = await Task.WhenAll(members.Select(id => BrokerHealth.AskAsync(_http, PlaceOf(id), cancellationToken)));
+        var answers = await Task.WhenAll(members.Select(id => BrokerHealth.AskAsync(_http, PlaceOf(id), UsesTls, cancellationToken)));
         return members.Zip(answers).ToDictionary(static both => both.First, static both => both.Second);
     }
 
@@ -151,6 +167,16 @@ internal sealed class Cluster : IAsyncDisposable
         _http.Dispose();
     }
 
+    private ClusterLogClientOptions ClientOptions() => new() { Bootstrap = Bootstrap, ClientName = "chaos", RequestTimeout = TimeSpan.FromSeconds(60) };
+
+    private (int Broker, int? Process)[] Processes()
+    {
+        lock (_brokers)
+        {
+            return [.. _brokers.Values.Select(static broker => (broker.Id, broker.ProcessId))];
+        }
+    }
+
     private BrokerPlace PlaceOf(int id) => new(id, _settings.PortBase, _settings.Folder);
 
     private async Task AddAsync(int id, string wayIn)
@@ -176,7 +202,10 @@ internal sealed class Cluster : IAsyncDisposable
     {
         ThrowIfTaken([door]);
         return new Proxy(door, target, isForBrokers, caller =>
-            (Links.Between(caller ?? Links.Clients, id), Links.Between(id, caller ?? Links.Clients)));
+            (Links.Between(caller ?? Links.Clients, id), Links.Between(id, caller ?? Links.Clients)))
+        {
+            FindTlsCaller = port => SocketOwner.Find(port, door.Port, Processes()),
+        };
     }
 
     // Here, in words: a broker would only say so in its log.

@@ -29,6 +29,8 @@ internal sealed class ChaosRun
 
     private string BrokerFolder => Path.Combine(_folder.Path, "brokers");
 
+    private RunFolder? PlaintextFolder => _settings.Scenario is { TurnsSecure: true } ? new(Path.Combine(_folder.Path, "plaintext")) : null;
+
     /// <summary>Returns the exit code: 0 where everything held.</summary>
     public static async Task<int> RunAsync(RunSettings settings, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -66,7 +68,8 @@ internal sealed class ChaosRun
             _complaints.Add($"when all faults were over, nobody answered: {error.Message}");
         }
 
-        var isGood = JudgeVerb.Run(_folder, Console.Out) == 0;
+        var isGood = PlaintextFolder is not { } plaintext || JudgeVerb.Run(plaintext, Console.Out) == 0;
+        isGood &= JudgeVerb.Run(_folder, Console.Out) == 0;
         foreach (var complaint in _complaints)
         {
             Console.WriteLine($"BROKEN    {complaint}");
@@ -74,10 +77,11 @@ internal sealed class ChaosRun
 
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
+        var verb = _settings.IsSecure ? "run --secure" : "run";
         Console.WriteLine(isGood
             ? "ok: everything held"
-            : _settings.Scenario is { } scenario ? $"FAILED. To repeat: run --scenario {scenario.Name} --seed {schedule.Seed}"
-            : $"FAILED. The same faults again: run --schedule {_folder.Schedule} --report NEW_FOLDER");
+            : _settings.Scenario is { } scenario ? $"FAILED. To repeat: {verb} --scenario {scenario.Name} --seed {schedule.Seed}"
+            : $"FAILED. The same faults again: {verb} --schedule {_folder.Schedule} --report NEW_FOLDER");
         return isGood ? 0 : 1;
     }
 
@@ -94,14 +98,16 @@ internal sealed class ChaosRun
             _clock,
             _time,
             OnExit);
+        if (_settings.IsSecure)
+        {
+            await cluster.Security.CreateFilesAsync();
+            cluster.Security.Mode = SecurityMode.Required;
+        }
+
         await cluster.StartAsync(cancellationToken);
         Say("the cluster is up");
-        var settings = new LoadSettings(cluster.Bootstrap, (ulong)schedule.Seed, _settings.Rate, Partitions)
-        {
-            Acks = scenario is null ? null : acks,
-            HasQueue = scenario?.HasQueue ?? true,
-        };
-        await using var load = await Load.StartAsync(settings, _folder, _clock, cancellationToken);
+        await using var first = await StartLoadAsync(cluster, acks, PlaintextFolder ?? _folder, cancellationToken);
+        var load = first;
         var run = new ScheduleRun(cluster, schedule, faults, _clock, _time, Say);
         var stage = new Stage(cluster, faults, _clock, _time, Say, cancellationToken)
         {
@@ -109,8 +115,14 @@ internal sealed class ChaosRun
             Acks = acks,
             Random = new(schedule.Seed),
             Rounds = _settings.Rounds,
+            ReplaceClientsAsync = async () =>
+            {
+                load = await StartLoadAsync(cluster, acks, _folder, cancellationToken);
+                await first.FinishAsync(Patience, cancellationToken);
+            },
         };
         var unrecovered = await (scenario is null ? run.RunAsync(cancellationToken) : stage.RunAsync(scenario));
+        await using var second = load == first ? null : load;
         _complaints.AddRange(unrecovered);
         var patience = unrecovered.Count == 0 ? Patience : PatienceWithoutRecovery;
         Say("all faults are over; clients come to their end");
@@ -124,6 +136,19 @@ internal sealed class ChaosRun
         {
             _complaints.Add(difference);
         }
+    }
+
+    private Task<Load> StartLoadAsync(Cluster cluster, AckWindow acks, RunFolder folder, CancellationToken cancellationToken)
+    {
+        var usesTls = cluster.UsesTls;
+        var settings = new LoadSettings(cluster.Bootstrap, (ulong)_settings.Schedule.Seed, _settings.Rate, Partitions)
+        {
+            Acks = _settings.Scenario is null ? null : acks,
+            HasQueue = _settings.Scenario?.HasQueue ?? true,
+            Prefix = usesTls ? "chaos.secure." : "chaos.",
+            LogIn = options => usesTls ? cluster.Security.LogIn(options, ClusterSecurity.Workload) : options,
+        };
+        return Load.StartAsync(settings, folder, _clock, cancellationToken);
     }
 
     // A broker whose disk fails ends with 1 and is started again: that is as it should be. Nothing else may end one.

@@ -14,4 +14,6 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
     public Scenario? Scenario { get; init; }
 
     public int Rounds { get; init; }
+
+    public bool IsSecure { get; init; }
 }

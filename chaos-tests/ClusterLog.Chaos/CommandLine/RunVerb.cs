@@ -52,6 +52,8 @@ internal static class RunVerb
 
     private static readonly Option<int> Rounds = Number("--rounds", "Repetitions within a scenario", 3, 1, 1_000);
 
+    private static readonly Option<bool> Secure = new("--secure") { Description = "Turn on TLS, SCRAM, ACLs, audit and encryption at rest" };
+
     public static Command Create()
     {
         Brokers.Validators.Add(static result => Check(result, result.GetValueOrDefault<int>() is 3 or 5, "expected 3 or 5"));
@@ -67,7 +69,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
-            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds,
+            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -92,6 +94,7 @@ internal static class RunVerb
             {
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
+                IsSecure = parsed.GetValue(Secure) && scenario is not { TurnsSecure: true },
             },
             TimeProvider.System,
             cancellationToken);

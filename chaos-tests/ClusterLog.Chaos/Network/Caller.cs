@@ -13,6 +13,9 @@ internal static class Caller
 
     private const int FieldsBefore = 4;
 
+    /// <summary>Whether a stream begins with a TLS handshake record.</summary>
+    public static bool IsTls(ReadOnlySpan<byte> first) => first is [0x16, 3, > 0, ..];
+
     /// <summary>The id of the broker that dials; null while more bytes are needed.</summary>
     /// <exception cref="InvalidDataException">This is not how brokers begin.</exception>
     public static int? Read(ReadOnlySpan<byte> bytes)

@@ -38,6 +38,9 @@ internal sealed class Proxy : IAsyncDisposable
 
     public IPEndPoint Address { get; }
 
+    /// <summary>Maps the source port of a TLS connection to the broker that opened it.</summary>
+    public Func<int, int?>? FindTlsCaller { get; init; }
+
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -121,7 +124,7 @@ internal sealed class Proxy : IAsyncDisposable
         return state[0] != TcpEstablished;
     }
 
-    private static async Task<(int? Caller, ReadOnlyMemory<byte> First)> HearAsync(
+    private async Task<(int? Caller, ReadOnlyMemory<byte> First)> HearAsync(
         Socket caller, CancellationToken cancellationToken)
     {
         var bytes = new byte[Caller.FrameBytesMax];
@@ -134,6 +137,12 @@ internal sealed class Proxy : IAsyncDisposable
             }
 
             count += received;
+            if (Caller.IsTls(bytes.AsSpan(0, count)))
+            {
+                var owner = FindTlsCaller?.Invoke(((IPEndPoint)caller.RemoteEndPoint!).Port);
+                return (owner ?? throw new InvalidDataException("No running broker holds this connection."), bytes.AsMemory(0, count));
+            }
+
             if (Caller.Read(bytes.AsSpan(0, count)) is { } id)
             {
                 return (id, bytes.AsMemory(0, count));

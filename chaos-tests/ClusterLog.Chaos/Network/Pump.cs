@@ -15,9 +15,10 @@ internal sealed class Pump
     private readonly Socket _from;
     private readonly Socket _to;
     private readonly Link _link;
-    private readonly bool _isChecked;
     private readonly Channel<(byte[] Bytes, int Count, Passage Passage)> _underWay =
         Channel.CreateBounded<(byte[] Bytes, int Count, Passage Passage)>(PiecesMax);
+
+    private bool _isChecked;
 
     /// <param name="isChecked">All but the first piece, which is a handshake, is under checksums.</param>
     public Pump(Socket from, Socket to, Link link, bool isChecked) =>
@@ -91,6 +92,8 @@ internal sealed class Pump
                     throw new SocketException((int)SocketError.ConnectionReset);
                 }
 
+                // TLS authenticates every byte.
+                _isChecked |= isFirst && Caller.IsTls(bytes.AsSpan(0, count));
                 if (passage.IsFlipped)
                 {
                     Damage(bytes.AsSpan(0, count), passage.Draw, isFirst);

@@ -29,10 +29,17 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
             Founders = 1,
             BrokersMax = 5,
         },
+        new("turn-secure", "Converts a plaintext cluster by rolling restarts, then rotates certificates.", SecurityScenario.RunAsync)
+        {
+            TurnsSecure = true,
+        },
     ];
 
     /// <summary>A topic with a subscription cannot have durability=memory.</summary>
     public bool HasQueue { get; init; } = true;
+
+    /// <summary>Starts in plaintext even with --secure. The plaintext clients have their own history.</summary>
+    public bool TurnsSecure { get; init; }
 
     public int Founders { get; init; } = 3;
 

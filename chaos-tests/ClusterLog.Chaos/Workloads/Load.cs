@@ -31,7 +31,7 @@ internal sealed class Load : IAsyncDisposable
         LoadSettings settings, RunFolder folder, RunClock clock, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(folder.Path);
-        var name = "chaos." + clock.StartedAt.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+        var name = settings.Prefix + clock.StartedAt.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
         var run = new RunContext(settings, new HistoryFile(folder, clock), name, TimeProvider.System);
         var load = new Load(run);
         try

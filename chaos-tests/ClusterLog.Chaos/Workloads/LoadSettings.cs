@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.Workloads;
 
@@ -15,4 +16,12 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
 
     [JsonIgnore]
     public bool HasQueue { get; init; } = true;
+
+    /// <summary>The start of every topic, group and subscription name.</summary>
+    [JsonIgnore]
+    public string Prefix { get; init; } = "chaos.";
+
+    /// <summary>Adds TLS and credentials to a client's options.</summary>
+    [JsonIgnore]
+    public Func<ClusterLogClientOptions, ClusterLogClientOptions> LogIn { get; init; } = static options => options;
 }

@@ -26,13 +26,13 @@ internal sealed record RunContext(LoadSettings Settings, HistoryFile History, st
     /// <summary>A random source that depends on the seed and on who asks.</summary>
     public Random NewRandom(int who) => new(unchecked((int)(Settings.Seed * 31) + who));
 
-    public ClusterLogClient NewClient(string name, TimeSpan requestTimeout) => new(new ClusterLogClientOptions
+    public ClusterLogClient NewClient(string name, TimeSpan requestTimeout) => new(Settings.LogIn(new ClusterLogClientOptions
     {
         Bootstrap = Settings.Bootstrap,
         ClientName = name,
         RequestTimeout = requestTimeout,
         TimeProvider = Time,
-    });
+    }));
 
     /// <summary>Repeats a call until it succeeds, after transient errors and after those in <paramref name="alsoAfter"/>.</summary>
     public async Task RetryAsync(Func<Task> call, CancellationToken cancellationToken, params ErrorCode[] alsoAfter)
