@@ -41,6 +41,11 @@ internal static class StrictBinder
             return Bind(setting, (current as RetryPolicy ?? new RetryPolicy()) with { });
         }
 
+        if (type == typeof(TlsOptions))
+        {
+            return Bind(setting, current ?? new TlsOptions());
+        }
+
         if (type == typeof(Credentials))
         {
             return Bind(setting, (current as Credentials ?? new Credentials()) with { });

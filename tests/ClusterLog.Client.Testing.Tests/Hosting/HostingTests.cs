@@ -115,6 +115,8 @@ public sealed class HostingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = TimeoutMs)]
+    [InlineData("Credentials:Username=x", "ClusterLog:Credentials:Username")]
+    [InlineData("Tls:Ca=x", "ClusterLog:Tls:Ca")]
     [InlineData("Bootstraps=x", "ClusterLog:Bootstraps")]
     [InlineData("RequestTimeout=30", "hh:mm:ss")]
     [InlineData("Producer=fast", "expected a section")]
