@@ -20,7 +20,7 @@ internal sealed record TlsFiles(string? CaFile, string? CertificateFile, string?
         return digest == previous?.Digest ? previous : new TlsSnapshot(
             digest,
             ca is null ? null : ParseCertificates(CaFile, ca),
-            certificate is null ? null : ParseIdentity(certificate, key, password is null ? null : Decode(password).TrimEnd('\r', '\n')));
+            certificate is null ? null : ParseIdentity(certificate, key, password is null ? null : Decode(password).Split('\r', '\n')[0]));
     }
 
     private static byte[]? Read(string? path)
