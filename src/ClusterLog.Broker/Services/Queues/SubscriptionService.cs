@@ -23,9 +23,9 @@ internal sealed class SubscriptionService(ClientServices services)
     {
         request.Access.Subscription(body.Name, AclOperation.Create);
         request.Access.ReadTopics(body.Topic);
+        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
         var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
         AuthorizeDeadLetters(request, settings.DeadLetterTopic);
-        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
         if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
         {
             throw new BrokerException(
