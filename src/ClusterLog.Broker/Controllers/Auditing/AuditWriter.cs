@@ -26,6 +26,7 @@ internal sealed class AuditWriter(
     private const int BatchBytes = 32 << 10;
 
     private const int BatchesPerRoundMax = 32;
+    private const int FailedRoundsToWarn = 3;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(2);
@@ -34,7 +35,7 @@ internal sealed class AuditWriter(
     private Rounds? _rounds;
     private long? _producer;
     private int _epoch;
-    private bool _isFailing;
+    private int _failedRounds;
 
     private bool HasEvents => buffers.Any(static buffer => !buffer.IsEmpty) || _unconfirmed.Any(static batch => !batch.IsEmpty);
 
@@ -50,6 +51,7 @@ internal sealed class AuditWriter(
         if (_rounds is not null)
         {
             await _rounds.DisposeAsync();
+            _failedRounds = Math.Max(_failedRounds, FailedRoundsToWarn - 1);
             await FlushAsync(CancellationToken.None);
         }
     }
@@ -73,14 +75,13 @@ internal sealed class AuditWriter(
             var topic = await PrepareTopicAsync(either.Token);
             _producer ??= service.NextProducerId().Value;
             await Task.WhenAll(buffers.Select(buffer => WriteAsync(buffer, topic.Partitions[(int)buffer.Category].Group, either.Token)));
-            _isFailing = false;
+            _failedRounds = 0;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The next round tries again. One warning covers an outage.
-            if (!_isFailing && HasEvents)
+            // The next round tries again. One warning covers an outage, and an election needs none.
+            if (HasEvents && ++_failedRounds == FailedRoundsToWarn)
             {
-                _isFailing = true;
                 logger.AuditDelayed(timeout.IsCancellationRequested ? "the write timed out" : exception.Message);
             }
         }
