@@ -1,0 +1,95 @@
+using System.Text;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Tests.Services;
+
+/// <summary>One broker that enforces ACLs. Topic "t" has records and subscription "s"; user "u" has whatever was last granted.</summary>
+public sealed class GuardedBroker : IAsyncLifetime
+{
+    private const string Password = "a password for tests";
+
+    private readonly ScramPassword _password = new(ScramMechanism.Sha256, Password);
+    private TestCluster _cluster = null!;
+
+    public ClusterLogClient Root { get; private set; } = null!;
+
+    internal BrokerHost Host => _cluster[1];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await TestCluster.StartAsync(1, Token, static options => options.Authentication.Mode = AuthenticationMode.Optional);
+        await _cluster.WaitUntilLevelAsync(FeatureLevel.Security, Token);
+        await using var open = _cluster.CreateClient();
+        await open.Admin.Security.CreateUserAsync("u", Password, [], Token);
+        await open.Admin.Security.CreateUserAsync("root", Password, ["admin"], Token);
+        Host.Options.Authorization.Mode = AuthorizationMode.Enforce;
+        Root = Client("root");
+        await NewQueueAsync("t", "s");
+        await using var raw = await OpenAsync("root");
+        await raw.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new("g", 0));
+        await raw.AskAsync<CommitOffsetsRequest, CommitOffsetsResponse>(new("g", "", 0, [new("t", 0, 0, 0, "")]));
+    }
+
+    public async Task NewQueueAsync(string topic, string subscription, int records = 1)
+    {
+        await Root.Admin.CreateTopicAsync(topic, 1, cancellationToken: Token);
+        await Root.Admin.CreateSubscriptionAsync(subscription, topic, cancellationToken: Token);
+        await using var producer = Root.CreateProducer();
+        for (var i = 0; i < records; i++)
+        {
+            await producer.SendAsync(new ProducerRecord(topic, "x"u8.ToArray()), Token);
+        }
+    }
+
+    /// <summary>Replaces all ACLs by rights such as "Read Topic t". A trailing + makes the name a prefix.</summary>
+    public async Task GrantAsync(params string[] rights)
+    {
+        if (Host.Metadata.Snapshot.Security.Acls.Entries is [_, ..] old)
+        {
+            await Root.Admin.Security.RemoveAclsAsync(old, Token);
+        }
+
+        foreach (var words in rights.Select(static right => right.Split(' ')))
+        {
+            var acl = new AclEntry("User:u", Enum.Parse<AclResourceType>(words[1]), words[2].TrimEnd('+'), Enum.Parse<AclOperation>(words[0]));
+            await Root.Admin.Security.AddAclsAsync([acl with { IsPrefix = words[2].EndsWith('+') }], Token);
+        }
+    }
+
+    public ClusterLogClient Client(string user) => new(new ClusterLogClientOptions
+    {
+        Bootstrap = [Host.ClientEndPoint.ToString()],
+        Credentials = new() { User = user, Password = Password },
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        await Root.DisposeAsync();
+        await _cluster.DisposeAsync();
+    }
+
+    internal async Task<RawClient> OpenAsync(string? user)
+    {
+        var client = await RawClient.OpenAsync(Host.ClientEndPoint, Token);
+        if (user is not null)
+        {
+            var scram = new ScramClient(user, _password, "a-nonce-for-tests");
+            scram.Verify(await StepAsync(scram.Prove(await StepAsync(scram.First))));
+        }
+
+        return client;
+
+        async Task<string> StepAsync(string text) => Encoding.UTF8.GetString(
+            (await client.AskAsync<AuthenticateRequest, AuthenticateResponse>(new(SaslMechanisms.ScramSha256, new(Encoding.UTF8.GetBytes(text))))).Data);
+    }
+}
