@@ -57,7 +57,7 @@ internal readonly struct Authorizer(ServiceRequest request)
     /// <summary>Requires Read on every topic that comma-separated names or patterns can match, now or later.</summary>
     public void ReadTopics(string patterns)
     {
-        foreach (var pattern in patterns.Split(',', StringSplitOptions.TrimEntries).Distinct())
+        foreach (var pattern in Mode == AuthorizationMode.Off ? [] : patterns.Split(',', StringSplitOptions.TrimEntries).Distinct())
         {
             var wildcard = pattern.AsSpan().IndexOfAny('*', '#');
             if (wildcard < 0)

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Client;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
@@ -47,7 +48,7 @@ public sealed class GuardedBroker : IAsyncLifetime
         await using var producer = Root.CreateProducer();
         for (var i = 0; i < records; i++)
         {
-            await producer.SendAsync(new ProducerRecord(topic, "x"u8.ToArray()), Token);
+            await producer.ProduceAsync(new ProducerRecord(topic, "x"u8.ToArray()), Token);
         }
     }
 
@@ -84,12 +85,12 @@ public sealed class GuardedBroker : IAsyncLifetime
         if (user is not null)
         {
             var scram = new ScramClient(user, _password, "a-nonce-for-tests");
-            scram.Verify(await StepAsync(scram.Prove(await StepAsync(scram.First))));
+            scram.Verify(await StepAsync("", scram.Prove(await StepAsync(SaslMechanisms.ScramSha256, scram.First))));
         }
 
         return client;
 
-        async Task<string> StepAsync(string text) => Encoding.UTF8.GetString(
-            (await client.AskAsync<AuthenticateRequest, AuthenticateResponse>(new(SaslMechanisms.ScramSha256, new(Encoding.UTF8.GetBytes(text))))).Data);
+        async Task<string> StepAsync(string mechanism, string text) => Encoding.UTF8.GetString(
+            (await client.AskAsync<AuthenticateRequest, AuthenticateResponse>(new(mechanism, new(Encoding.UTF8.GetBytes(text))))).Data);
     }
 }

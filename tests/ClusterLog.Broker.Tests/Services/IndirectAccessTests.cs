@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.State.Queues;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
@@ -52,6 +53,11 @@ public sealed class IndirectAccessTests(GuardedBroker broker) : IClassFixture<Gu
         Assert.Equal(ErrorCode.AccessDenied, (await other.TryAskAsync(RawFrames.Produce("ids", 0, RawFrames.Batch(header.ProducerId, 0, 1, "x")))).Error);
         Assert.False((await owner.ProduceAsync("ids", 0, RawFrames.Batch(id, 0, 1, "b"))).Duplicate);
         Assert.True((await owner.ProduceAsync("ids", 0, RawFrames.Batch(id, 0, 1, "b"))).Duplicate);
+        broker.Host.Options.Authorization.Mode = Broker.Foundation.Options.AuthorizationMode.Audit;
+        await using var anonymous = await broker.OpenAsync(null);
+        var retried = await anonymous.TryAskAsync(RawFrames.Produce("ids", 0, RawFrames.Batch(id, 0, 0, "a")));
+        broker.Host.Options.Authorization.Mode = Broker.Foundation.Options.AuthorizationMode.Enforce;
+        Assert.Equal(ErrorCode.MetadataNotAvailable, retried.Error);
         Assert.Equal(["a", "other", "b"], await owner.ReadAllAsync("ids", 0));
     }
 
@@ -94,7 +100,7 @@ public sealed class IndirectAccessTests(GuardedBroker broker) : IClassFixture<Gu
         Assert.Equal(ErrorCode.AccessDenied, (await Assert.ThrowsAsync<ClusterLogException>(() => SendAsync("payments"))).Code);
         await SendAsync("replies");
 
-        async Task SendAsync(string topic) => await producer.SendAsync(
+        async Task SendAsync(string topic) => await producer.ProduceAsync(
             new ProducerRecord("t", new byte[10_000]) { Headers = [new("clusterlog.reply.topic", Encoding.UTF8.GetBytes(topic))] }, Token);
     }
 
@@ -111,6 +117,6 @@ public sealed class IndirectAccessTests(GuardedBroker broker) : IClassFixture<Gu
             await SendAsync();
         }
 
-        async Task SendAsync() => await producer.SendAsync(new ProducerRecord("t", new byte[1]), Token);
+        async Task SendAsync() => await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Token);
     }
 }

@@ -16,11 +16,14 @@ namespace ClusterLog.Broker.Services.Authentication;
 /// </summary>
 internal sealed class Authenticator(ClientServices services) : IDisposable
 {
+    /// <summary>An address may fail as often as this many users, which bounds guessing one password for many names.</summary>
+    private const int NamesPerAddress = 25;
     private const int RetryMs = 100;
     private const int NameLengthMax = 255;
     private const string CommonNameOid = "2.5.4.3";
 
     private readonly LoginThrottle _throttle = new(services.Options.Authentication.FailuresPerMinuteMax, services.Time);
+    private readonly LoginThrottle _addressThrottle = new(NamesPerAddress * services.Options.Authentication.FailuresPerMinuteMax, services.Time);
     private readonly SemaphoreSlim _hashing = new(Math.Max(1, Environment.ProcessorCount / 4));
     private readonly TokenValidator? _tokens =
         services.Options.Authentication.Oidc is { Issuer.Length: > 0 } oidc ? new(oidc, services.Time, services.Logger) : null;
@@ -51,7 +54,7 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
     /// <summary>Hashes a password on the calling thread or the pool. At most a quarter of the cores do so at once.</summary>
     public async Task<Principal> CheckPasswordAsync(Caller caller, string user, UserAccount? account, string password)
     {
-        _throttle.Check(caller.Host, user, hasFailed: false);
+        Throttle(caller, user, hasFailed: false);
         await _hashing.WaitAsync(caller.Closed);
         try
         {
@@ -69,7 +72,7 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
     public Principal Conclude(Caller caller, string user, UserAccount? proven, string mechanism)
     {
         var isValid = proven is not null && proven.CredentialVersion == Find(user)?.CredentialVersion;
-        _throttle.Check(caller.Host, user, hasFailed: !isValid);
+        Throttle(caller, user, hasFailed: !isValid);
         return isValid
             ? new(user, mechanism) { CredentialVersion = proven!.CredentialVersion }
             : throw new AuthenticationException("wrong user name or password");
@@ -107,4 +110,10 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
 
     // The semaphore has no wait handle, and a hash in progress still releases it.
     public void Dispose() => _tokens?.Dispose();
+
+    private void Throttle(Caller caller, string user, bool hasFailed)
+    {
+        _throttle.Check(caller.Host, user, hasFailed);
+        _addressThrottle.Check(caller.Host, string.Empty, hasFailed);
+    }
 }

@@ -26,9 +26,7 @@ internal static class BatchAccess
             return access.Deny($"topic:{partition.Topic}", $"does not own producer id {header.ProducerId}");
         }
 
-        // Decompression is too costly for topics that no worker reads.
-        var mayHaveReplies = header.IsCompressed ? !partition.Subscriptions.IsEmpty : batch.Span.IndexOf(ReplyHeader) >= 0;
-        return mayHaveReplies ? RefuseReplyTopics(access, batch) : null;
+        return header.IsCompressed || batch.Span.IndexOf(ReplyHeader) >= 0 ? RefuseReplyTopics(access, batch) : null;
     }
 
     // A worker writes the reply with its own rights, so a requester could otherwise direct it to any topic that the worker may write.

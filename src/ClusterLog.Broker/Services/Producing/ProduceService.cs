@@ -96,6 +96,12 @@ internal sealed class ProduceService(ClientServices services)
             return validation;
         }
 
+        // Hashed as another user, a retry would be stored twice. This is transient while brokers turn authentication on.
+        if (ProducerOwnership.IsOwned(header.ProducerId) && request.Caller.Principal.IsAnonymous)
+        {
+            return new(ErrorCode.MetadataNotAvailable, "the producer id belongs to a user, and this connection is not logged in");
+        }
+
         if (BatchAccess.Refuse(request.Access, partition, batch, header) is { } denial)
         {
             return new(denial.Code, denial.Message);

@@ -18,6 +18,8 @@ internal static class ProducerOwnership
     private const long Owned = 1L << 51;
     private const long Hashed = 1L << 62;
 
+    public static bool IsOwned(long id) => id is >= Owned and < 2 * Owned;
+
     public static ProducerId ToOwned(ProducerId id) => new(Owned | (id.Value & (Owned - 1)));
 
     /// <summary>Whether only brokers may write this id: it is a hash, or in the range that dead-letter producers use.</summary>
@@ -26,7 +28,7 @@ internal static class ProducerOwnership
     /// <summary>Replaces an owned id in a validated batch.</summary>
     public static void Bind(string user, Span<byte> batch, ref RecordBatchHeader header)
     {
-        if (header.ProducerId is < Owned or >= 2 * Owned)
+        if (!IsOwned(header.ProducerId))
         {
             return;
         }

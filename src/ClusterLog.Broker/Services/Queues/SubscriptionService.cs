@@ -44,12 +44,9 @@ internal sealed class SubscriptionService(ClientServices services)
         ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> changes, int timeoutMs)
     {
         request.Access.Subscription(name, AclOperation.Alter);
-        if (services.Metadata.Snapshot.Subscriptions.TryGetValue(name, out var known))
-        {
-            // A filter and its match count reveal what the records contain.
-            request.Access.ReadTopics(known.Topic);
-        }
 
+        // A filter's match count reveals record contents. A subscription that this broker does not know yet may be on any topic.
+        request.Access.ReadTopics(services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name)?.Topic ?? "*");
         request.AuditChange($"subscription:{name}", AuditLog.Describe(changes));
         var settings = await services.MetadataService.AlterSubscriptionAsync(
             name,
