@@ -18,7 +18,9 @@ internal static class ProfileCommand
             new("Make it the default", "clusterlog profile save default --profile prod"));
         Bind(host, save, "Saved", (parse, name) => store.Save(name, new CommandContext(host, parse).ClientOptions));
         var delete = new CliCommand("delete", "Delete a profile", [new("Delete prod", "clusterlog profile delete prod")]) { Aliases = { "rm" } };
-        Bind(host, delete, "Deleted", (_, name) => store.Delete(name));
+        var ifExists = Existence.IfExists("profile");
+        delete.Add(ifExists);
+        Bind(host, delete, "Deleted", (parse, name) => store.Delete(name, parse.GetValue(ifExists)));
         var list = new CliCommand("list", "List all profiles", [new("Print a table", "clusterlog profile list")]) { Aliases = { "ls" } };
         list.SetAction((parse, cancellationToken) => ListAsync(host, parse, store, cancellationToken));
         return new CliCommand("profile", "Manage named connection profiles", [new("List them", "clusterlog profile list")]) { save, list, delete };

@@ -82,10 +82,14 @@ internal sealed class ProfileStore(Func<string, string?> variable)
     }
 
     /// <summary>Deletes a profile, and returns the path that it had.</summary>
-    public string Delete(string name)
+    public string Delete(string name, bool mayBeMissing)
     {
-        var path = ExistingPathOf(name);
-        File.Delete(path);
+        var path = mayBeMissing ? PathOf(name) : ExistingPathOf(name);
+        if (File.Exists(path))
+        {
+            File.Delete(path);
+        }
+
         return path;
     }
 

@@ -40,6 +40,7 @@ public sealed class ProfileCommandTests : IDisposable
         Assert.Equal(ExitCode.Success, await RunAsync("profile list -o json"));
         Assert.Equal(ExitCode.Usage, await RunAsync("profile delete ../profiles/prod"));
         Assert.Equal(ExitCode.Success, await RunAsync("profile delete prod"));
+        Assert.Equal(ExitCode.Success, await RunAsync("profile delete prod --if-exists"));
         Assert.Equal(ExitCode.Usage, await RunAsync("topic list --profile prod"));
 
         Assert.Contains("\"bootstrap\": \"prod:1\"", _runner.Output, StringComparison.Ordinal);
