@@ -40,6 +40,8 @@ internal static class AclCommand
             new("Undo an add", "clusterlog acl remove billing --consumer --topic orders --group billing"),
             new("Remove a deny rule", "clusterlog acl remove billing --deny --operation All --topic payroll"));
         var options = new AclOptions(command);
+        var ifExists = Existence.IfExists("rule");
+        command.Add(ifExists);
         return AccountRun.Bind(host, command, async run =>
         {
             var acls = options.Read(run.Parse);
@@ -50,7 +52,9 @@ internal static class AclCommand
                 run.Context.Warn($"No such rule: {missing}.");
             }
 
-            return await PrintAsync(run, acls.Intersect(existing), "Removed:\n");
+            // A mistyped revocation must not look like a success.
+            var code = await PrintAsync(run, acls.Intersect(existing), "Removed:\n");
+            return acls.Except(existing).Any() && !run.Parse.GetValue(ifExists) ? ExitCode.Failed : code;
         });
     }
 

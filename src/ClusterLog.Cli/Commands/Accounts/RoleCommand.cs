@@ -61,6 +61,7 @@ internal static class RoleCommand
     private static Command Delete(CliHost host)
     {
         var role = new Argument<string>("ROLE") { Description = "Role name", HelpName = "ROLE" };
+        var ifExists = Existence.IfExists("role");
         var yes = Confirmation.Option();
         var command = new CliCommand(
             "delete",
@@ -68,7 +69,7 @@ internal static class RoleCommand
             new("Ask for confirmation", "clusterlog role delete services"),
             new("In a script", "clusterlog role delete services --yes"))
         {
-            role, yes,
+            role, yes, ifExists,
         };
         return AccountRun.Bind(host, command, async run =>
         {
@@ -80,7 +81,8 @@ internal static class RoleCommand
 
             var existed = (await ReadAsync(run)).Any(listed => listed.Name == name);
             await run.Admin.DeleteRoleAsync(name, run.Cancel);
-            return await run.ReportAsync(new(existed ? "deleted" : "none", name), existed ? $"Deleted role {name}." : $"Role {name} does not exist.");
+            var code = await run.ReportAsync(new(existed ? "deleted" : "none", name), existed ? $"Deleted role {name}." : $"Role {name} does not exist.");
+            return existed || run.Parse.GetValue(ifExists) ? code : ExitCode.Failed;
         });
     }
 
