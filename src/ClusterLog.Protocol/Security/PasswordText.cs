@@ -7,7 +7,7 @@ internal static class PasswordText
 {
     public const int LengthMax = 1024;
 
-    /// <summary>Reads one line of UTF-8, or of the encoding that a byte order mark names. Line ends are dropped; spaces are kept.</summary>
+    /// <summary>Reads one line of UTF-8, or of the encoding that a byte order mark names. Line ends are dropped.</summary>
     /// <exception cref="IOException">The input is not one line of text.</exception>
     public static async Task<string> ReadAsync(Stream input, string source, CancellationToken cancellationToken)
     {
@@ -15,9 +15,9 @@ internal static class PasswordText
         var buffer = new char[2 * LengthMax];
         var length = await reader.ReadBlockAsync(buffer, cancellationToken).ConfigureAwait(false);
         var password = new string(buffer, 0, length).Trim('\r', '\n');
-        return length == buffer.Length || password.Length > LengthMax || string.IsNullOrWhiteSpace(password)
+        return length == buffer.Length || password.Length > LengthMax || password.Length == 0 || password != password.Trim()
             || password.Any(static c => char.IsControl(c) || c == '\uFFFD')
-            ? throw new IOException($"The password in {source} must be one line of UTF-8 text with 1 to {LengthMax} characters.")
+            ? throw new IOException($"The password in {source} must be one line of UTF-8 text with 1 to {LengthMax} characters and no space at either end.")
             : password;
     }
 }

@@ -125,26 +125,10 @@ internal static partial class MetadataSnapshotCodec
             FeatureLevel = level,
         };
         snapshot = ReadTopics(ref reader, snapshot);
-        if (count >= FieldCountWithReplicas)
-        {
-            snapshot = snapshot with { MetadataReplicas = ReadMetadataReplicas(ref reader) };
-        }
-
-        if (count >= FieldCountWithRebalancing)
-        {
-            snapshot = snapshot with { IsRebalancing = reader.ReadBoolean() };
-        }
-
-        if (count >= FieldCountWithCluster)
-        {
-            snapshot = ReadCluster(ref reader, snapshot);
-        }
-
-        if (count >= FieldCountWithLevel)
-        {
-            snapshot = snapshot with { FeatureLevelSince = new LogIndex(reader.ReadUInt64()) };
-        }
-
+        snapshot = count >= FieldCountWithReplicas ? snapshot with { MetadataReplicas = ReadMetadataReplicas(ref reader) } : snapshot;
+        snapshot = count >= FieldCountWithRebalancing ? snapshot with { IsRebalancing = reader.ReadBoolean() } : snapshot;
+        snapshot = count >= FieldCountWithCluster ? ReadCluster(ref reader, snapshot) : snapshot;
+        snapshot = count >= FieldCountWithLevel ? snapshot with { FeatureLevelSince = new LogIndex(reader.ReadUInt64()) } : snapshot;
         var subscriptions = count >= FieldCountWithSubscriptions
             ? SubscriptionCodec.Read(ref reader, snapshot)
             : snapshot.Subscriptions;
