@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace ClusterLog.Protocol.Transports;
@@ -114,9 +115,10 @@ internal sealed class TlsStream : SslStream
                 await ShutdownAsync().ConfigureAwait(false);
             }
         }
-        catch (Exception error) when (error is IOException or SocketException or InvalidOperationException or AuthenticationException)
+        catch (Exception error) when (error is IOException or SocketException or InvalidOperationException or AuthenticationException
+            or CryptographicException)
         {
-            // The connection has ended already.
+            // The connection has ended already. OpenSSL also refuses to shut down after a damaged record.
         }
     }
 
