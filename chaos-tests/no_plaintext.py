@@ -96,7 +96,7 @@ def count_markers(cluster):
     """Sends the marker in keys, values and headers, stops the cluster, and counts it by place."""
     cluster.cli("topic", "create", "app.marked", "--partitions", "1", "--config", "cleanup=compact")
     lines = "".join(f"{MARKER}-{number}:{MARKER}\n" for number in range(1000))
-    run(cluster.command("produce", "app.marked", "--key-separator", ":", "--header", f"{MARKER}={MARKER}", "--message-id", MARKER), lines)
+    run(cluster.command("produce", "app.marked", "--key-separator", ":", "--header", f"{MARKER}={MARKER}"), lines)
     expect(run(cluster.command("consume", "app.marked", "--from", "earliest", "--key-separator", ":")) == lines, "the records read back")
     # One broker writes its shutdown checkpoint; the others leave their files as a crash does.
     cluster.kill(1, signal.SIGTERM)

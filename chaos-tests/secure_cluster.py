@@ -64,3 +64,4 @@ class SecureCluster(harness.Cluster):
         """Creates a user with all rights on the topics that start with its name and a dot."""
         self.admin("user", "create", user, "--new-password-file", str(self.password_file(user)))
         self.admin("acl", "add", user, "--operation", "all", "--topic", f"{user}.*")
+        self.admin("acl", "add", user, "--operation", "describe", "--cluster")  # `bench` lists the brokers
