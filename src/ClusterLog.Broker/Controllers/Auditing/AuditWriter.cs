@@ -30,6 +30,7 @@ internal sealed class AuditWriter(
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Memory<byte>[] _unconfirmed = new Memory<byte>[buffers.Count];
     private Rounds? _rounds;
@@ -45,14 +46,22 @@ internal sealed class AuditWriter(
         _rounds.Start();
     }
 
-    /// <summary>Makes a last attempt to write what is buffered.</summary>
+    /// <summary>Tries briefly to write what is buffered.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_rounds is not null)
         {
             await _rounds.DisposeAsync();
             _failedRounds = Math.Max(_failedRounds, FailedRoundsToWarn - 1);
+            var started = time.GetTimestamp();
             await FlushAsync(CancellationToken.None);
+
+            // Leadership has just been handed over, so the first attempt may go to the wrong broker.
+            while (HasEvents && time.GetElapsedTime(started) < WriteTimeout)
+            {
+                await Task.Delay(RetryPause, time);
+                await FlushAsync(CancellationToken.None);
+            }
         }
     }
 
