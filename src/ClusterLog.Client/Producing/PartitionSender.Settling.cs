@@ -80,7 +80,7 @@ internal sealed partial class PartitionSender
 
             if (error.Code == ErrorCode.QuotaExceeded)
             {
-                _throttledUntil = now + _access.Time.ToTimestamps(2 * error.RetryAfter);
+                _throttledUntil = now + _access.Time.ToTimestamps(10 * error.RetryAfter);
             }
 
             if (error.Leader is { } leader)

@@ -169,6 +169,15 @@ internal sealed partial class PartitionSender
                 return wakeAt;
             }
 
+            if (_inFlight.Count > 1 && now < _throttledUntil)
+            {
+                // Over a quota, recovery goes one batch at a time. The next one follows at once unless this one fails.
+                _isRetryImmediate = true;
+                _counters.CountRetries(_partition.Topic, 1);
+                Send(_inFlight[0], connection, isAlone: false);
+                return long.MaxValue;
+            }
+
             _counters.CountRetries(_partition.Topic, _inFlight.Count);
             foreach (var batch in _inFlight)
             {
