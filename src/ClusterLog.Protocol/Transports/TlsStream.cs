@@ -144,6 +144,6 @@ internal sealed class TlsStream : SslStream
         ({ } reason, _) => new(reason, error) { IsPermanent = true },
         (_, false) => new("it answered in plaintext, so TLS is off on that port", error) { IsPermanent = true, MayBePlaintext = true },
         (_, null) => new("it closed the connection during the TLS handshake; TLS may be off on that port", error) { MayBePlaintext = true },
-        _ => new($"the TLS handshake failed: {error.GetBaseException().Message.TrimEnd('.')}", error) { IsPermanent = error is AuthenticationException },
+        _ => new($"the TLS handshake failed: {error.GetBaseException().Message.TrimEnd('.')}", error),
     };
 }

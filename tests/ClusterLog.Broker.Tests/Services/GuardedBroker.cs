@@ -2,7 +2,6 @@ using System.Text;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;

@@ -1,7 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Native;
-using ClusterLog.Broker.Tests.State.Queues;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
