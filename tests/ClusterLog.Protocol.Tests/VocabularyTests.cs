@@ -59,7 +59,7 @@ public class VocabularyTests
     public void ErrorCodes_DescribeEachCode()
     {
         var codes = Enum.GetValues<ErrorCode>();
-        Assert.Equal(Enumerable.Range(0, 39).Concat(Enumerable.Range(41, 16)), codes.Select(code => (int)code));
+        Assert.Equal(Enumerable.Range(0, 39).Concat(Enumerable.Range(41, 22)), codes.Select(code => (int)code));
         var texts = codes.Select(ErrorCodes.Describe).ToList();
         Assert.Equal(codes.Length, texts.Distinct().Count());
         Assert.DoesNotContain(texts, text => text.Contains("unknown to this version", StringComparison.Ordinal));
@@ -68,7 +68,7 @@ public class VocabularyTests
     [Fact]
     public void IsTransient_OfEachCode_IsAsPromised()
     {
-        short[] transient = [7, 8, 9, 10, 17, 18, 26, 27, 28, 38, 54, 55];
+        short[] transient = [7, 8, 9, 10, 17, 18, 26, 27, 28, 38, 54, 55, 60];
         Assert.Equal(
             transient.Select(number => (ErrorCode)number),
             Enum.GetValues<ErrorCode>().Where(ErrorCodes.IsTransient));

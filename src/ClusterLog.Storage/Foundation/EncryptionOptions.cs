@@ -1,7 +1,7 @@
 namespace ClusterLog.Storage.Foundation;
 
 /// <summary>Encryption at rest. Set per broker; read at startup.</summary>
-internal sealed class EncryptionOptions
+internal sealed record EncryptionOptions
 {
     /// <summary>The file with the master key. Default: empty, which disables encryption.</summary>
     public string KeyFile { get; set; } = "";
