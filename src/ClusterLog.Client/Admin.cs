@@ -51,7 +51,18 @@ public sealed partial class Admin
             token => _access.CallAnyOnceAsync<CreateTopicRequest, CreateTopicResponse>(request, token, changedTopic: name),
             ErrorCode.TopicAlreadyExists,
             cancellationToken).ConfigureAwait(false);
-        return await RetryWhileUnknownAsync(name, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await RetryWhileUnknownAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error)
+        {
+            throw new ClusterLogException(error.Code, $"Topic '{name}' was created, but cannot be described: {error.Message}", error)
+            {
+                IsTransient = error.IsTransient,
+                IsOutcomeUnknown = true,
+            };
+        }
     }
 
     /// <summary>

@@ -98,6 +98,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
         var start = Time.GetTimestamp();
         for (var failures = 1; ; failures++)
         {
+            var isInFlight = true;
             try
             {
                 try
@@ -114,13 +115,16 @@ internal sealed class ClusterAccess : IAsyncDisposable
                     throw error.After(last);
                 }
 
+                isInFlight = false;
                 await Backoff.DelayAsync(failures, last.RetryAfter, any.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException cancelled) when (!cancellationToken.IsCancellationRequested)
             {
                 ObjectDisposedException.ThrowIf(Stopping.IsCancellationRequested, typeof(ClusterLogClient));
-                throw last ?? cancelled.InnerException as ClusterLogException ?? new ClusterLogException(
-                    ErrorCode.RequestTimedOut, $"No broker answered within {Options.RequestTimeout}.");
+                var unanswered = new ClusterLogException(ErrorCode.RequestTimedOut, $"No broker answered within {Options.RequestTimeout}.");
+
+                // An earlier refusal says nothing about the attempt that was cut short, which may still take effect.
+                throw last?.After(isInFlight ? unanswered : null) ?? cancelled.InnerException as ClusterLogException ?? unanswered;
             }
         }
     }

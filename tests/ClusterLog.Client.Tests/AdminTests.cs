@@ -94,6 +94,18 @@ public sealed class AdminTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Retry_TimeoutDuringAnAttemptAfterARefusal_IsOfUnknownOutcome()
+    {
+        await using var client = _cluster.CreateClient();
+        var attempts = 0;
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Access.RetryAsync(
+            _ => Task.FromException<bool>(
+                attempts++ == 0 ? new ClusterLogException(ErrorCode.MetadataNotAvailable, "no leader") : new OperationCanceledException()),
+            Cancel));
+        Assert.Equal((ErrorCode.MetadataNotAvailable, true), (error.Code, error.IsOutcomeUnknown));
+    }
+
+    [Fact]
     public async Task CreateTopic_Exists_Fails()
     {
         _cluster.AddTopic("a");

@@ -30,6 +30,16 @@ public sealed class IndirectAccessTests(GuardedBroker broker) : IClassFixture<Gu
     }
 
     [Fact]
+    public async Task CreateTopic_WithoutDescribe_SaysThatItWasCreated()
+    {
+        await broker.GrantAsync("Create Topic blind");
+        await using var client = broker.Client("u");
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.CreateTopicAsync("blind", 1, cancellationToken: Token));
+        Assert.Equal((ErrorCode.AccessDenied, true), (error.Code, error.IsOutcomeUnknown));
+        Assert.Contains("was created", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task InternalTopic_IsNotOpenedByAWildcard()
     {
         await broker.GrantAsync("All Topic *");
