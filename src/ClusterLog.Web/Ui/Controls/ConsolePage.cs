@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
@@ -6,7 +7,7 @@ namespace ClusterLog.Web.Ui.Controls;
 
 /// <summary>
 /// A page or panel that polls the cluster as the logged-in user. It loads at once when its parameters are set, and pauses while the
-/// browser tab is hidden. Navigating to another path creates a new instance; a changed query string does not.
+/// browser tab is hidden. Another path or <c>name</c> parameter creates a new instance; other query parameters do not.
 /// </summary>
 public abstract class ConsolePage : ComponentBase, IAsyncDisposable
 {
@@ -137,7 +138,10 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
             }
 
             StateHasChanged();
-            await Task.WhenAny(_refresh.Task, Task.Delay(PollInterval, Time, Closed));
+
+            // Repeating a denied request would fill the audit log.
+            var pause = LoadError is ClusterLogException { Code: ErrorCode.AccessDenied } ? Timeout.InfiniteTimeSpan : PollInterval;
+            await _refresh.Task.WaitAsync(pause, Time, Closed).ConfigureAwait(quietly);
             await Session.Visible.WaitAsync(Closed).ConfigureAwait(quietly);
         }
     }
