@@ -6,6 +6,8 @@ using ClusterLog.Storage.Disk;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -32,7 +34,10 @@ internal static class BrokerDescriptors
         var budget = DescriptorBudget.Process;
         Add("client", client, new ConnectionGate(budget, Clients, Rejections));
         Add("peer", peer, new ConnectionGate(budget, Peers), new PeerTransport());
-        Add("HTTP", http, new ConnectionGate(budget, Http));
+
+        // Without inline scheduling, so that HTTP requests never run on a socket thread.
+        var sockets = Options.Create(new SocketTransportOptions { MaxReadBufferSize = 64 << 10 });
+        Add("HTTP", http, new ConnectionGate(budget, Http), new SocketTransportFactory(sockets, NullLoggerFactory.Instance));
 
         void Add(string listener, EndPoint endPoint, ConnectionGate gate, IConnectionListenerFactory? transport = null) =>
             services.AddSingleton<IConnectionListenerFactory>(provider => new GatedTransport(

@@ -81,6 +81,8 @@ internal sealed class BrokerListeners : IAsyncDisposable
         var (clientEndPoint, httpEndPoint) = (options.ClientListen.ToEndPoint(), options.HttpListen.ToEndPoint());
         BrokerDescriptors.AddTransports(builder.Services, clientEndPoint, peerEndPoint, httpEndPoint, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null;
+        builder.Services.AddSingleton(new GatewayAccess(
+            () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port }, clients.HttpLogin));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
@@ -94,6 +96,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         });
         var application = builder.Build();
         HttpEndpoints.Map(application, health, metrics);
+        options.MapHttp?.Invoke(application);
         var descriptors = BrokerDescriptors.ReserveOf(options);
         DescriptorBudget.Process.Reserve(descriptors);
         try

@@ -41,6 +41,9 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     /// <summary>Reports the connections that this broker refuses.</summary>
     public ConnectionRefusals Refusals { get; }
 
+    /// <summary>Shares the login throttle with the HTTP port. Null if authentication is off.</summary>
+    public HttpLogin? HttpLogin => _authenticator is null ? null : new(_authenticator, _services);
+
     /// <summary>The connections that are served: each may have requests in flight.</summary>
     public int Count => _connections.Count;
 

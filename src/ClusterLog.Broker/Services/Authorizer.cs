@@ -66,7 +66,8 @@ internal readonly struct Authorizer(ServiceRequest request)
                 continue;
             }
 
-            var isAllowed = Rules.AllowsPrefix(User, request.Caller.Host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read);
+            var isAllowed = Rules.AllowsPrefix(User, request.Caller.Host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read)
+                && (request.Caller.ForwardedHost is not { } host || Rules.AllowsPrefix(User, host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read));
             Throw(Decide(isAllowed, AclResourceType.Topic, pattern, AclOperation.Read));
 
             // "orders.#" also matches "orders".
@@ -101,6 +102,7 @@ internal readonly struct Authorizer(ServiceRequest request)
     /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
     public bool Allows(AclResourceType type, string name, AclOperation operation) =>
         Rules.Allows(User, request.Caller.Host, type, name, operation)
+        && (request.Caller.ForwardedHost is not { } host || Rules.Allows(User, host, type, name, operation))
         && (type != AclResourceType.Topic
             || name is not (InternalTopics.Groups or InternalTopics.Audit)
             || Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Describe));

@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services;
 
@@ -31,7 +32,10 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     public bool WantsIds { get; set; }
 
     /// <summary>What the client has called itself.</summary>
-    public string ClientName { get; set; } = string.Empty;
+    public string ClientName { get; set => (field, ForwardedHost) = (value, GatewayName.CallerOf(value)); } = string.Empty;
+
+    /// <summary>The HTTP caller that this client says it acts for, or null. ACLs must allow it as well as <see cref="Host"/>.</summary>
+    public string? ForwardedHost { get; private set; }
 
     /// <summary>Who has the records that it is given, for those who trace them.</summary>
     public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
+using ClusterLog.Client.Consuming;
 
 namespace ClusterLog.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
+using ClusterLog.Client.Consuming;
 
 namespace ClusterLog.Cli.Commands;
 

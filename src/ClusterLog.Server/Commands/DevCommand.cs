@@ -19,8 +19,8 @@ internal sealed class DevCommand
 
     private const string Examples =
         """
-        Client ports are 9400, 9410 and 9420. Health checks and metrics are at 9402, 9412 and 9422. Data is kept
-        across restarts.
+        Client ports are 9400, 9410 and 9420. The web console, HTTP API, health checks and metrics are at 9402, 9412
+        and 9422. Data is kept across restarts.
 
         Examples:
           clusterlog-server dev

@@ -10,6 +10,7 @@ internal static class OpenListeners
     /// <summary>Returns each such listener with the settings that it lacks.</summary>
     public static IEnumerable<(ListenAddress Address, string Missing)> Find(BrokerOptions options)
     {
+        var hasApi = options.Web.Mode != WebMode.Off;
         (ListenAddress Address, bool IsSet, string Setting)[] protections =
         [
             (options.ClientListen, options.Tls.ClientMode == TlsMode.Required, "Tls.ClientMode=required"),
@@ -17,6 +18,8 @@ internal static class OpenListeners
             (options.ClientListen, options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
             (options.PeerListen, options.Tls.PeerMode == TlsMode.Required, "Tls.PeerMode=required"),
             (options.HttpListen, options.Tls.HttpMode == TlsMode.Required, "Tls.HttpMode=required"),
+            (options.HttpListen, !hasApi || options.Authentication.Mode == AuthenticationMode.Required, "Authentication.Mode=required"),
+            (options.HttpListen, !hasApi || options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
         ];
         return from protection in protections
                where !protection.IsSet && !IsLoopback(protection.Address.Host)

@@ -32,7 +32,8 @@ internal static class DevCluster
         var bootstrap = isDefault ? "" : $" --bootstrap {brokers[0].ClientListen}";
         var login = loginCommand is null ? "" : $"{loginCommand} && ";
         return $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
-            + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)";
+            + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)"
+            + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)";
     }
 
     private static BrokerOptions Create(PeerAddress member, List<PeerAddress> members, string dataDirectory) => new()
@@ -46,5 +47,6 @@ internal static class DevCluster
         DataDirectory = Path.Combine(dataDirectory, $"broker-{member.BrokerId}"),
         Shards = Math.Clamp(Environment.ProcessorCount / Brokers, 1, 4),
         Storage = { WalFileBytes = 32L << 20, WalSpareFilesMax = 1 },
+        Web = { Mode = WebMode.Console },
     };
 }

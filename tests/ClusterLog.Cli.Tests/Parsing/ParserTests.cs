@@ -1,5 +1,5 @@
-using ClusterLog.Cli.Parsing;
 using ClusterLog.Client;
+using ClusterLog.Client.Consuming;
 
 namespace ClusterLog.Cli.Tests.Parsing;
 

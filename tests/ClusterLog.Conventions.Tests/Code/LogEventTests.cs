@@ -14,6 +14,7 @@ public class LogEventTests
         ["ClusterLog.Broker"] = (4000, 5999),
         ["ClusterLog.Server"] = (6000, 6999),
         ["ClusterLog.Cli"] = (7000, 7999),
+        ["ClusterLog.Web"] = (8000, 8999),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();

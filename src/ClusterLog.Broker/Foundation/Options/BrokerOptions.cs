@@ -1,4 +1,5 @@
 using ClusterLog.Storage.Foundation;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Broker.Foundation.Options;
@@ -106,6 +107,11 @@ internal sealed class BrokerOptions
     public GroupOptions Groups { get; } = new();
 
     public AuthenticationOptions Authentication { get; } = new();
+
+    public WebSettings Web { get; } = new();
+
+    /// <summary>Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.</summary>
+    internal Action<WebApplication>? MapHttp { get; set; }
 
     /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }

@@ -12,8 +12,11 @@ internal static class HttpEndpoints
 {
     private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
 
-    public static void Map(IEndpointRouteBuilder routes, IBrokerHealth health, PrometheusExporter metrics)
+    public static void Map(IEndpointRouteBuilder application, IBrokerHealth health, PrometheusExporter metrics)
     {
+        // These routes skip the middleware of the API and console, and the console's "/" takes precedence.
+        var routes = application.MapGroup("");
+        routes.ShortCircuit();
         routes.MapMethods("/health/live", ReadMethods, context => WriteHealthAsync(
             context, health, health.IsLive, health.IsLive ? "live" : "failed"));
         routes.MapMethods("/health/ready", ReadMethods, context => WriteHealthAsync(
@@ -21,7 +24,7 @@ internal static class HttpEndpoints
         routes.MapMethods("/metrics", ReadMethods, async context => await WriteTextAsync(
             context, await metrics.ScrapeAsync(context.RequestAborted), PrometheusText.ContentType));
         routes.MapMethods("/", ReadMethods, context => WriteTextAsync(
-            context, "ClusterLog broker: /health/live /health/ready /metrics\n", "text/plain; charset=utf-8"));
+            context, "ClusterLog broker: /health/live /health/ready /metrics\n", "text/plain; charset=utf-8")).WithOrder(1);
     }
 
     private static async Task WriteHealthAsync(HttpContext context, IBrokerHealth health, bool isGood, string status)

@@ -39,7 +39,7 @@ internal static class HttpListenerSetup
         });
     }
 
-    /// <summary>Sets the server's limits that hold for HTTP alone: nothing that is served here takes a body.</summary>
+    /// <summary>Sets the server's limits that hold for HTTP alone. A route that takes a body raises its own limit.</summary>
     public static void Configure(KestrelServerLimits limits)
     {
         limits.MaxRequestBodySize = 0;

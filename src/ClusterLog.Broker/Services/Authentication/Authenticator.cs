@@ -111,7 +111,7 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
     // The semaphore has no wait handle, and a hash in progress still releases it.
     public void Dispose() => _tokens?.Dispose();
 
-    private void Throttle(Caller caller, string user, bool hasFailed)
+    public void Throttle(Caller caller, string user, bool hasFailed)
     {
         _throttle.Check(caller.Host, user, hasFailed);
         _addressThrottle.Check(caller.Host, string.Empty, hasFailed);

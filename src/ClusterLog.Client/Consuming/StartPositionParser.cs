@@ -1,8 +1,7 @@
 using System.Globalization;
-using ClusterLog.Client;
 using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Cli.Parsing;
+namespace ClusterLog.Client.Consuming;
 
 /// <summary>
 /// Where to start reading: earliest, latest, an offset, an ISO 8601 time, or a time before now (-5m).

@@ -1,0 +1,26 @@
+using System.Net;
+using System.Text;
+using ClusterLog.Protocol.Sasl;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace ClusterLog.Broker.Services.Authentication;
+
+/// <summary>Checks the credentials of HTTP callers, throttled and audited by their own address. Thread safe.</summary>
+internal sealed class HttpLogin(Authenticator authenticator, ClientServices services)
+{
+    /// <summary>Checks a password, or a token if there is no user. The function turns false when the login is revoked.</summary>
+    public async Task<(string User, Func<bool> IsValid)> LogInAsync(IPAddress address, string? user, string secret, CancellationToken cancellationToken)
+    {
+        var (mechanism, message) = user is null ? (SaslMechanisms.OAuthBearer, SaslText.FormatBearer(secret)) : (SaslMechanisms.Plain, $"\0{user}\0{secret}");
+
+        // The secret has already arrived: Tls.HttpMode, or a proxy, decides whether it was encrypted.
+        var session = new LoginSession(authenticator, services, CallerAt(address, cancellationToken), new TlsConnectionFeature());
+        var (_, principal) = await session.StepAsync(mechanism, Encoding.UTF8.GetBytes(message));
+        return (principal!.Name, () => authenticator.IsValid(principal));
+    }
+
+    public void CheckThrottle(IPAddress address, string user) => authenticator.Throttle(CallerAt(address, CancellationToken.None), user, hasFailed: false);
+
+    private Caller CallerAt(IPAddress address, CancellationToken closed) =>
+        new(new IPEndPoint(address, 0), services.ProduceWindow, closed) { ClientName = "http" };
+}

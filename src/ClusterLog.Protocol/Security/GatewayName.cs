@@ -1,0 +1,17 @@
+using System.Net;
+
+namespace ClusterLog.Protocol.Security;
+
+/// <summary>
+/// The client name with which the HTTP API tells brokers its caller's address. ACLs must then allow both that address and the
+/// connection's. Any client can use such a name, but only to lose rights.
+/// </summary>
+internal static class GatewayName
+{
+    private const string Prefix = "clusterlog-http/";
+
+    public static string For(IPAddress caller) => Prefix + caller;
+
+    /// <summary>Null for other names.</summary>
+    public static string? CallerOf(string clientName) => clientName.StartsWith(Prefix, StringComparison.Ordinal) ? clientName[Prefix.Length..] : null;
+}

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.WebUtilities;
+using static ClusterLog.Protocol.ErrorCode;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Problem details (RFC 9457), of a request or of one of its records.</summary>
+/// <param name="Code">The name of an <see cref="ErrorCode"/>, or of the HTTP status.</param>
+internal sealed record Problem(int Status, string Code, string Detail)
+{
+    public const string ContentType = "application/problem+json";
+
+    public string Title => ReasonPhrases.GetReasonPhrase(Status);
+
+    public bool IsTransient { get; init; }
+
+    /// <summary>Whether the operation may have taken effect.</summary>
+    public bool IsOutcomeUnknown { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? RetryAfterSeconds { get; init; }
+
+    /// <summary>The outcome of each record or receipt of a batch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IEnumerable<object>? Results { get; init; }
+
+    public static Problem Of(int status, string detail) =>
+        new(status, status == 400 ? nameof(InvalidArgument) : ReasonPhrases.GetReasonPhrase(status).Replace(" ", ""), detail);
+
+    /// <summary>Null for an unexpected exception.</summary>
+    public static Problem? Of(Exception error) => error switch
+    {
+        ClusterLogException cluster => Of(cluster),
+        JsonException json => Of(400, $"Invalid JSON body at {json.Path ?? "$"}: {json.Message}"),
+        BadHttpRequestException { InnerException: JsonException json } => Of(json),
+        BadHttpRequestException bad => Of(bad.StatusCode, bad.Message),
+        ArgumentException => Of(400, error.Message),
+        _ => null,
+    };
+
+    public static Problem Of(ClusterLogException error)
+    {
+        var status = StatusOf(error);
+        return new(status, error.Code.ToString(), error.Message)
+        {
+            IsTransient = error.IsTransient || status == 429,
+            IsOutcomeUnknown = error.IsOutcomeUnknown || error.Code == Internal,
+            RetryAfterSeconds = status is 429 or 503 ? Math.Max(1, (int)Math.Ceiling(error.RetryAfter.TotalSeconds)) : null,
+        };
+    }
+
+    // Clients retry 429 and 503 blindly, so an unknown outcome never has these.
+    private static int StatusOf(ClusterLogException error) => error.Code switch
+    {
+        Internal or CorruptBatch or InvalidBatch => 500,
+        _ when error.IsOutcomeUnknown => 504,
+        AuthenticationRequired or AuthenticationFailed => 401,
+        AccessDenied => 403,
+        UnknownTopic or UnknownPartition or UnknownBroker or UnknownGroup or UnknownSubscription or UnknownUser => 404,
+        InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or MalformedRequest => 400,
+        RecordTooLarge or FrameTooLarge => 413,
+        TooManyRequests or TooManyConnections or QuotaExceeded or QueueFull or StorageFull => 429,
+        ShuttingDown => 503,
+        _ => error.IsTransient ? 503 : 409,
+    };
+}

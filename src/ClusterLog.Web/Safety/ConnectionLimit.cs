@@ -1,0 +1,30 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace ClusterLog.Web.Safety;
+
+/// <summary>Middleware that leaves connections for health checks and metrics. A connection counts from its first request until it closes.</summary>
+internal sealed class ConnectionLimit(RequestDelegate next, WebOptions options)
+{
+    private int _open;
+
+    public Task InvokeAsync(HttpContext context)
+    {
+        if (context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items.TryAdd(this, null))
+        {
+            if (Interlocked.Increment(ref _open) > options.ConnectionsMax)
+            {
+                Interlocked.Decrement(ref _open);
+                context.Response.Headers.Connection = "close";
+                throw new ClusterLogException(
+                    ErrorCode.TooManyRequests, $"The API and console already use {options.ConnectionsMax} connections, their share of Limits.HttpConnectionsMax.");
+            }
+
+            context.Features.GetRequiredFeature<IConnectionCompleteFeature>().OnCompleted(_ => Task.FromResult(Interlocked.Decrement(ref _open)), this);
+        }
+
+        return next(context);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Buffers.Text;
+using System.Text;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Components.Endpoints;
+using Microsoft.AspNetCore.Http.Extensions;
+
+namespace ClusterLog.Web.Sessions;
+
+/// <summary>Middleware that sets the user. The API takes only the Authorization header, and the console only its cookie.</summary>
+internal sealed class Authentication(RequestDelegate next, WebOptions options, SessionStore sessions)
+{
+    public async Task InvokeAsync(HttpContext context)
+    {
+        var (request, isApi) = (context.Request, context.Request.Path.StartsWithSegments("/api"));
+        var cookie = isApi ? null : request.Cookies[LoginEndpoints.CookieName(options)];
+        var session = !options.AcceptsLogin ? Session.Anonymous
+            : isApi && request.Headers.Authorization.Count > 0 ? await FromHeaderAsync(context)
+            : cookie is not null ? sessions.FindByCookie(cookie)
+            : options.RequiresLogin ? null : Session.Anonymous;
+        if (session is not null)
+        {
+            context.User = new(new CallerIdentity(session, CallerIdentity.AddressOf(context)));
+        }
+        else if (isApi || request.Path.StartsWithSegments("/_blazor"))
+        {
+            throw new ClusterLogException(ErrorCode.AuthenticationRequired, "A login is required: send Basic or Bearer credentials.");
+        }
+        else if (context.GetEndpoint()?.Metadata.GetMetadata<ComponentTypeMetadata>() is not null && request.Path != LoginEndpoints.Path)
+        {
+            context.Response.Cookies.Delete(LoginEndpoints.CookieName(options));
+            context.Response.Redirect(LoginEndpoints.UrlOf(cookie is null ? null : "expired", request.GetEncodedPathAndQuery()));
+            return;
+        }
+
+        await next(context);
+    }
+
+    private Task<Session> FromHeaderAsync(HttpContext context)
+    {
+        var parts = context.Request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries);
+        var (user, secret) = (parts[0].ToUpperInvariant(), parts) switch
+        {
+            ("BEARER", [_, var token]) => ((string?)null, token),
+            ("BASIC", [_, var pair]) when Base64.IsValid(pair)
+                && Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2) is [var name, var password] => (name, password),
+            _ => throw new ClusterLogException(
+                ErrorCode.AuthenticationFailed, "The Authorization header must be 'Basic base64(user:password)' or 'Bearer token'."),
+        };
+        return sessions.GetAsync(CallerIdentity.AddressOf(context), user, secret, context.RequestAborted);
+    }
+}

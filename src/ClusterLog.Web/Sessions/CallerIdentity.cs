@@ -1,0 +1,18 @@
+using System.Net;
+using System.Security.Claims;
+
+namespace ClusterLog.Web.Sessions;
+
+/// <summary>The identity of a request or console circuit. It is authenticated unless its session is anonymous.</summary>
+internal sealed class CallerIdentity(Session session, IPAddress address)
+    : ClaimsIdentity([new Claim(ClaimTypes.Name, session.User)], session == Session.Anonymous ? null : "ClusterLog")
+{
+    public Session Session => session;
+
+    public IPAddress Address => address;
+
+    public static IPAddress AddressOf(HttpContext context) =>
+        context.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : context.Connection.RemoteIpAddress!;
+
+    public override ClaimsIdentity Clone() => new CallerIdentity(session, address);
+}

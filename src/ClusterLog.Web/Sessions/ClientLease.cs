@@ -1,0 +1,19 @@
+using ClusterLog.Client;
+
+namespace ClusterLog.Web.Sessions;
+
+/// <summary>One use of a pooled client. Dispose the lease, never the client.</summary>
+internal sealed class ClientLease(ClusterLogClient client, string user, Action release, CancellationToken ended) : IDisposable
+{
+    private Action? _release = release;
+
+    public ClusterLogClient Client => client;
+
+    /// <summary>The user name, or <c>ANONYMOUS</c>.</summary>
+    public string User => user;
+
+    /// <summary>Cancelled when the session ends or the broker stops. The client is disposed right after.</summary>
+    public CancellationToken Ended => ended;
+
+    public void Dispose() => Interlocked.Exchange(ref _release, null)?.Invoke();
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using System.Security.Claims;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterLog.Web.Sessions;
+
+/// <summary>One client per session and caller address, logged in as that caller. Thread safe.</summary>
+internal sealed class ClientPool(WebOptions options, ILocalBroker broker, SessionStore sessions, TimeProvider time)
+    : BackgroundService, IAsyncDisposable
+{
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(Session Session, IPAddress Address), Entry> _entries = [];
+    private bool _isClosed;
+
+    /// <exception cref="ClusterLogException">AuthenticationRequired without a valid session; TooManyRequests if all clients are in use.</exception>
+    public async Task<ClientLease> RentAsync(ClaimsPrincipal principal, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (principal.Identity is not CallerIdentity { Session.IsValid: true } caller)
+        {
+            throw SessionStore.Ended();
+        }
+
+        Entry? entry, evicted = null;
+        lock (_gate)
+        {
+            if (!_entries.TryGetValue((caller.Session, caller.Address), out entry))
+            {
+                evicted = MakeRoom();
+                _entries[(caller.Session, caller.Address)] = entry = new(Connect(caller));
+            }
+
+            entry.Leases++;
+        }
+
+        await (evicted?.CloseAsync() ?? Task.CompletedTask);
+        return new(entry.Client, caller.Session.User, () => Release(entry), entry.Ended.Token);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        await (ExecuteTask ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Volatile.Write(ref _isClosed, true);
+        await SweepAsync();
+    }
+
+    /// <summary>Closes the clients that are idle or whose session has ended.</summary>
+    public async Task SweepAsync()
+    {
+        List<Entry> closing = [];
+        lock (_gate)
+        {
+            foreach (var (key, entry) in _entries)
+            {
+                if (_isClosed || !key.Session.IsValid || (entry.Leases == 0 && time.GetElapsedTime(entry.UsedAt) >= IdleTimeout))
+                {
+                    _entries.Remove(key);
+                    closing.Add(entry);
+                }
+            }
+        }
+
+        await Task.WhenAll(closing.Select(static entry => entry.CloseAsync()));
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(SweepInterval, time);
+        using var stop = stoppingToken.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        {
+            sessions.RemoveEnded();
+            await SweepAsync();
+        }
+    }
+
+    private Entry? MakeRoom()
+    {
+        if (_isClosed)
+        {
+            throw new ClusterLogException(ErrorCode.ShuttingDown, "The broker is stopping.");
+        }
+
+        if (_entries.Count < options.ClientsMax)
+        {
+            return null;
+        }
+
+        var (key, oldest) = _entries.MinBy(static pair => (pair.Value.Leases, pair.Value.UsedAt));
+        return oldest.Leases == 0 && _entries.Remove(key)
+            ? oldest
+            : throw new ClusterLogException(ErrorCode.TooManyRequests, $"This broker already serves {options.ClientsMax} callers (Web.ClientsMax).");
+    }
+
+    private ClusterLogClient Connect(CallerIdentity caller) => new(new()
+    {
+        Bootstrap = [broker.ClientAddress],
+        Tls = options.Tls,
+        Credentials = caller.Session.Credentials,
+        ClientName = GatewayName.For(caller.Address),
+        RequestTimeout = options.RequestTimeout,
+    });
+
+    private void Release(Entry entry)
+    {
+        lock (_gate)
+        {
+            entry.Leases--;
+            entry.UsedAt = time.GetTimestamp();
+        }
+    }
+
+    private sealed record Entry(ClusterLogClient Client)
+    {
+        // Never disposed: it has no timer, and leases may outlive the entry.
+        public CancellationTokenSource Ended { get; } = new();
+
+        public int Leases { get; set; }
+
+        public long UsedAt { get; set; }
+
+        public async Task CloseAsync()
+        {
+            // A failing callback belongs to its request, and must not stop the sweep.
+            await Ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Client.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Web.Sessions;
+
+/// <summary>Verified credentials. They stay in memory, because each new connection to a broker logs in with them.</summary>
+internal sealed class Session(string user, Credentials credentials, Func<bool> isValid)
+{
+    private volatile bool _hasEnded;
+
+    public static Session Anonymous { get; } = new(SecurityNames.Anonymous, new(), static () => true);
+
+    public string User => user;
+
+    public Credentials Credentials => credentials;
+
+    /// <summary>False after logout, expiry, a password change or the user's deletion.</summary>
+    public bool IsValid => !_hasEnded && isValid();
+
+    /// <summary>The timestamp of its last request.</summary>
+    public long UsedAt { get; set; }
+
+    public void End() => _hasEnded = true;
+}
