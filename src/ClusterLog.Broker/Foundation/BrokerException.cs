@@ -25,6 +25,9 @@ internal sealed class BrokerException : Exception
     /// <summary>Who takes such requests, and since which term, where another replica does and that is known.</summary>
     public (ReplicaId Replica, Term Term) Leader { get; init; }
 
+    /// <summary>A more specific cause, for protocols that have an error code for it.</summary>
+    public Enum? Reason { get; init; }
+
     /// <summary>Whether the same request may succeed later.</summary>
     public bool IsTransient => ErrorCodes.IsTransient(Code);
 }

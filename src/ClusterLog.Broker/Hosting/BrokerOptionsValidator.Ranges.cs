@@ -159,6 +159,8 @@ internal static partial class BrokerOptionsValidator
         OptionRule.Time("Groups.SessionMin", o => o.Groups.SessionMin, _ => TimeSpan.FromSeconds(1), o => o.Groups.SessionMax),
         OptionRule.Time(
             "Groups.OffsetsRetention", o => o.Groups.OffsetsRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(3_650)),
+        OptionRule.Time("Groups.KafkaInitialDelay", o => o.Groups.KafkaInitialDelay, TimeSpan.Zero, TimeSpan.FromMinutes(1)),
+        OptionRule.Time("Groups.KafkaSession", o => o.Groups.KafkaSession, TimeSpan.FromSeconds(3), TimeSpan.FromMinutes(30)),
     ];
 
     /// <summary>Two of the largest entries, in whole blocks.</summary>

@@ -22,5 +22,9 @@ internal static partial class SettingTable
             o => o.Groups.SessionMax, (o, v) => o.Groups.SessionMax = v),
         Setting.Time("Groups.OffsetsRetention", null, "How long an unused group and its offsets are kept.",
             o => o.Groups.OffsetsRetention, (o, v) => o.Groups.OffsetsRetention = v),
+        Setting.Time("Groups.KafkaInitialDelay", null, "How long an empty classic Kafka group waits for more members before it rebalances.",
+            o => o.Groups.KafkaInitialDelay, (o, v) => o.Groups.KafkaInitialDelay = v),
+        Setting.Time("Groups.KafkaSession", null, "Session timeout of Kafka consumers with group.protocol=consumer.",
+            o => o.Groups.KafkaSession, (o, v) => o.Groups.KafkaSession = v),
     ];
 }

@@ -29,4 +29,10 @@ internal sealed class GroupOptions
 
     /// <summary>How long a group that nobody uses is kept, with its offsets; default 7 d; 1 min to 3,650 d.</summary>
     public TimeSpan OffsetsRetention { get; set; } = TimeSpan.FromDays(7);
+
+    /// <summary>How long an empty classic Kafka group waits for more members before it rebalances; default 500 ms; 0 to 1 min.</summary>
+    public TimeSpan KafkaInitialDelay { get; set; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The session timeout of KIP-848 members, which do not choose one; default 45 s, as in Kafka; 3 s to 30 min.</summary>
+    public TimeSpan KafkaSession { get; set; } = TimeSpan.FromSeconds(45);
 }
