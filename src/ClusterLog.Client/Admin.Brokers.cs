@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -59,6 +60,14 @@ public sealed partial class Admin
         return _access.RetryAsync(
             token => _access.CallAnyOnceAsync<RemoveBrokerRequest, RemoveBrokerResponse>(request, token), cancellationToken);
     }
+
+    /// <summary>Gets every broker's summary, and only the selected replicas. Cheap enough to poll in a large cluster.</summary>
+    internal Task<ClusterStatus> PollStatusAsync(IReadOnlyList<string> topics, int unhealthyMax, CancellationToken cancellationToken) =>
+        StatusCollector.PollAsync(_access, new() { Topics = topics, UnhealthyMax = unhealthyMax }, TimeSpan.FromSeconds(3), cancellationToken);
+
+    /// <summary>Gets the leader and replicas of every partition that the caller may describe.</summary>
+    internal Task<MetadataResponse> ListPlacementsAsync(CancellationToken cancellationToken) => _access.RetryAsync(
+        token => _access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(new MetadataRequest(null), token), cancellationToken);
 
     private Task<AlterBrokerResponse> AlterBrokerAsync(BrokerId broker, int state, CancellationToken cancellationToken)
     {

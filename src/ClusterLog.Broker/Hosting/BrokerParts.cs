@@ -271,6 +271,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             ProduceWindow = new ProduceWindow(Options.Limits.ProduceWindowBytes, () => Metrics.ProducerWaits(), Time),
             Payloads = Payloads,
             Metrics = Metrics,
+            Exporter = Exporter,
             BytesWaiting = new ByteBudget(Options.Limits.BytesWaitingMax),
             BytesBuffered = new ByteBudget(Options.Limits.BytesBufferedMax),
             ColdFetches = coldFetches,

@@ -217,9 +217,9 @@ internal sealed class ApiTable
             var (cluster, controller, version, listed, level) = brokers.List(request);
             request.Succeed(new ListBrokersResponse(cluster, controller, version, listed, level));
         }),
-        ApiRoute.Async<ClusterStatusRequest>(async (request, _) =>
+        ApiRoute.Async<ClusterStatusRequest>(async (request, body) =>
         {
-            var (controller, listed, replicas, health, lacking) = await status.DescribeAsync(request);
+            var (controller, listed, replicas, health, lacking) = await status.DescribeAsync(request, body.Topics, body.UnhealthyMax);
             var options = request.Services.Options;
             request.Succeed(new ClusterStatusResponse(
                 options.ClusterName, options.BrokerId, BrokerVersion.Text, request.Services.UptimeMs, controller, listed, replicas)
@@ -227,6 +227,7 @@ internal sealed class ApiTable
                 // Some earlier clients reject fields that they do not know.
                 TopicsLackingReplicas = request.Caller.WantsIds ? lacking : [],
                 Health = health,
+                Summary = body.Topics is null ? null : await SummaryReader.ReadAsync(request.Services),
             });
         }),
     ];

@@ -56,6 +56,9 @@ internal sealed class ClientServices
 
     public required BrokerMetrics Metrics { get; init; }
 
+    /// <summary>Holds the totals of <see cref="Metrics"/>.</summary>
+    public PrometheusExporter? Exporter { get; init; }
+
     /// <summary>What comes into each topic and goes out of it.</summary>
     public TrafficTable Traffic { get; } = new();
 

@@ -48,7 +48,7 @@ internal static class MoveCollector
             return await access.CallAsync<ListMovesRequest, ListMovesResponse>(address, new ListMovesRequest(), cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (ClusterLogException)
+        catch (ClusterLogException error) when (error.Code != ErrorCode.AccessDenied)
         {
             // What it leads is told without how far it is.
             return null;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -14,8 +15,27 @@ internal static class StatusCollector
         var snapshot = await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var topics = AskForTopicsAsync(access, cancellationToken);
         var answers = await Task.WhenAll(snapshot.Brokers.Select(
-            broker => AskAsync(access, broker.Key, broker.Value, cancellationToken))).ConfigureAwait(false);
-        var all = await topics.ConfigureAwait(false);
+            broker => AskAsync(access, broker.Key, broker.Value, new(), Timeout.InfiniteTimeSpan, cancellationToken))).ConfigureAwait(false);
+        return Combine(access, snapshot, answers, await topics.ConfigureAwait(false));
+    }
+
+    /// <summary>Asks once for summaries and selected replicas. A broker that takes longer than <paramref name="timeout"/> counts as unreachable.</summary>
+    public static async Task<ClusterStatus> PollAsync(
+        ClusterAccess access, ClusterStatusRequest request, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        // The known brokers will do if the refresh fails, or goes to one that hangs.
+        Task refresh = access.Metadata.RefreshAsync();
+        await (access.Metadata.Current.Brokers.Count == 0
+            ? refresh.WaitAsync(cancellationToken).ConfigureAwait(false)
+            : refresh.WaitAsync(timeout, access.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing));
+        var snapshot = access.Metadata.Current;
+        var answers = await Task.WhenAll(snapshot.Brokers.Select(
+            broker => AskAsync(access, broker.Key, broker.Value, request, timeout, cancellationToken))).ConfigureAwait(false);
+        return Combine(access, snapshot, answers, []);
+    }
+
+    private static ClusterStatus Combine(ClusterAccess access, ClusterSnapshot snapshot, BrokerAnswer[] answers, IReadOnlyList<MetadataTopic> all)
+    {
         var reached = answers.Where(answer => answer.Response is not null).Select(answer => answer.Response!).ToArray();
         if (reached.Length == 0)
         {
@@ -69,15 +89,15 @@ internal static class StatusCollector
     }
 
     private static async Task<BrokerAnswer> AskAsync(
-        ClusterAccess access, int id, BrokerAddress address, CancellationToken cancellationToken)
+        ClusterAccess access, int id, BrokerAddress address, ClusterStatusRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
             var response = await access.CallAsync<ClusterStatusRequest, ClusterStatusResponse>(
-                address, new ClusterStatusRequest(), cancellationToken).ConfigureAwait(false);
+                address, request, cancellationToken).WaitAsync(timeout, access.Time, cancellationToken).ConfigureAwait(false);
             return new BrokerAnswer(id, address, response, null);
         }
-        catch (ClusterLogException error)
+        catch (Exception error) when (error is TimeoutException or ClusterLogException { Code: not ErrorCode.AccessDenied })
         {
             return new BrokerAnswer(id, address, null, error.Message);
         }
@@ -105,6 +125,7 @@ internal static class StatusCollector
                 IsReady = answer.Response?.Health?.IsReady,
                 Reasons = answer.Response?.Health?.Reasons ?? [],
                 LostPartitions = answer.Response?.Health?.Lost ?? 0,
+                Summary = answer.Response?.Summary,
             };
         });
 

@@ -8,7 +8,8 @@ namespace ClusterLog.Protocol.Messages;
 /// </summary>
 /// <remarks>
 /// <code>
-/// no fields
+/// topics        array of str  appended; list only the replicas of these topics, and add a summary
+/// unhealthyMax  int           appended with it; also list up to this many failed, leaderless or under-replicated replicas per shard
 /// </code>
 /// </remarks>
 internal sealed record ClusterStatusRequest() : IRequest<ClusterStatusRequest, ClusterStatusResponse>
@@ -22,11 +23,36 @@ internal sealed record ClusterStatusRequest() : IRequest<ClusterStatusRequest, C
     /// <inheritdoc/>
     public static int FieldCount => 0;
 
+    /// <summary>Null lists every replica, as older brokers always do.</summary>
+    public IReadOnlyList<string>? Topics { get; init; }
+
+    public int UnhealthyMax { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Topics is null ? 0 : 2;
+
     /// <inheritdoc/>
     public static ClusterStatusRequest Read(ref WireReader reader) => new();
 
     /// <inheritdoc/>
+    public static ClusterStatusRequest ReadAppended(ClusterStatusRequest fields, ref WireReader reader, ref int left)
+    {
+        if (left < 2)
+        {
+            return fields;
+        }
+
+        left -= 2;
+        return fields with { Topics = WireList.ReadStrings(ref reader), UnhealthyMax = reader.ReadInt32() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
     {
+        if (Topics is not null)
+        {
+            WireList.WriteStrings(ref writer, Topics);
+            writer.Write(UnhealthyMax);
+        }
     }
 }

@@ -15,6 +15,7 @@ namespace ClusterLog.Protocol.Messages;
 /// replicas       array of StatusReplica  those of the broker that answers
 /// health         StatusHealth            appended; that of the broker that answers
 /// lacking        array of str            appended; automatically created topics that are still to gain replicas
+/// summary        StatusSummary           appended; only if the request selects topics
 /// </code>
 /// </remarks>
 internal sealed record ClusterStatusResponse(
@@ -36,8 +37,11 @@ internal sealed record ClusterStatusResponse(
     /// <summary>Automatically created topics that are still to gain replicas. Sent only with <see cref="Health"/>.</summary>
     public IReadOnlyList<string> TopicsLackingReplicas { get; init; } = [];
 
+    /// <summary>The broker's totals. Sent only with <see cref="Health"/>.</summary>
+    public StatusSummary? Summary { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Health is null ? 0 : TopicsLackingReplicas.Count == 0 ? 1 : 2;
+    public int AppendedFieldCount => Health is null ? 0 : Summary is not null ? 3 : TopicsLackingReplicas.Count == 0 ? 1 : 2;
 
     /// <inheritdoc/>
     public static ClusterStatusResponse Read(ref WireReader reader) => new(
@@ -66,7 +70,14 @@ internal sealed record ClusterStatusResponse(
         }
 
         left--;
-        return fields with { TopicsLackingReplicas = WireList.ReadStrings(ref reader) };
+        fields = fields with { TopicsLackingReplicas = WireList.ReadStrings(ref reader) };
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Summary = WireArray.Read<StatusSummary>(ref reader) };
     }
 
     /// <inheritdoc/>
@@ -83,9 +94,15 @@ internal sealed record ClusterStatusResponse(
         {
             writer.WriteArrayHeader(StatusHealth.FieldCount);
             Health.Write(ref writer, frame);
-            if (TopicsLackingReplicas.Count > 0)
+            if (AppendedFieldCount > 1)
             {
                 WireList.WriteStrings(ref writer, TopicsLackingReplicas);
+            }
+
+            if (Summary is not null)
+            {
+                writer.WriteArrayHeader(StatusSummary.FieldCount);
+                Summary.Write(ref writer, frame);
             }
         }
     }

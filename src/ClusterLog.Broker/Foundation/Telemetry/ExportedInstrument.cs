@@ -40,6 +40,8 @@ internal sealed class ExportedInstrument
 
     public string? Description { get; }
 
+    public IReadOnlyList<MetricSeries> Series => _series;
+
     /// <summary>Measurements dropped, since there were too many sets of tags.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 

@@ -17,6 +17,8 @@ internal sealed class HistogramSeries : MetricSeries
         _counts = new long[bounds.Length + 1];
     }
 
+    public long CountOf(int bucket) => Interlocked.Read(ref _counts[bucket]);
+
     public override void Record(long value) => Record((double)value);
 
     public override void Record(double value)

@@ -68,6 +68,9 @@ internal sealed class PrometheusExporter : IDisposable
         return writer.ToString();
     }
 
+    /// <summary>The series of a counter or histogram, by its Prometheus name.</summary>
+    public IEnumerable<MetricSeries> Find(string name) => _instruments.Where(pair => pair.Value.Name == name).SelectMany(static pair => pair.Value.Series);
+
     public void Dispose() => _listener.Dispose();
 
     private void Publish(Instrument instrument, MeterListener listener)

@@ -12,11 +12,12 @@ namespace ClusterLog.Broker.Services.Admin;
 /// <summary>Tells what this broker knows of the cluster, and everything about its own replicas.</summary>
 internal sealed class StatusService(ClientServices services)
 {
-    public async Task<BrokerStatus> DescribeAsync(ServiceRequest request)
+    /// <summary>With <paramref name="topics"/>, lists only their replicas and up to <paramref name="unhealthyMax"/> unhealthy ones per shard.</summary>
+    public async Task<BrokerStatus> DescribeAsync(ServiceRequest request, IReadOnlyList<string>? topics = null, int unhealthyMax = 0)
     {
         request.Access.Cluster(AclOperation.Describe);
-        var replicas = await services.Shards.AskAllAsync(static shard =>
-            (IReadOnlyList<StatusReplica>)[.. shard.Replicas.Where(static replica => !replica.HasLeft).Select(Describe)]);
+        var selected = topics?.ToHashSet(StringComparer.Ordinal);
+        var replicas = await services.Shards.AskAllAsync(shard => Select(shard, selected, unhealthyMax).Select(Describe).ToArray());
         var snapshot = services.Metadata.Snapshot;
         return new BrokerStatus(
             services.Metadata.Leader.Value,
@@ -24,6 +25,15 @@ internal sealed class StatusService(ClientServices services)
             [.. replicas.SelectMany(list => list).OrderBy(replica => replica.GroupId)],
             services.Health?.Describe(),
             [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)]);
+    }
+
+    private static IEnumerable<Replica> Select(Shard shard, HashSet<string>? topics, int unhealthyMax)
+    {
+        var all = shard.Replicas.Where(static replica => !replica.HasLeft);
+        var unhealthy = all.Where(static replica => replica.IsStopped || replica.Leader.IsNone || SummaryReader.IsUnderReplicated(replica)).Take(unhealthyMax);
+        return topics is null ? all
+            : topics.Count == 0 ? unhealthy
+            : all.Where(replica => replica.Machine is IPartitionMachine { Address: { } address } && topics.Contains(address.Topic)).Union(unhealthy);
     }
 
     private StatusBroker Describe(BrokerInfo broker) => new(
