@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 

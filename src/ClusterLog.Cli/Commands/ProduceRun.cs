@@ -5,6 +5,7 @@ using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 

@@ -4,6 +4,7 @@ using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
 using ClusterLog.Client;
 using ClusterLog.Client.Spool;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 

@@ -3,6 +3,7 @@ using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 

@@ -1,4 +1,6 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -14,7 +16,7 @@ internal sealed record ClusterHealth(
     /// <summary>Judges a state.</summary>
     public static ClusterHealth Of(ClusterStatus status)
     {
-        var conditions = status.Groups.ToDictionary(group => group.GroupId, ConditionOf);
+        var conditions = status.Groups.ToDictionary(group => group.GroupId, GroupConditions.Of);
         var problems = new List<string>();
         Add(problems, status.Brokers.Count(broker => !broker.IsReachable), "broker", "not reachable");
         if (status.ControllerId is not { Value: not 0 })
@@ -40,38 +42,4 @@ internal sealed record ClusterHealth(
             problems.Add($"{HumanFormat.Count(count, noun)} {what}");
         }
     }
-
-    /// <summary>
-    /// Brokers answer one after the other, so replicas are compared only where they have applied equally many records:
-    /// there, other records are a fault and not a matter of time.
-    /// </summary>
-    private static GroupCondition ConditionOf(GroupStatus group)
-    {
-        if (group.Replicas.GroupBy(replica => replica.NextOffset).Any(HasDifferentChecksums))
-        {
-            return GroupCondition.Differ;
-        }
-
-        if (group.Replicas.Any(replica => replica.Role == ReplicaRole.Failed))
-        {
-            return GroupCondition.Failed;
-        }
-
-        if (group.Leader is not { Value: not 0 })
-        {
-            return GroupCondition.Leaderless;
-        }
-
-        if (group.IsUnderReplicated)
-        {
-            return GroupCondition.UnderReplicated;
-        }
-
-        var isEven = group.Replicas.Select(replica => replica.NextOffset).Distinct().Count() <= 1
-            && group.Replicas.All(replica => replica.Lag is null or 0);
-        return isEven ? GroupCondition.Equal : GroupCondition.Behind;
-    }
-
-    private static bool HasDifferentChecksums(IEnumerable<ReplicaStatus> replicas) =>
-        replicas.Select(replica => replica.Checksum).Distinct().Count() > 1;
 }

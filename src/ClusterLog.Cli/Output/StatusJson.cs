@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 
 namespace ClusterLog.Cli.Output;
 

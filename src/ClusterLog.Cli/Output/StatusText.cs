@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 

@@ -1,6 +1,5 @@
 using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Measurement.Charts;
-using ClusterLog.Cli.Output;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;

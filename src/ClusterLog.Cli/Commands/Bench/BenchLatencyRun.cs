@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;
 

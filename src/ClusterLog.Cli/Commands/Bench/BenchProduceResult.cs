@@ -3,6 +3,7 @@ using ClusterLog.Cli.Measurement;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;
 

@@ -5,6 +5,7 @@ using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Cli.Tests.Output;
+namespace ClusterLog.Protocol.Tests.Text;
 
 public sealed class HumanFormatTests
 {

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ClusterLog.Cli.Output;
+namespace ClusterLog.Protocol.Text;
 
 /// <summary>
 /// Numbers for people: grouped counts, decimal byte units (1 MB = 1,000,000 bytes), durations with three digits.

@@ -1,4 +1,4 @@
-namespace ClusterLog.Cli.Output;
+namespace ClusterLog.Client.Managing;
 
 /// <summary>How the replicas of a group stand to each other, the worst first.</summary>
 internal enum GroupCondition

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Cli.Output;
+namespace ClusterLog.Client.Managing;
 
 /// <summary>A record of the audit topic.</summary>
 /// <param name="Json">The whole event on one line, including fields that this version does not know.</param>
