@@ -1,0 +1,54 @@
+using ClusterLog.Client;
+using ClusterLog.Web.Ui.Controls;
+
+namespace ClusterLog.Web.Ui.Cluster;
+
+/// <summary>One tab's view of the brokers, shared by the health banner and the page. Its charts keep filling on every page.</summary>
+internal sealed class ClusterMonitor(ConsoleSession session, TimeProvider time)
+{
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1.8);
+
+    private Task? _poll;
+    private long _polledAt;
+
+    /// <summary>Set by the first successful <see cref="UpdateAsync"/>, like <see cref="Health"/>.</summary>
+    public ClusterStatus Status { get; private set; } = null!;
+
+    public HealthReport Health { get; private set; } = null!;
+
+    public ChartHistory Records { get; } = new("In", "Out");
+
+    public ChartHistory Bytes { get; } = new("In", "Out");
+
+    public ChartHistory Latency { get; } = new("p50", "p99");
+
+    public ChartHistory Disk { get; } = new("All brokers", "Largest");
+
+    public Task UpdateAsync(CancellationToken cancellationToken)
+    {
+        if (_poll is null || (_poll.IsCompleted && time.GetElapsedTime(_polledAt) >= AgeMax))
+        {
+            (_polledAt, _poll) = (time.GetTimestamp(), PollAsync());
+        }
+
+        return _poll.WaitAsync(cancellationToken);
+    }
+
+    private async Task PollAsync()
+    {
+        // It has its own timeout, and must outlive the page that happened to start it.
+        var status = await session.Client.Admin.PollStatusAsync([], 0, CancellationToken.None);
+        var now = time.GetUtcNow();
+        if (Status is not null)
+        {
+            var traffic = new Traffic(Status, status);
+            Records.Add(now, traffic.PerSecond(static broker => broker.RecordsIn), traffic.PerSecond(static broker => broker.RecordsOut));
+            Bytes.Add(now, traffic.PerSecond(static broker => broker.BytesIn), traffic.PerSecond(static broker => broker.BytesOut));
+            Latency.Add(now, traffic.LatencyMicroseconds(0.5), traffic.LatencyMicroseconds(0.99));
+        }
+
+        long[] sizes = [.. status.Brokers.Select(static broker => broker.Summary?.LogBytes ?? 0)];
+        Disk.Add(now, sizes.Sum(), sizes.Max());
+        (Status, Health) = (status, HealthReport.Of(status));
+    }
+}
