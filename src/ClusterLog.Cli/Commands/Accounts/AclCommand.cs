@@ -72,7 +72,7 @@ internal static class AclCommand
         return AccountRun.Bind(host, command, async run =>
         {
             var acls = await run.Admin.ListAclsAsync(run.Cancel);
-            var only = run.Parse.GetValue(principal) is { } name ? AclOptions.ToPrincipal(name) : null;
+            var only = run.Parse.GetValue(principal) is { } name ? AclText.ToPrincipal(name) : null;
             return await PrintAsync(run, acls.Where(acl => only is null || acl.Principal == only));
         });
     }

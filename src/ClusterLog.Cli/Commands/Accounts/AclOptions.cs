@@ -26,10 +26,6 @@ internal sealed class AclOptions
         Array.ForEach<Option>([_topics, _groups, _subscriptions, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
     }
 
-    public static string ToPrincipal(string text) =>
-        Array.Find([SecurityNames.UserPrefix, SecurityNames.RolePrefix], known => text.StartsWith(known, StringComparison.OrdinalIgnoreCase))
-            is { } prefix ? prefix + text[prefix.Length..] : SecurityNames.UserPrefix + text;
-
     public AclEntry[] Read(ParseResult parse)
     {
         var (producer, consumer, worker) = (parse.GetValue(_producer), parse.GetValue(_consumer), parse.GetValue(_worker));
@@ -59,11 +55,9 @@ internal sealed class AclOptions
         }
 
         return from name in names.SelectMany(static list => list.Split(',')).Distinct()
-               let isPrefix = name is [_, .., '*']
                from operation in operations
-               select new AclEntry(ToPrincipal(parse.GetRequiredValue(_principal)), type, isPrefix ? name[..^1] : name, operation)
+               select AclText.ToEntry(parse.GetRequiredValue(_principal), type, name, operation) with
                {
-                   IsPrefix = isPrefix,
                    IsDeny = parse.GetValue(_deny),
                    Host = parse.GetValue(_host) ?? SecurityNames.Any,
                };

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
-using ClusterLog.Protocol.Security;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Accounts;
@@ -106,13 +106,7 @@ internal static class RoleCommand
 
     private static async Task<RoleJson[]> ReadAsync(AccountRun run)
     {
-        var users = (await run.Admin.ListUsersAsync(run.Cancel))
-            .SelectMany(static user => user.Roles, static (user, role) => (Role: role, user.Name))
-            .ToLookup(static pair => pair.Role, static pair => pair.Name);
-        var acls = (await run.Admin.ListAclsAsync(run.Cancel))
-            .Where(static acl => acl.Principal.StartsWith(SecurityNames.RolePrefix, StringComparison.Ordinal))
-            .ToLookup(static acl => acl.Principal[SecurityNames.RolePrefix.Length..]);
-        var names = users.Select(static group => group.Key).Append(SecurityNames.Admin).Union(acls.Select(static group => group.Key));
-        return [.. names.Order(StringComparer.Ordinal).Select(name => new RoleJson(name, [.. users[name]], acls[name].Count()))];
+        var roles = RoleSummary.Of(await run.Admin.ListUsersAsync(run.Cancel), await run.Admin.ListAclsAsync(run.Cancel));
+        return [.. roles.Select(static role => new RoleJson(role.Name, role.Users, role.Acls))];
     }
 }
