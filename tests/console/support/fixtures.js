@@ -1,0 +1,67 @@
+import { test as base, expect } from '@playwright/test';
+import { DemoCluster, SecureCluster } from './cluster.js';
+
+export { expect };
+
+const WORKER = { scope: 'worker', timeout: 180_000 };
+
+export const test = base.extend({
+  /** Shared by all tests, so each uses its own names. */
+  cluster: [async ({}, use) => {
+    const cluster = new SecureCluster(0);
+    await cluster.start();
+    await expect(() => cluster.cli('user list')).toPass({ timeout: 60_000 });
+    await use(cluster);
+    await cluster.stop();
+  }, WORKER],
+
+  demo: async ({}, use) => {
+    const demo = new DemoCluster(30);
+    await demo.start();
+    await use(demo);
+    await demo.stop();
+  },
+
+  baseURL: `http://127.0.0.1:${Number(process.env.PORT_BASE ?? 19400) + 2}`,
+
+  /** Fails the test on a script error, a script dialog, a CSP violation or a request to another origin. */
+  page: async ({ page }, use) => {
+    const problems = [];
+    page.on('pageerror', (error) => problems.push(error.message));
+    page.on('dialog', (dialog) => problems.push(`dialog: ${dialog.message()}`));
+    page.on('console', (message) => /Content.Security.Policy|unhandled exception/i.test(message.text()) && problems.push(message.text()));
+    let host;
+    const checkHost = (url) => new URL(url).host === host || problems.push(`request to ${url}`);
+    page.on('websocket', (socket) => checkHost(socket.url()));
+    page.on('request', (request) => (request.isNavigationRequest() ? (host = new URL(request.url()).host) : checkHost(request.url())));
+    await use(page);
+    expect(problems).toEqual([]);
+  },
+
+  /** Opens a page of `cluster` through the login form. Afterwards `page.goto` takes paths. */
+  logIn: async ({ page, cluster }, use) => {
+    await cluster.start();
+    await use(async (path = '/', user = 'admin', broker = 1) => {
+      await page.goto(cluster.url(broker) + path);
+      await submit(page, { User: user, Password: cluster.password }, 'Log in');
+      await expect(page.getByRole('button', { name: `Log out ${user}` })).toBeVisible();
+    });
+  },
+});
+
+/** Fills fields by label and clicks a button. */
+export async function submit(scope, fields, button) {
+  for (const [label, value] of Object.entries(fields)) {
+    await scope.getByLabel(label, { exact: true }).fill(value);
+  }
+
+  await scope.getByRole('button', { name: button, exact: true }).click();
+}
+
+export async function confirmByName(page, action, name) {
+  const dialog = page.getByRole('dialog').last();
+  await expect(dialog.getByRole('button', { name: action })).toBeDisabled();
+  await submit(dialog, { Name: name }, action);
+}
+
+export const row = (page, text) => page.getByRole('row').filter({ hasText: text });
