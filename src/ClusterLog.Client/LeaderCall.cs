@@ -52,7 +52,8 @@ internal static class LeaderCall
         }
     }
 
-    private static async Task<TResponse> AskOnceAsync<TRequest, TResponse>(
+    /// <summary>Asks the leader once, and refreshes the metadata after a transient error.</summary>
+    public static async Task<TResponse> AskOnceAsync<TRequest, TResponse>(
         ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>

@@ -82,6 +82,9 @@ public sealed class ProducerOptions
     /// <summary>What the producer calls itself in brokers' logs.</summary>
     public string Name { get; set; } = "producer";
 
+    /// <summary>Selects transient refusals that fail a batch instead of being retried, unless an earlier attempt may have stored it.</summary>
+    internal Func<ErrorCode, bool>? ReportsAtOnce { get; set; }
+
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ProducerOptions Copy() => (ProducerOptions)MemberwiseClone();
 

@@ -178,7 +178,7 @@ public sealed class Worker : IWorker
     }
 
     // The round trip replaces unpaired surrogates, which cannot be sent.
-    private static string Shorten(string reason) =>
+    internal static string Shorten(string reason) =>
         reason.Length == 0 ? reason : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(reason, 0, Math.Min(reason.Length, ReasonLengthMax)));
 
     private static int ToMilliseconds(TimeSpan time)

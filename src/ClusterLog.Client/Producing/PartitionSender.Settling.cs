@@ -151,6 +151,7 @@ internal sealed partial class PartitionSender
 
         // A broker may not have heard of a new topic yet.
         ErrorCode.UnknownTopic or ErrorCode.UnknownPartition => _failures < UnknownTopicFailuresMax,
+        var code when _options.ReportsAtOnce?.Invoke(code) == true => batch.LastError is { IsOutcomeUnknown: true },
         _ => error.IsTransient,
     };
 
