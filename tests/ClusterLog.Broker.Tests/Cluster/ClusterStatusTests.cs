@@ -47,6 +47,27 @@ public sealed class ClusterStatusTests
         Assert.True(later.Totals.LeaderlessFor > status.Totals.LeaderlessFor);
     }
 
+    [Fact]
+    public async Task Poll_WithASelection_ListsOnlyThoseReplicasAndSummarizesAll()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("t", partitions: 2, replicas: 1, Cancelled);
+        await client.Admin.CreateTopicAsync("other", partitions: 3, replicas: 1, Cancelled);
+        await using var producer = client.CreateProducer();
+        await producer.ProduceAsync(new ProducerRecord { Topic = "other", Value = new byte[5000] }, Cancelled);
+        var full = await UntilAsync(client, status => status.Totals is { Leaderless: 0, Unanswered: 0 });
+
+        var polled = await client.Admin.PollStatusAsync(["t", "missing"], unhealthyMax: 10, Cancelled);
+
+        Assert.Null(full.Brokers[0].Summary);
+        Assert.Equal(["t", "t"], polled.Groups.Select(group => group.Topic));
+        var summary = polled.Brokers[0].Summary!;
+        Assert.Equal((2, 5, 5, 5, 1), (summary.Topics, summary.Partitions, summary.Replicas, summary.Leaders, summary.RecordsIn));
+        Assert.InRange(summary.BytesIn, 5000, summary.LogBytes);
+        Assert.True(summary.LatencyCounts.Sum() > 0);
+    }
+
     private static (int, int, int, int, int) Counts(ClusterTotals totals) =>
         (totals.Partitions, totals.Leaderless, totals.UnderReplicated, totals.Failed + totals.Lost, totals.Unanswered);
 

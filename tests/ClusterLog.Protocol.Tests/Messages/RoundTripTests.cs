@@ -196,6 +196,17 @@ public partial class RoundTripTests
                 all.Item2.Item2)));
     }
 
+    [Fact]
+    public void StatusSelectionAndSummary_OfAnyContent_AreReadAsWritten()
+    {
+        Hold(Zip(Texts.ListOf(), Ints).Select(all => new ClusterStatusRequest { Topics = [.. all.Item1], UnhealthyMax = all.Item2 }));
+        Hold(Longs.ArrayOf(18).Select(n => new ClusterStatusResponse("c", 1, "v", 2, 3, [], [])
+        {
+            Health = new(true, [], 0),
+            Summary = new(n[0], n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], n[9], n[10], n[11], n[12], n[13..15], n[15..]),
+        }));
+    }
+
     private static Gen<int> Ints { get; } =
         Gen.OneOf(
             Gen.Choose(-200, 200),

@@ -1,0 +1,76 @@
+import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+
+async function fillDialog(page, opener, fields, button) {
+  await page.getByRole('button', { name: opener }).click();
+  await submit(page.getByRole('dialog'), fields, button);
+}
+
+test('an admin manages a user, its rights and its quota, and the audit log shows it as text', async ({ page, logIn }) => {
+  const name = '<img/src=x/onerror=alert(1)>';
+  await logIn('/users');
+  await fillDialog(page, 'Create user', { Name: name, Roles: 'billing' }, 'Create');
+  await row(page, name).getByRole('button', { name: 'Edit roles' }).click();
+  await submit(page.getByRole('dialog'), { Roles: 'shipping' }, 'Save');
+  await expect(row(page, name).locator('.badge')).toHaveText(['shipping']);
+
+  await page.getByRole('link', { name: 'ACLs' }).click();
+  await fillDialog(page, 'Add ACL', { Principal: name, 'Resource name': 'invoices.*' }, 'Add');
+  await expect(row(page, `User:${name}`)).toContainText(/Allow\s*Read\s*Topic\s*invoices\.\*/);
+
+  await page.getByRole('link', { name: 'Quotas' }).click();
+  await fillDialog(page, 'Set quota', { User: name, 'Produce bytes per second': 'lots' }, 'Save');
+  await expect(page.getByRole('dialog')).toContainText('Produce bytes must be');
+  await page.getByLabel('Produce bytes per second').fill('10MB');
+  await page.keyboard.press('Enter');
+  await expect(row(page, name)).toContainText('10.0 MB/s');
+
+  await page.getByRole('link', { name: 'Users' }).click();
+  await row(page, name).getByRole('button', { name: 'Delete' }).click();
+  await confirmByName(page, 'Delete user', name);
+  await expect(row(page, name)).toBeHidden();
+
+  await page.goto('/audit?q=DeleteUser');
+  await expect(row(page, name)).toContainText(/succeeded.*admin/s);
+});
+
+test('a read-only user sees what it may, and changes nothing', async ({ page, cluster, logIn }) => {
+  await Promise.all([
+    cluster.cli('user create viewer', cluster.password),
+    cluster.cli('topic create viewer.news').then(() => cluster.cli('produce viewer.news', 'headline\n')),
+    cluster.cli('topic create payroll'),
+  ]);
+  await cluster.cli('acl add viewer --operation read --topic viewer.*');
+  await logIn('/', 'viewer');
+  await expect(page.getByRole('heading', { name: 'Access denied' })).toBeVisible();
+
+  await page.getByRole('link', { name: 'Topics' }).click();
+  await expect(row(page, 'viewer.news')).toBeVisible();
+  await expect(row(page, 'payroll')).toBeHidden();
+  await page.getByRole('link', { name: 'viewer.news' }).click();
+  await expect(row(page, 'headline')).toBeVisible();
+  await fillDialog(page, 'Produce', { Value: 'forged' }, 'Produce');
+  await expect(page.getByRole('dialog')).toContainText('Access denied');
+  expect(await cluster.cli('consume viewer.news --until end')).toBe('headline\n');
+
+  await cluster.cli('acl add viewer --operation describe --cluster');
+  await expect(async () => {
+    await page.goto('/users?q=viewer');
+    await expect(row(page, 'viewer')).toBeVisible({ timeout: 10_000 });
+  }).toPass();
+  await fillDialog(page, 'Edit roles', { Roles: 'admin' }, 'Save');
+  await expect(page.getByRole('dialog')).toContainText('Access denied');
+  await page.goto('/audit');
+  await expect(page.getByRole('heading', { name: 'Access denied' })).toBeVisible();
+});
+
+test('logging out ends every tab, and a wrong password is rejected', async ({ page, context, logIn }) => {
+  await logIn();
+  const other = await context.newPage();
+  await other.goto('/brokers');
+  await expect(row(other, 'Broker 1')).toBeVisible();
+
+  await page.getByRole('button', { name: 'Log out' }).click();
+  await expect(other).toHaveURL(/\/login\?.*returnUrl=%2Fbrokers/);
+  await submit(page, { User: 'admin', Password: 'wrong' }, 'Log in');
+  await expect(page.getByRole('alert')).toHaveText('The credentials are wrong.');
+});
