@@ -6,6 +6,7 @@
 #   docker compose -f deploy/docker/compose.yaml run --rm client cluster status
 #
 # A new cluster has TLS, logins, ACLs, audit and encryption at rest. The service "client" logs in as admin.
+# The web console is at https://localhost:9402/. Its password is admin.password in the volume client-secrets.
 # Clients are told the brokers' names in the network "clusterlog", so they run in containers of that network. For brokers
 # on machines of their own see docs/operations/deployment.md.
 
