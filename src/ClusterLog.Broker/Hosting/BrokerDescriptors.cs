@@ -29,10 +29,15 @@ internal static class BrokerDescriptors
         + OtherFiles + Clients + Rejections + Http + (2 * Peers);
 
     /// <summary>Registers a gated transport for each listener.</summary>
-    public static void AddTransports(IServiceCollection services, EndPoint client, EndPoint peer, EndPoint http, ConnectionRefusals refusals)
+    public static void AddTransports(IServiceCollection services, EndPoint[] clients, EndPoint peer, EndPoint http, ConnectionRefusals refusals)
     {
         var budget = DescriptorBudget.Process;
-        Add("client", client, new ConnectionGate(budget, Clients, Rejections));
+        foreach (var client in clients)
+        {
+            // Descriptors are reserved for the first only, which the CLI uses.
+            Add("client", client, client == clients[0] ? new ConnectionGate(budget, Clients, Rejections) : new ConnectionGate(budget, 0));
+        }
+
         Add("peer", peer, new ConnectionGate(budget, Peers), new PeerTransport());
 
         // Without inline scheduling, so that HTTP requests never run on a socket thread.

@@ -1,11 +1,12 @@
 using System.Net;
+using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
@@ -95,6 +96,7 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// <summary>Opens the data directory, starts to listen, and joins the cluster. Returns before there is a leader.</summary>
     /// <param name="diskLayer">What stands between storage and its disk; nothing when null. Tests have one.</param>
     /// <param name="payloads">Where payloads lie; as the options say when null. Tests have one that finds misuse sooner.</param>
+    /// <param name="kafka">Creates the Kafka front end. Required if Kafka.Listen is set.</param>
     /// <exception cref="Storage.Foundation.DataDirectoryException">The directory is in use, damaged, or not this broker's.</exception>
     /// <exception cref="IOException">An address cannot be bound.</exception>
     public static async Task<BrokerHost> StartAsync(
@@ -103,9 +105,10 @@ internal sealed class BrokerHost : IAsyncDisposable
         TimeProvider time,
         CancellationToken cancellationToken,
         Func<IStorageDisk, IStorageDisk>? diskLayer = null,
-        PayloadMemory? payloads = null)
+        PayloadMemory? payloads = null,
+        Func<ClientServices, IClientProtocol>? kafka = null)
     {
-        var parts = await BrokerParts.StartAsync(options, loggers, time, diskLayer, payloads, cancellationToken);
+        var parts = await BrokerParts.StartAsync(options, loggers, time, diskLayer, payloads, kafka, cancellationToken);
         var logger = loggers.CreateLogger(LogCategories.BrokerHost);
         var host = new BrokerHost(parts, logger);
         logger.BrokerStarted(
@@ -122,13 +125,7 @@ internal sealed class BrokerHost : IAsyncDisposable
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken) => Health.WaitUntilReadyAsync(cancellationToken);
 
     /// <summary>Completes when this broker knows that the cluster has reached a feature level; a new one rises step by step.</summary>
-    public async Task WaitForFeatureLevelAsync(int level, CancellationToken cancellationToken)
-    {
-        for (var snapshot = Metadata.Snapshot; snapshot.FeatureLevel < level; snapshot = Metadata.Snapshot)
-        {
-            await Metadata.WaitForVersionAsync(new LogIndex(snapshot.Version.Value + 1), cancellationToken);
-        }
-    }
+    public Task WaitForFeatureLevelAsync(int level, CancellationToken cancellationToken) => Metadata.WaitForFeatureLevelAsync(level, cancellationToken);
 
     /// <summary>
     /// Stops gracefully: hands leadership over, answers what is in flight, closes everything. Safe to call twice.

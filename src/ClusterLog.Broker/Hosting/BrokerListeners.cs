@@ -1,11 +1,10 @@
 using System.Net;
+using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Hosting.Http;
-using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Replication.Peers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -17,7 +16,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
 
-/// <summary>The three listeners of a broker, in one Kestrel: clients and peers in our protocol, HTTP beside them.</summary>
+/// <summary>The listeners of a broker, in one Kestrel: clients, peers, HTTP and optionally Kafka.</summary>
 internal sealed class BrokerListeners : IAsyncDisposable
 {
     /// <summary>What is read of a connection that waits, beyond what it has looked at: the rest stays with the system and the sender.</summary>
@@ -52,50 +51,36 @@ internal sealed class BrokerListeners : IAsyncDisposable
 
     public IPEndPoint HttpEndPoint { get; }
 
-    public static async Task<BrokerListeners> StartAsync(
-        BrokerOptions options,
-        ClientConnectionHandler clients,
-        PeerConnectionHandler peers,
-        IBrokerHealth health,
-        PrometheusExporter metrics,
-        CertificateStore? certificates,
-        ILoggerFactory loggers,
-        CancellationToken cancellationToken)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(loggers);
-        builder.Services.AddSingleton<IHostLifetime>(new EmbeddedLifetime());
-        builder.Services.AddRoutingCore();
-        options.AddHttpServices?.Invoke(builder.Services);
-        builder.WebHost.UseKestrelCore();
-        builder.WebHost.UseSockets(static sockets =>
-        {
-            sockets.MaxReadBufferSize = ReadAheadBytes;
-            sockets.UnsafePreferInlineScheduling = true;
-        });
+    /// <summary>The address to advertise to Kafka clients; null without that listener.</summary>
+    public ListenAddress? KafkaAddress { get; private init; }
 
-        // After the server's own, which it would take else.
+    public static async Task<BrokerListeners> StartAsync(BrokerParts parts, IClientProtocol? kafka, ILoggerFactory loggers, CancellationToken cancellationToken)
+    {
+        var (options, clients) = (parts.Options, parts.ClientConnections);
         var memory = new SocketMemory(SocketBlockBytes, FreeBytesMax);
-        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(memory);
+        var builder = CreateBuilder(options, memory, loggers);
         var peerEndPoint = options.PeerListen.ToEndPoint();
         var (clientEndPoint, httpEndPoint) = (options.ClientListen.ToEndPoint(), options.HttpListen.ToEndPoint());
-        BrokerDescriptors.AddTransports(builder.Services, clientEndPoint, peerEndPoint, httpEndPoint, clients.Refusals);
-        ListenOptions? client = null, peer = null, http = null;
+        var kafkaEndPoints = new[] { options.Kafka.Alias, options.Kafka.Listen }.OfType<ListenAddress>().Select(static one => one.ToEndPoint()).ToList();
+        BrokerDescriptors.AddTransports(builder.Services, [clientEndPoint, .. kafkaEndPoints], peerEndPoint, httpEndPoint, clients.Refusals);
+        ListenOptions? client = null, peer = null, http = null, lastKafka = null;
         builder.Services.AddSingleton(new GatewayAccess(
             () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port }, clients.HttpLogin));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
             kestrel.Listen(clientEndPoint, listen => Run(client = listen, clients));
-            kestrel.Listen(peerEndPoint, listen => Run(peer = listen, peers));
+            kestrel.Listen(peerEndPoint, listen => Run(peer = listen, new PeerConnectionHandler(parts.Mesh, parts.Metrics)));
+            kafkaEndPoints.ForEach(endPoint =>
+                kestrel.Listen(endPoint, listen => (lastKafka = listen).Run(connection => clients.OnConnectedAsync(connection, kafka!))));
             kestrel.Listen(httpEndPoint, listen => HttpListenerSetup.Configure(http = listen, options.Limits, clients.Refusals));
             if (options.Tls.HttpMode != TlsMode.Off)
             {
-                HttpsSetup.Configure(http!, certificates!, options.Limits.HandshakeTimeout);
+                HttpsSetup.Configure(http!, parts.Certificates!, options.Limits.HandshakeTimeout);
             }
         });
         var application = builder.Build();
-        HttpEndpoints.Map(application, health, metrics);
+        HttpEndpoints.Map(application, parts.Health, parts.Exporter);
         options.MapHttp?.Invoke(application);
         var descriptors = BrokerDescriptors.ReserveOf(options);
         DescriptorBudget.Process.Reserve(descriptors);
@@ -110,7 +95,10 @@ internal sealed class BrokerListeners : IAsyncDisposable
             throw;
         }
 
-        return new BrokerListeners(application, descriptors, memory, client!.IPEndPoint!, peer!.IPEndPoint!, http!.IPEndPoint!);
+        return new BrokerListeners(application, descriptors, memory, client!.IPEndPoint!, peer!.IPEndPoint!, http!.IPEndPoint!)
+        {
+            KafkaAddress = lastKafka is null ? null : options.Kafka.Advertised ?? options.Kafka.Listen! with { Port = lastKafka.IPEndPoint!.Port },
+        };
     }
 
     public async ValueTask DisposeAsync()
@@ -119,6 +107,25 @@ internal sealed class BrokerListeners : IAsyncDisposable
         await _application.StopAsync(new CancellationToken(canceled: true));
         await _application.DisposeAsync();
         DescriptorBudget.Process.Release(_descriptors);
+    }
+
+    private static WebApplicationBuilder CreateBuilder(BrokerOptions options, SocketMemory memory, ILoggerFactory loggers)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(loggers);
+        builder.Services.AddSingleton<IHostLifetime>(new EmbeddedLifetime());
+        builder.Services.AddRoutingCore();
+        options.AddHttpServices?.Invoke(builder.Services);
+        builder.WebHost.UseKestrelCore();
+        builder.WebHost.UseSockets(static sockets =>
+        {
+            sockets.MaxReadBufferSize = ReadAheadBytes;
+            sockets.UnsafePreferInlineScheduling = true;
+        });
+
+        // After the server's own, which it would take else.
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(memory);
+        return builder;
     }
 
     private static void Run(ListenOptions listen, ConnectionHandler handler) =>

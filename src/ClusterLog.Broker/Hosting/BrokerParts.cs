@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
@@ -88,6 +89,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         TimeProvider time,
         Func<IStorageDisk, IStorageDisk>? diskLayer,
         PayloadMemory? payloads,
+        Func<ClientServices, IClientProtocol>? kafka,
         CancellationToken cancellationToken)
     {
         var parts = new BrokerParts(options, time, payloads);
@@ -95,15 +97,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         {
             parts.Create(loggers, diskLayer);
             await parts.Registration.OpenKnownMetadataAsync();
-            parts.Listeners = await BrokerListeners.StartAsync(
-                options,
-                parts.ClientConnections,
-                new PeerConnectionHandler(parts.Mesh, parts.Metrics),
-                parts.Health,
-                parts.Exporter,
-                parts.Certificates,
-                loggers,
-                cancellationToken);
+            parts.Listeners = await BrokerListeners.StartAsync(parts, options.Kafka.Listen is null ? null : kafka!(parts.Clients), loggers, cancellationToken);
             parts.Mesh.Start();
             parts.Shards.StartTicking();
             parts.Compactor.Start();
@@ -118,7 +112,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.TrimMemory(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
                 parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
-            parts._registering = Task.Run(() => parts.Registration.JoinAsync(self, parts._stopping.Token), CancellationToken.None);
+            parts._registering = Task.Run(() => parts.Registration.JoinAsync(self, parts.Listeners.KafkaAddress, parts._stopping.Token), CancellationToken.None);
             return parts;
         }
         catch
@@ -286,7 +280,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Logger = logger,
             StartedAt = Time.GetTimestamp(),
         };
-        ClientConnections = new ClientConnectionHandler(Clients, Certificates);
+        ClientConnections = new ClientConnectionHandler(Clients, Certificates, new RequestDispatcher(Clients));
     }
 
     private LeaderBalancer NewBalancer(ILoggerFactory loggers) =>

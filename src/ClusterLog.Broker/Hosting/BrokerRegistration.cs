@@ -3,6 +3,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -33,7 +34,7 @@ internal sealed class BrokerRegistration(
         : Task.CompletedTask;
 
     /// <summary>Takes part in the metadata, once it is known as whom, and makes the broker known to the cluster.</summary>
-    public async Task JoinAsync(BrokerInfo self, CancellationToken cancellationToken)
+    public async Task JoinAsync(BrokerInfo self, ListenAddress? kafka, CancellationToken cancellationToken)
     {
         try
         {
@@ -49,9 +50,10 @@ internal sealed class BrokerRegistration(
                 leaving = LeaveIfReplacedAsync(cancellationToken);
             }
 
-            await metadataService.RegisterBrokerAsync(self, cancellationToken);
+            var withKafka = self with { KafkaAddress = kafka?.ToString() ?? string.Empty };
+            await metadataService.RegisterBrokerAsync(metadata.Snapshot.FeatureLevel >= FeatureLevel.Kafka ? withKafka : self, cancellationToken);
             health.IsRegistered = true;
-            await Task.WhenAll(leaving, health.CatchUp.RunAsync(cancellationToken), admin.RunAsync(cancellationToken));
+            await Task.WhenAll(leaving, CatchUpAsync(withKafka, cancellationToken), admin.RunAsync(cancellationToken));
         }
         catch (Exception exception) when (exception is OperationCanceledException or BrokerException or IOException
             or JoinRefusedException)
@@ -61,6 +63,17 @@ internal sealed class BrokerRegistration(
                 loggers.CreateLogger(LogCategories.BrokerHost).RegistrationFailed(self.BrokerId, exception);
                 fail(exception);
             }
+        }
+    }
+
+    /// <summary>Registers the Kafka address once every broker can store it.</summary>
+    private async Task CatchUpAsync(BrokerInfo self, CancellationToken cancellationToken)
+    {
+        await health.CatchUp.RunAsync(cancellationToken);
+        if (self.KafkaAddress.Length > 0)
+        {
+            await metadata.WaitForFeatureLevelAsync(FeatureLevel.Kafka, cancellationToken);
+            await metadataService.RegisterBrokerAsync(self, cancellationToken);
         }
     }
 

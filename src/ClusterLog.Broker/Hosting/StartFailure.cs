@@ -22,16 +22,18 @@ internal static class StartFailure
     public static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 
     private static string Listener(string message, BrokerOptions options) =>
-        new (string For, ListenAddress Address)[]
+        new (string For, ListenAddress? Address)[]
         {
             ("clients", options.ClientListen),
             ("peers", options.PeerListen),
             ("HTTP", options.HttpListen),
+            ("Kafka clients", options.Kafka.Listen),
         }
-        .Where(listener => message.Contains($"{listener.Address}:", StringComparison.Ordinal))
+        .Where(listener => listener.Address is not null && message.Contains($"{listener.Address}:", StringComparison.Ordinal))
         .Select(listener => $"for {listener.For} on {listener.Address}")
         .FirstOrDefault($"on one of its addresses ({Addresses(options)})");
 
     private static string Addresses(BrokerOptions options) =>
-        $"clients {options.ClientListen}, peers {options.PeerListen}, HTTP {options.HttpListen}";
+        $"clients {options.ClientListen}, peers {options.PeerListen}, HTTP {options.HttpListen}"
+        + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "");
 }

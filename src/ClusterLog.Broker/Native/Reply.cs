@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
@@ -6,11 +7,18 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.Native;
 
 /// <summary>An answer on its way out of a connection; encoded only when its turn to be written has come.</summary>
-internal abstract class Reply(ClientRequest request)
+internal abstract class Reply(ClientRequest request) : IReply
 {
     public ClientRequest Request { get; } = request;
 
     public abstract void Write(IBufferWriter<byte> output, FrameBuffer scratch);
+
+    public void Leave(RequestWindow window)
+    {
+        Request.Release();
+        window.Leave(Request.WindowBytes, Request.IsShelved);
+        Request.GiveBack();
+    }
 }
 
 /// <summary>The answer of a request that succeeded.</summary>

@@ -1,9 +1,11 @@
 using System.Buffers;
+using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Native;
 
@@ -11,7 +13,7 @@ namespace ClusterLog.Broker.Native;
 /// Step 6: from a frame to its handler. What a handler keeps of the frame it copies before it returns: the frame's
 /// memory belongs to the connection.
 /// </summary>
-internal sealed class RequestDispatcher
+internal sealed class RequestDispatcher : IClientProtocol
 {
     /// <summary>The longest string of a request, in bytes: a topic's or a client's name.</summary>
     private const int StringBytesMax = 4096;
@@ -35,6 +37,8 @@ internal sealed class RequestDispatcher
         };
         _apis = new ApiTable(services);
     }
+
+    public FramedConnection Accept(ConnectionContext transport) => new ClientConnection(transport, this, _services);
 
     /// <summary>Starts a request. False when the connection must end: what came is no request, or may not come here.</summary>
     public bool Dispatch(ClientConnection connection, in ReadOnlySequence<byte> frame)

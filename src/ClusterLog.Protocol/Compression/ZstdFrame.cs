@@ -15,16 +15,32 @@ internal static class ZstdFrame
     public static bool TryCompress(ReadOnlySpan<byte> source, Span<byte> destination, out int written) =>
         Compressors.Value!.TryWrap(source, destination, out written);
 
-    public static bool TryDecompress(ReadOnlySpan<byte> source, Span<byte> destination)
+    public static bool TryDecompress(ReadOnlySpan<byte> source, Span<byte> destination) => Decompress(source, destination) == destination.Length;
+
+    /// <summary>Returns the decompressed length, or -1 if the frame is corrupt or does not fit.</summary>
+    public static int Decompress(ReadOnlySpan<byte> source, Span<byte> destination)
     {
         try
         {
             // One-shot decoding uses the destination as its window, whatever sizes the frame claims.
-            return Decompressors.Value!.TryUnwrap(source, destination, out var written) && written == destination.Length;
+            return Decompressors.Value!.TryUnwrap(source, destination, out var written) ? written : -1;
         }
         catch (ZstdException)
         {
-            return false;
+            return -1;
+        }
+    }
+
+    /// <summary>An upper bound from the frame's headers; 0 if they are corrupt.</summary>
+    public static long DecompressedBytesMaxOf(ReadOnlySpan<byte> source)
+    {
+        try
+        {
+            return long.CreateSaturating(Decompressor.GetDecompressedSize(source));
+        }
+        catch (ZstdException)
+        {
+            return 0;
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class FrameReader
     /// <param name="frameBytesMax">The most bytes of a frame, prefix not counted.</param>
     /// <param name="frame">A slice of the buffer: the frame without its prefix.</param>
     public static FrameStatus TryReadFrame(
-        ref ReadOnlySequence<byte> buffer, int frameBytesMax, out ReadOnlySequence<byte> frame)
+        ref ReadOnlySequence<byte> buffer, int frameBytesMax, out ReadOnlySequence<byte> frame, bool isBigEndian = false)
     {
         frame = default;
         if (buffer.Length < PrefixBytes)
@@ -33,7 +33,7 @@ internal static class FrameReader
             return FrameStatus.NeedMoreData;
         }
 
-        var length = ReadPrefix(buffer);
+        var length = isBigEndian ? BinaryPrimitives.ReverseEndianness(ReadPrefix(buffer)) : ReadPrefix(buffer);
         if (length == 0)
         {
             return FrameStatus.Malformed;

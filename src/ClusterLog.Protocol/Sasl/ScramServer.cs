@@ -12,6 +12,7 @@ internal sealed class ScramServer
     private readonly ScramVerifier _verifier;
     private readonly string _header;
     private readonly string _firstBare;
+    private readonly string _clientNonce;
     private readonly string _nonce;
 
     public ScramServer(string clientFirst, Func<string, ScramVerifier> findVerifier, string nonce)
@@ -25,7 +26,8 @@ internal sealed class ScramServer
         var fields = _firstBare.Split(',');
         var user = SaslText.UnescapeName(Scram.Attribute(fields, 0, 'n'));
         SaslText.RequireSelf(actAs, user);
-        _nonce = Scram.Attribute(fields, 1, 'r') + nonce;
+        _clientNonce = Scram.Attribute(fields, 1, 'r');
+        _nonce = _clientNonce + nonce;
         _verifier = findVerifier(user);
     }
 
@@ -35,7 +37,7 @@ internal sealed class ScramServer
     public string? Verify(string clientFinal)
     {
         var fields = clientFinal.Split(',');
-        if (Scram.Attribute(fields, 0, 'c') != Scram.ChannelBinding(_header) || Scram.Attribute(fields, 1, 'r') != _nonce)
+        if (Scram.Attribute(fields, 0, 'c') != Scram.ChannelBinding(_header) || !IsOwnNonce(Scram.Attribute(fields, 1, 'r')))
         {
             throw SaslText.Malformed("the header and nonce of this exchange");
         }
@@ -48,4 +50,7 @@ internal sealed class ScramServer
             ? $"v={Convert.ToBase64String(Scram.ServerSignature(_verifier, authMessage))}"
             : null;
     }
+
+    // librdkafka before 2.6.1 repeats its part. The proof still covers the server's.
+    private bool IsOwnNonce(string nonce) => nonce == _nonce || nonce == _clientNonce + _nonce;
 }

@@ -20,7 +20,7 @@ internal sealed class DevCommand
     private const string Examples =
         """
         Client ports are 9400, 9410 and 9420. The web console, HTTP API, health checks and metrics are at 9402, 9412
-        and 9422. Data is kept across restarts.
+        and 9422. Kafka ports are 9403, 9413 and 9423, and 9092 if it is free. Data is kept across restarts.
 
         Examples:
           clusterlog-server dev
@@ -40,7 +40,7 @@ internal sealed class DevCommand
     private readonly Option<string> _port = new("--port-base")
     {
         Description =
-            "Client port of the first broker. Its peer port is +1 and HTTP +2; the other brokers are at +10 and "
+            "Client port of the first broker. Its peer port is +1, HTTP +2 and Kafka +3; the other brokers are at +10 and "
             + "+20.",
         HelpName = "PORT",
         DefaultValueFactory = _ => DevCluster.PortBaseDefault.ToString(CultureInfo.InvariantCulture),
@@ -97,6 +97,7 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
+        DevKafka.Enable(brokers, takesUsualPort: parsed.GetResult(_port) is not { Implicit: false });
         var security = new DevSecurity(data, brokers);
         var isSecure = parsed.GetValue(_secure);
         if (Prepare(security, isSecure) is { } problem)

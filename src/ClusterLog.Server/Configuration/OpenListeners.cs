@@ -21,6 +21,11 @@ internal static class OpenListeners
             (options.HttpListen, !hasApi || options.Authentication.Mode == AuthenticationMode.Required, "Authentication.Mode=required"),
             (options.HttpListen, !hasApi || options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
         ];
+        if (options.Kafka.Listen is { } kafka)
+        {
+            protections = [.. protections, .. protections.Where(one => one.Address == options.ClientListen).Select(one => one with { Address = kafka })];
+        }
+
         return from protection in protections
                where !protection.IsSet && !IsLoopback(protection.Address.Host)
                group protection.Setting by protection.Address into listener

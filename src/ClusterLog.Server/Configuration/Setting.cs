@@ -187,4 +187,13 @@ internal sealed record Setting(
 
                 return name is not null;
             });
+
+    public static Setting Flag(string path, string description, Func<BrokerOptions, bool> get, Action<BrokerOptions, bool> set) =>
+        Choice(path, null, description, o => get(o.Broker) ? FlagValue.True : FlagValue.False, (o, v) => set(o.Broker, v == FlagValue.True));
+
+    private enum FlagValue
+    {
+        False,
+        True,
+    }
 }

@@ -11,7 +11,8 @@ internal static partial class SettingTable
 
     private static readonly Lazy<IReadOnlyList<Setting>> AllSettings =
         new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(),
-            .. AuditSettings.All(), .. TlsSettingTable.All(), .. AuthenticationSettings.All(), .. EncryptionSettings.All(), .. WebSettingTable.All()]);
+            .. AuditSettings.All(), .. TlsSettingTable.All(), .. AuthenticationSettings.All(), .. EncryptionSettings.All(), .. WebSettingTable.All(),
+            .. KafkaSettings.All()]);
 
     public static IReadOnlyList<Setting> All => AllSettings.Value;
 

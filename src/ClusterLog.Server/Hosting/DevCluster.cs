@@ -33,7 +33,8 @@ internal static class DevCluster
         var login = loginCommand is null ? "" : $"{loginCommand} && ";
         return $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
             + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)"
-            + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)";
+            + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)"
+            + Environment.NewLine + DevKafka.Describe(brokers);
     }
 
     private static BrokerOptions Create(PeerAddress member, List<PeerAddress> members, string dataDirectory) => new()

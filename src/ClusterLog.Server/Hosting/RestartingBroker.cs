@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Kafka;
 using ClusterLog.Server.Logging;
 using ClusterLog.Storage.Disk;
 using Microsoft.Extensions.Logging;
@@ -69,7 +70,7 @@ internal sealed class RestartingBroker : IAsyncDisposable
     }
 
     private async Task StartHostAsync() =>
-        _host = await BrokerHost.StartAsync(_options, _loggers, _time, CancellationToken.None, _diskLayer);
+        _host = await BrokerHost.StartAsync(_options, _loggers, _time, CancellationToken.None, _diskLayer, kafka: static services => new KafkaProtocol(services));
 
     private async Task<Exception> RunAsync()
     {

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Connections;
 
 namespace ClusterLog.Broker.Tests.Native;
 

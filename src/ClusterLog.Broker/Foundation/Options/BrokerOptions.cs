@@ -108,6 +108,8 @@ internal sealed class BrokerOptions
 
     public AuthenticationOptions Authentication { get; } = new();
 
+    public KafkaOptions Kafka { get; } = new();
+
     public WebSettings Web { get; } = new();
 
     /// <summary>Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.</summary>

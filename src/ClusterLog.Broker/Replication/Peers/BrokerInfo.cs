@@ -31,4 +31,7 @@ internal sealed record BrokerInfo(
 
     /// <summary>Which brokers are lost together, such as a rack or a zone, by its own setting; empty where that says nothing.</summary>
     public string Rack { get; init; } = string.Empty;
+
+    /// <summary>Where Kafka clients connect, as <c>host:port</c>; empty without that listener.</summary>
+    public string KafkaAddress { get; init; } = string.Empty;
 }

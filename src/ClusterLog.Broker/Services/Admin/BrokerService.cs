@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
@@ -9,6 +10,12 @@ namespace ClusterLog.Broker.Services.Admin;
 /// <summary>Lists, drains and removes brokers. Any broker takes these: the metadata service finds the controller.</summary>
 internal sealed class BrokerService(ClientServices services)
 {
+    public BrokerOptions ReadOptions(ServiceRequest request)
+    {
+        request.Access.Cluster(AclOperation.DescribeConfigs);
+        return services.Options;
+    }
+
     public async Task AlterAsync(ServiceRequest request, int brokerId, BrokerState state, int timeoutMs)
     {
         request.Access.Cluster(AclOperation.Alter);

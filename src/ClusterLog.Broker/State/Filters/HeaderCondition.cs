@@ -8,11 +8,12 @@ internal abstract class HeaderCondition(string name) : FilterCondition
 {
     public override bool? Evaluate(RecordHeader[] headers)
     {
-        foreach (var header in headers)
+        // If the name repeats, the last header counts, as in every lookup by name.
+        for (var i = headers.Length - 1; i >= 0; i--)
         {
-            if (header.Key == name)
+            if (headers[i].Key == name)
             {
-                return header.Value is { } value ? Evaluate(value.Span) : null;
+                return headers[i].Value is { } value ? Evaluate(value.Span) : null;
             }
         }
 

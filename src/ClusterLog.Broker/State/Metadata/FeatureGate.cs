@@ -76,6 +76,7 @@ internal static class FeatureGate
         CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
             (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
         CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
+        RegisterBrokerCommand { Broker.KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
         AlterSecurityCommand => (FeatureLevel.Security, "managing users, ACLs and quotas"),
         _ => (FeatureLevel.First, string.Empty),
     };

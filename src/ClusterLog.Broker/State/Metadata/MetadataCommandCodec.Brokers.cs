@@ -30,8 +30,7 @@ internal static partial class MetadataCommandCodec
         switch (command)
         {
             case RegisterBrokerCommand register:
-                WriteHeader(ref writer, RegisterBroker, 1 + BrokerFields + (register.Broker.Rack.Length > 0 ? 1 : 0));
-                WriteBroker(ref writer, register.Broker);
+                WriteRegistration(ref writer, register.Broker);
                 break;
             case SetBrokerStateCommand set:
                 WriteHeader(ref writer, SetBrokerState, 3);
@@ -50,7 +49,7 @@ internal static partial class MetadataCommandCodec
             case JoinBrokerCommand join:
                 WriteHeader(ref writer, JoinBroker, 3 + BrokerFields);
                 writer.Write(join.ReplacedDirectoryId);
-                WriteBroker(ref writer, join.Broker with { Rack = string.Empty });
+                WriteBroker(ref writer, join.Broker);
                 writer.Write(join.Broker.Rack);
                 break;
             case SetMetadataVotersCommand set:
@@ -84,6 +83,17 @@ internal static partial class MetadataCommandCodec
         }
     }
 
+    private static void WriteRegistration(ref WireWriter writer, BrokerInfo broker)
+    {
+        string[] optional = broker.KafkaAddress.Length > 0 ? [broker.Rack, broker.KafkaAddress] : broker.Rack.Length > 0 ? [broker.Rack] : [];
+        WriteHeader(ref writer, RegisterBroker, 1 + BrokerFields + optional.Length);
+        WriteBroker(ref writer, broker);
+        foreach (var field in optional)
+        {
+            writer.Write(field);
+        }
+    }
+
     private static void WriteHeader(ref WireWriter writer, int kind, int count)
     {
         writer.WriteArrayHeader(count);
@@ -99,10 +109,6 @@ internal static partial class MetadataCommandCodec
         writer.Write(broker.HttpAddress);
         writer.Write(broker.Version);
         writer.Write(broker.DirectoryId);
-        if (broker.Rack.Length > 0)
-        {
-            writer.Write(broker.Rack);
-        }
     }
 
     private static BrokerInfo ReadBroker(ref WireReader reader) => new(

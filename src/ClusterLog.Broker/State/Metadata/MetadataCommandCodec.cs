@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// append fields only at the end. A reader skips fields that it does not know. A kind that earlier versions do not know is
 /// proposed only from a feature level on: <see cref="FeatureGate.Needed"/>.
 /// <code>
-/// 1 RegisterBroker       [1, brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, rack?]
-///                        rack: absent where it is empty
+/// 1 RegisterBroker       [1, brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, rack?, kafkaAddress?]
+///                        empty fields at the end are absent
 /// 2 CreateTopic          [2, name, partitionCount, replicaCount, creationId, [[brokerId ...] ...], config?]
 ///                        config: <see cref="TopicConfigCodec"/>; absent where it is the default
 /// 3 DeleteTopic          [3, name]
@@ -164,8 +164,8 @@ internal static partial class MetadataCommandCodec
         }
         else if (command is RegisterBrokerCommand register && count > known)
         {
-            command = new RegisterBrokerCommand(register.Broker with { Rack = reader.ReadString() });
-            known++;
+            command = new RegisterBrokerCommand(register.Broker with { Rack = reader.ReadString(), KafkaAddress = count > known + 1 ? reader.ReadString() : "" });
+            known = Math.Min(count, known + 2);
         }
         else if (command is AssignReplicasCommand assign && count >= known + 2)
         {

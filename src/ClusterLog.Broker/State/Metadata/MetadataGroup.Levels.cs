@@ -44,4 +44,12 @@ internal sealed partial class MetadataGroup
         OnUnreadable(reason);
         return reason;
     }
+
+    public async Task WaitForFeatureLevelAsync(int level, CancellationToken cancellationToken)
+    {
+        for (var snapshot = Snapshot; snapshot.FeatureLevel < level; snapshot = Snapshot)
+        {
+            await WaitForVersionAsync(new(snapshot.Version.Value + 1), cancellationToken);
+        }
+    }
 }

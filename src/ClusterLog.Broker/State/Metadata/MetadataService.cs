@@ -74,6 +74,16 @@ internal sealed partial class MetadataService
             cancellationToken);
     }
 
+    /// <summary>Returns the state that a command would lead to, or throws its error. Changes nothing.</summary>
+    public MetadataSnapshot Preview(MetadataCommand command)
+    {
+        var before = _group.Snapshot;
+        var (prepared, refusal) = MetadataPreparation.Prepare(command, before, _options);
+        var (after, result) = refusal is { } refused ? new Applied(before, refused) : MetadataState.Apply(before, prepared!);
+        ThrowUnlessOk(result);
+        return after;
+    }
+
     /// <summary>Deletes a topic and waits until this broker knows.</summary>
     /// <exception cref="BrokerException">UnknownTopic, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
     public async Task DeleteTopicAsync(string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default)

@@ -40,6 +40,7 @@ internal static partial class MetadataSnapshotCodec
     private const int FieldCountWithSecurity = 11;
     private const int BrokerFieldCount = 8;
     private const int BrokerFieldCountWithRack = 10;
+    private const int BrokerFieldCountWithKafka = 11;
     private const int TopicFieldCount = 5;
 
     public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
@@ -151,8 +152,9 @@ internal static partial class MetadataSnapshotCodec
 
     private static void WriteBroker(ref WireWriter writer, BrokerInfo broker)
     {
-        var isPlain = broker.State == BrokerState.Active && broker.Rack.Length == 0;
-        writer.WriteArrayHeader(isPlain ? BrokerFieldCount : BrokerFieldCountWithRack);
+        var hasKafka = broker.KafkaAddress.Length > 0;
+        var isPlain = broker.State == BrokerState.Active && broker.Rack.Length == 0 && !hasKafka;
+        writer.WriteArrayHeader(isPlain ? BrokerFieldCount : hasKafka ? BrokerFieldCountWithKafka : BrokerFieldCountWithRack);
         writer.Write(broker.BrokerId);
         writer.Write(broker.ClientHost);
         writer.Write(broker.ClientPort);
@@ -165,6 +167,11 @@ internal static partial class MetadataSnapshotCodec
         {
             writer.Write((int)broker.State);
             writer.Write(broker.Rack);
+        }
+
+        if (hasKafka)
+        {
+            writer.Write(broker.KafkaAddress);
         }
     }
 
@@ -217,9 +224,10 @@ internal static partial class MetadataSnapshotCodec
             if (count >= BrokerFieldCountWithRack)
             {
                 broker = broker with { State = (BrokerState)reader.ReadInt32(), Rack = reader.ReadString() };
+                broker = count >= BrokerFieldCountWithKafka ? broker with { KafkaAddress = reader.ReadString() } : broker;
             }
 
-            StateFields.SkipRest(ref reader, count, count >= BrokerFieldCountWithRack ? BrokerFieldCountWithRack : BrokerFieldCount);
+            StateFields.SkipRest(ref reader, count, count >= BrokerFieldCountWithRack ? Math.Min(count, BrokerFieldCountWithKafka) : BrokerFieldCount);
             if (reader.Ok && !brokers.TryAdd(broker.BrokerId, broker))
             {
                 reader.Fail("each broker once", $"broker {broker.BrokerId} twice");

@@ -64,7 +64,7 @@ internal sealed class MetadataState
     }
 
     // Each family of commands has a class of pure rules. They validate again, since the proposer may have seen an older state.
-    private static Applied Apply(MetadataSnapshot before, MetadataCommand command) => command switch
+    public static Applied Apply(MetadataSnapshot before, MetadataCommand command) => command switch
     {
         { Guard: { } guard } when guard.Refuse(before) is { } refusal => new Applied(before, refusal),
 

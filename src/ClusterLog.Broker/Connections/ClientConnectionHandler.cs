@@ -10,7 +10,7 @@ using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace ClusterLog.Broker.Native;
+namespace ClusterLog.Broker.Connections;
 
 /// <summary>
 /// Accepts clients from Kestrel, up to ConnectionsMax, and closes those that break a time limit.
@@ -19,21 +19,21 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<ClientConnection, bool> _connections = new();
+    private readonly ConcurrentDictionary<FramedConnection, bool> _connections = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClientServices _services;
-    private readonly RequestDispatcher _dispatcher;
+    private readonly IClientProtocol _native;
     private readonly StreamLayer? _layer;
     private readonly Authenticator? _authenticator;
     private readonly Task _checking;
     private int _count;
 
-    public ClientConnectionHandler(ClientServices services, CertificateStore? certificates)
+    public ClientConnectionHandler(ClientServices services, CertificateStore? certificates, IClientProtocol native)
     {
         _layer = services.Options.Tls.ClientMode == TlsMode.Off ? null : certificates!.AcceptAsync;
         _services = services;
         _authenticator = services.Options.Authentication.Mode == AuthenticationMode.Off ? null : new(services);
-        _dispatcher = new RequestDispatcher(services);
+        _native = native;
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
         _checking = Task.Run(CheckDeadlinesAsync);
     }
@@ -51,7 +51,9 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     public int RequestsInFlight => _connections.Keys.Sum(static connection => connection.Window.Requests);
 
     /// <inheritdoc/>
-    public override async Task OnConnectedAsync(ConnectionContext connection)
+    public override Task OnConnectedAsync(ConnectionContext connection) => OnConnectedAsync(connection, _native);
+
+    public async Task OnConnectedAsync(ConnectionContext connection, IClientProtocol protocol)
     {
         _services.Metrics.ConnectionOpened("client");
         var (isRefused, limit) = (GatedTransport.IsRejected(connection), _services.Options.Limits.ConnectionsMax);
@@ -66,7 +68,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
             await using var transport = new KestrelTransport(connection);
             if (_layer is not { } layer || await TryAddLayerAsync(connection, transport, layer))
             {
-                await ServeAsync(connection, transport.Tls, isRefused);
+                await ServeAsync(connection, protocol, transport.Tls, isRefused);
             }
         }
         finally
@@ -130,14 +132,15 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _ => null,
     };
 
-    private async Task ServeAsync(ConnectionContext connection, TlsStream? tls, bool isRefused)
+    private async Task ServeAsync(ConnectionContext connection, IClientProtocol protocol, TlsStream? tls, bool isRefused)
     {
         if (tls is not null)
         {
             connection.Features.Set<ITlsConnectionFeature>(new TlsConnectionFeature { ClientCertificate = tls.VerifiedCertificate });
         }
 
-        var client = new ClientConnection(connection, _dispatcher, _services) { IsOneTooMany = isRefused, TlsRefusal = CheckTls(tls) };
+        var client = protocol.Accept(connection);
+        (client.IsOneTooMany, client.TlsRefusal) = (isRefused, CheckTls(tls));
         client.Login = _authenticator is null ? null : new(_authenticator, _services, client.Caller, connection.Features.Get<ITlsConnectionFeature>());
         _connections.TryAdd(client, true);
         try

@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.Native;
+namespace ClusterLog.Broker.Connections;
 
 /// <summary>
 /// Bounds what one connection has in flight, by requests and by bytes (of batches on their way in, of replies on their

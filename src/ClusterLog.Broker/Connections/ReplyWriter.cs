@@ -5,7 +5,7 @@ using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Threads;
 
-namespace ClusterLog.Broker.Native;
+namespace ClusterLog.Broker.Connections;
 
 /// <summary>
 /// Step 13, last part: writes the replies of one connection, as many as wait into one flush. Bounded by the
@@ -16,14 +16,14 @@ internal sealed class ReplyWriter
     /// <summary>Bytes after which a flush is made even though more replies wait.</summary>
     private const int FlushBytes = 1 << 20;
 
-    private readonly Channel<Reply> _replies = Channel.CreateUnbounded<Reply>(
+    private readonly Channel<IReply> _replies = Channel.CreateUnbounded<IReply>(
         new UnboundedChannelOptions { SingleReader = true });
 
     private readonly LoopSignal _news = new();
     private readonly PipeWriter _output;
     private readonly RequestWindow _window;
     private readonly TimeProvider _time;
-    private readonly List<ClientRequest> _written = [];
+    private readonly List<IReply> _written = [];
     private long _flushingSince;
     private volatile bool _isComplete;
 
@@ -38,7 +38,7 @@ internal sealed class ReplyWriter
     public long FlushingSince => Interlocked.Read(ref _flushingSince);
 
     /// <summary>Queues a reply, from any thread. Once the connection is gone the reply is dropped and its place given back.</summary>
-    public void Add(Reply reply)
+    public void Add(IReply reply)
     {
         if (_replies.Writer.TryWrite(reply))
         {
@@ -46,7 +46,7 @@ internal sealed class ReplyWriter
         }
         else
         {
-            Leave(reply.Request);
+            reply.Leave(_window);
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class ReplyWriter
             LeaveWritten();
             while (_replies.Reader.TryRead(out var reply))
             {
-                Leave(reply.Request);
+                reply.Leave(_window);
             }
         }
     }
@@ -84,7 +84,7 @@ internal sealed class ReplyWriter
             isLast = _isComplete;
             while (_replies.Reader.TryRead(out var reply))
             {
-                _written.Add(reply.Request);
+                _written.Add(reply);
                 reply.Write(_output, scratch);
                 if (_output.UnflushedBytes >= FlushBytes && !await FlushAsync())
                 {
@@ -110,18 +110,11 @@ internal sealed class ReplyWriter
         return !flushed.IsCompleted && !flushed.IsCanceled;
     }
 
-    private void Leave(ClientRequest request)
-    {
-        request.Release();
-        _window.Leave(request.WindowBytes, request.IsShelved);
-        request.GiveBack();
-    }
-
     private void LeaveWritten()
     {
-        foreach (var request in _written)
+        foreach (var reply in _written)
         {
-            Leave(request);
+            reply.Leave(_window);
         }
 
         _written.Clear();

@@ -1,0 +1,13 @@
+using System.Buffers;
+using ClusterLog.Protocol.Frames;
+
+namespace ClusterLog.Broker.Connections;
+
+/// <summary>A response that waits to be written.</summary>
+internal interface IReply
+{
+    void Write(IBufferWriter<byte> output, FrameBuffer scratch);
+
+    /// <summary>Called once, when it is sent or dropped. Releases its memory and its place in the window.</summary>
+    void Leave(RequestWindow window);
+}

@@ -1,0 +1,49 @@
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Dry runs of topic changes against this broker's metadata. Each throws what the real change would.</summary>
+internal sealed class TopicPreviewService(ClientServices services)
+{
+    public TopicInfo Find(ServiceRequest request, string name, AclOperation operation)
+    {
+        request.Access.Topic(name, operation);
+        services.RequireCaughtUp();
+        return services.Metadata.Snapshot.Topics.GetValueOrDefault(name) ?? throw new BrokerException(ErrorCode.UnknownTopic, $"There is no topic '{name}'.");
+    }
+
+    public TopicInfo Create(ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        request.Access.CreateTopic(name);
+        services.RequireCaughtUp();
+        var config = TopicConfigText.Parse(settings);
+        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        return services.MetadataService.Preview(new CreateTopicCommand(name, partitions, replicas, CreationId: 0, []) { Config = config }).Topics[name];
+    }
+
+    public Task AlterAsync(ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        Find(request, name, AclOperation.AlterConfigs);
+        var change = TopicConfigText.ParseChange(settings);
+        TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        services.MetadataService.Preview(new AlterTopicCommand(name, change));
+        return ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+    }
+
+    /// <summary>Unlike a resize, this also fails if the count would stay the same.</summary>
+    public Task GrowAsync(ServiceRequest request, string name, int partitions)
+    {
+        if (Find(request, name, AclOperation.Alter).Partitions.Length is var present && partitions <= present)
+        {
+            throw new BrokerException(ErrorCode.InvalidPartitionCount, $"Topic '{name}' already has {present} partitions.");
+        }
+
+        var add = new AddPartitionsCommand(name, partitions, []);
+        services.MetadataService.Preview(add);
+        return ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+    }
+}

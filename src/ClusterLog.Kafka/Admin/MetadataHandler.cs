@@ -1,0 +1,116 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Kafka.Admin;
+
+/// <summary>Tells clients the brokers, topics and leaders, and creates topics on first use if that is enabled.</summary>
+internal sealed class MetadataHandler(ClientServices services)
+{
+    /// <summary>Maximum wait for a new topic's leaders, or for this broker's registration. The client retries afterwards.</summary>
+    private const int WaitMsMax = 3000;
+
+    private readonly DiscoveryService _discovery = new(services);
+    private readonly TopicService _topics = new(services);
+
+    public async Task<DescribeClusterResponse> DescribeClusterAsync(KafkaRequest request, DescribeClusterRequest body)
+    {
+        var cluster = await DescribeAsync(request, new([], false, body.IncludeOperations, false), isAll: false);
+        var brokers = Array.ConvertAll(cluster.Brokers, static node => new DescribeClusterResponse.Node(node.Id, node.Host, node.Port, node.Rack));
+        return new(request.ThrottleMs, KafkaError.None, null, cluster.ClusterId!, cluster.ControllerId, brokers, cluster.ClusterOperations);
+    }
+
+    public Task<MetadataResponse> DescribeAsync(KafkaRequest request, MetadataRequest body) =>
+        DescribeAsync(request, body, isAll: body.Topics is null || (request.Version == 0 && body.Topics.Length == 0));
+
+    private async Task<MetadataResponse> DescribeAsync(KafkaRequest request, MetadataRequest body, bool isAll)
+    {
+        await WaitUntilRegisteredAsync();
+        var call = new KafkaCall(request);
+        var brokers = ListBrokers(request);
+        var listed = brokers.Select(static broker => broker.Id).ToHashSet();
+        var view = _discovery.Describe(call, isAll ? null : [], subscription: "");
+        var topics = isAll
+            ? [.. view.Topics.Select(topic => Translate(call, topic, body, listed))]
+            : await body.Topics!.DistinctBy(static topic => string.IsNullOrEmpty(topic.Name) ? (object)topic.Id : topic.Name)
+                .MapAsync(topic => FindAsync(request, topic, body, listed));
+
+        // Any broker takes administrative requests.
+        var controller = listed.Contains(view.ControllerId) ? view.ControllerId : services.Options.BrokerId;
+        var operations = AuthorizedOperations.Of(call, AclResourceType.Cluster, SecurityNames.Any, body.IncludeClusterOperations);
+        return new(request.ThrottleMs, brokers, $"{view.ClusterId:x16}", controller, topics, operations);
+    }
+
+    private async Task WaitUntilRegisteredAsync()
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(WaitMsMax), services.Time);
+        for (var seen = services.Metadata.Snapshot; ClusterLookup.AddressOf(services, services.Options.BrokerId) is null; seen = services.Metadata.Snapshot)
+        {
+            if (timeout.IsCancellationRequested)
+            {
+                throw new BrokerException(ErrorCode.MetadataNotAvailable, "The Kafka listener is not registered: the cluster is starting or not fully upgraded.");
+            }
+
+            await services.Metadata.WaitForVersionAsync(new(seen.Version.Value + 1), timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Clients forget brokers that are not listed. One that is cut off therefore lists all, and disconnects so that they ask another.
+    private MetadataResponse.Node[] ListBrokers(KafkaRequest request)
+    {
+        var all = services.Metadata.Snapshot.Brokers;
+        var isCutOff = 2 * all.Keys.Count(IsUp) <= all.Count;
+        request.CloseReason = isCutOff ? "This broker does not reach a majority of the cluster." : null;
+        return
+        [
+            .. from broker in all.Values
+               let address = ClusterLookup.AddressOf(services, broker.BrokerId)
+               where address is not null && (isCutOff || IsUp(broker.BrokerId))
+               select new MetadataResponse.Node(broker.BrokerId, address.Host, address.Port, broker.Rack.Length > 0 ? broker.Rack : null),
+        ];
+    }
+
+    private async Task<MetadataResponse.Topic> FindAsync(KafkaRequest request, MetadataRequest.Topic wanted, MetadataRequest body, HashSet<int> listed)
+    {
+        var isById = wanted.Id != Guid.Empty && string.IsNullOrEmpty(wanted.Name);
+        var (error, _, found) = await request.CallAsync(
+            static code => code == ErrorCode.TopicAlreadyExists || ErrorCodes.IsTransient(code) ? KafkaError.LeaderNotAvailable : KafkaErrors.OfTopic(code),
+            async call =>
+            {
+                var name = (isById ? ClusterLookup.TopicNameOf(services, wanted.Id) : wanted.Name)
+                    ?? throw new KafkaErrorException(KafkaError.UnknownTopicId, "The topic id is unknown.");
+                var topic = TopicName.IsValid(name) ? _discovery.Describe(call, [name], "").Topics[0] : new(name, ErrorCode.InvalidTopicName, 0, []);
+                if (topic.Error == ErrorCode.UnknownTopic && !isById && body.AllowAutoCreation && services.Options.Kafka.AutoCreateTopics)
+                {
+                    await _topics.CreateAsync(call, name, partitions: 0, replicas: 0, [], WaitMsMax);
+                    topic = _discovery.Describe(call, [name], "").Topics[0];
+                }
+
+                return Translate(call, topic, body, listed);
+            });
+        return found is { Error: KafkaError.None } ? found : new(found?.Error ?? error, wanted.Name, wanted.Id, false, [], AuthorizedOperations.NotRequested);
+    }
+
+    private MetadataResponse.Topic Translate(KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed) => new(
+        KafkaErrors.OfTopic(topic.Error),
+        topic.Name,
+        topic.TopicId,
+        InternalTopics.IsReserved(topic.Name),
+        [.. topic.Partitions.Select(partition => new MetadataResponse.Partition(
+            listed.Contains(partition.LeaderId) ? KafkaError.None : KafkaError.LeaderNotAvailable,
+            partition.Partition,
+            listed.Contains(partition.LeaderId) ? partition.LeaderId : -1,
+            int.CreateSaturating(partition.LeaderTerm),
+            [.. partition.Replicas],
+            [.. partition.Replicas.Where(IsUp)],
+            [.. partition.Replicas.Where(broker => !IsUp(broker))]))],
+        AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
+
+    private bool IsUp(int broker) => broker == services.Options.BrokerId || services.Peers.IsConnected(new(broker));
+}

@@ -1,0 +1,181 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Connections;
+
+namespace ClusterLog.Kafka.Connections;
+
+/// <summary>
+/// A Kafka client's connection. Requests run one at a time and are answered in order. Consecutive produce requests start in order and
+/// overlap, so that they share fsyncs. The protocol has no general error response: a request that cannot be served closes the connection.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, link or wait handle.")]
+internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDictionary<short, KafkaApi> apis, ClientServices services)
+    : FramedConnection(transport, services, isBigEndian: true)
+{
+    private readonly CancellationTokenSource _closing = new();
+    private Task _started = Task.CompletedTask;
+    private Task _answered = Task.CompletedTask;
+
+    public SaslExchange Sasl { get; } = new();
+
+    public SequenceGaps Gaps { get; } = new();
+
+    // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
+    protected override CancellationToken ReadCancellation => _closing.Token;
+
+    public override Task RunAsync()
+    {
+        HasShakenHands = Caller.WantsIds = true;
+        try
+        {
+            if (TlsRefusal is { } refusal)
+            {
+                Close(refusal.Code == ErrorCode.AuthenticationRequired ? "TLS is required: set security.protocol to SSL or SASL_SSL." : refusal.Message);
+            }
+            else if (IsOneTooMany)
+            {
+                Close("The broker has too many connections.");
+            }
+            else
+            {
+                Login?.UseCertificate();
+            }
+        }
+        catch (BrokerException error)
+        {
+            Close(error.Message);
+        }
+
+        return base.RunAsync();
+    }
+
+    protected override bool Dispatch(in ReadOnlySequence<byte> frame)
+    {
+        var request = new KafkaRequest(this, _answered);
+        if (!request.TryKeep(frame))
+        {
+            Close("Buffered requests and responses exceed Limits.BytesBufferedMax.");
+            return false;
+        }
+
+        Window.Enter();
+        var isProduce = request.Frame.Span is [0, 0, ..];
+        (_answered, _started) = (ServeAsync(request, isProduce ? _started : _answered), request.Started);
+        return !_closing.IsCancellationRequested;
+    }
+
+    protected override void Refuse(ErrorCode code, string message) => Close($"{message} Check the client's security.protocol and request size.");
+
+    // The window tracks this task: it leaves when the response is sent or dropped.
+    private async Task ServeAsync(KafkaRequest request, Task turn)
+    {
+        try
+        {
+            await turn;
+            _closing.Token.ThrowIfCancellationRequested();
+            request.Response = Sasl.IsUnframed ? await Sasl.StepUnframedAsync(request) : await ExecuteAsync(request);
+        }
+        catch (Exception error)
+        {
+            request.CloseReason = error is InvalidDataException ? $"Malformed request: {error.Message}." : error.Message;
+            if (error is not (InvalidDataException or BrokerException or OperationCanceledException))
+            {
+                Services.Logger.RequestFaulted(request.Api?.Name ?? "Kafka", (uint)request.CorrelationId, Name, error);
+            }
+        }
+
+        request.ReleaseFrame();
+        await request.Predecessor;
+        Replies.Add(request);
+        if (request.CloseReason is { } reason)
+        {
+            Close(reason);
+        }
+
+        request.AllowNext();
+    }
+
+    private async Task<object?> ExecuteAsync(KafkaRequest request)
+    {
+        var body = ReadHeader(request);
+        var api = request.Api;
+        if (request.Version < api.Versions.Min || request.Version > api.Versions.Max)
+        {
+            request.Version = api.Request == typeof(ApiVersionsRequest)
+                ? (short)0
+                : throw new InvalidDataException($"{api.Name} has versions {api.Versions.Min} to {api.Versions.Max}, not {request.Version}");
+            return ApiVersionsResponse.Of(KafkaError.UnsupportedVersion, [api]);
+        }
+
+        if (api.Quota is { } quota)
+        {
+            await AdmitAsync(request, quota);
+        }
+
+        // Only produce and fetch are cheap enough for a socket thread.
+        if (api.Quota is not (QuotaClass.Produce or QuotaClass.Fetch))
+        {
+            await Task.Yield();
+        }
+
+        var startedAt = Services.Time.GetTimestamp();
+        var reader = new KafkaReader(body, request.Version, request.Version >= api.Versions.Flexible);
+        reader.SkipTags();
+        var response = await api.Handle(request, MessageCodec.Of(api.Request).Read(ref reader));
+        Services.Metrics.RequestEnded(api.Name, Services.Time.GetElapsedTime(startedAt) - request.Waited);
+        return response;
+    }
+
+    private ReadOnlyMemory<byte> ReadHeader(KafkaRequest request)
+    {
+        var reader = new KafkaReader(request.Frame);
+        var key = reader.ReadInt16();
+        request.Api = apis.GetValueOrDefault(key) ?? throw new InvalidDataException($"API {key} is not supported");
+        (request.Version, request.CorrelationId) = (reader.ReadInt16(), reader.ReadInt32());
+        Caller.ClientName = reader.ReadString() ?? string.Empty;
+        return reader.Rest;
+    }
+
+    /// <summary>Requires a login, and delays the request until its user's quota has credit.</summary>
+    private async ValueTask AdmitAsync(KafkaRequest request, QuotaClass quota)
+    {
+        if (Login?.TryAdmit() == false)
+        {
+            throw Login.Deny(request.Api.Name);
+        }
+
+        while (true)
+        {
+            var call = new KafkaCall(request);
+            if (!Caller.Quota.TryConnect(call))
+            {
+                throw new BrokerException(call.Code, call.Message!);
+            }
+
+            if (Caller.Quota.TryAdmit(call, quota, request.Frame.Length))
+            {
+                return;
+            }
+
+            request.ThrottleMs += call.RetryAfterMs;
+            await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), Services.Time, Closed);
+        }
+    }
+
+    /// <summary>Stops reading. Responses that are queued are still sent.</summary>
+    private void Close(string reason)
+    {
+        if (!_closing.IsCancellationRequested && !Closed.IsCancellationRequested)
+        {
+            Services.Logger.ClientClosed(Name, reason);
+        }
+
+        Replies.Complete();
+        _closing.Cancel();
+    }
+}

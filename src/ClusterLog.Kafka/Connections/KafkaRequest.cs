@@ -1,0 +1,167 @@
+using System.Buffers;
+using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Frames;
+
+namespace ClusterLog.Kafka.Connections;
+
+/// <summary>One request, from its frame until its response is sent.</summary>
+/// <param name="predecessor">Completes when the connection's previous request is answered.</param>
+internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor) : IReply
+{
+    /// <summary>Error messages quote client input, and must fit Kafka's string type.</summary>
+    private const int MessageLengthMax = 1000;
+
+    private readonly TaskCompletionSource _started = new();
+    private readonly List<IDisposable> _buffers = [];
+    private byte[]? _frame;
+    private long _windowBytes;
+    private long _heldBytes;
+
+    public KafkaConnection Connection => connection;
+
+    public ClientServices Services => connection.Services;
+
+    public Task Predecessor => predecessor;
+
+    /// <summary>Completes when the next produce request may start.</summary>
+    public Task Started => _started.Task;
+
+    public ReadOnlyMemory<byte> Frame { get; private set; }
+
+    public KafkaApi Api { get; set; } = null!;
+
+    public short Version { get; set; }
+
+    public int CorrelationId { get; set; }
+
+    /// <summary>How long quotas delayed this request.</summary>
+    public int ThrottleMs { get; set; }
+
+    /// <summary>Time in long polls, which does not count as latency.</summary>
+    public TimeSpan Waited { get; set; }
+
+    /// <summary>A message record, a bare SASL token, or null if nothing is sent.</summary>
+    public object? Response { get; set; }
+
+    /// <summary>If set, the connection closes after the response.</summary>
+    public string? CloseReason { get; set; }
+
+    /// <summary>Makes a service call, and turns its failure into a Kafka error.</summary>
+    public async Task<Outcome<T>> CallAsync<T>(Func<ErrorCode, KafkaError> errorOf, Func<KafkaCall, Task<T>> action)
+    {
+        var call = new KafkaCall(this);
+        try
+        {
+            var value = await action(call);
+            call.Complete();
+            return new(KafkaError.None, null, value);
+        }
+        catch (Exception exception)
+        {
+            var own = exception as KafkaErrorException;
+            call.FailWith(own is null ? exception : new BrokerException(ErrorCode.InvalidArgument, own.Message));
+            return new(own?.Error ?? errorOf(call.Code), Shorten(call.Message), default);
+        }
+        finally
+        {
+            call.Release();
+        }
+    }
+
+    /// <summary>The same for a call without a result.</summary>
+    public Task<Outcome<bool>> RunAsync(Func<ErrorCode, KafkaError> errorOf, Func<KafkaCall, Task> action) => CallAsync(errorOf, async call =>
+    {
+        await action(call);
+        return true;
+    });
+
+    public static string? Shorten(string? message) => message?.Length > MessageLengthMax ? message[..MessageLengthMax] : message;
+
+    /// <summary>Copies the frame. False if the broker buffers too much already.</summary>
+    public bool TryKeep(in ReadOnlySequence<byte> frame)
+    {
+        if (!Services.BytesBuffered.TryTake(frame.Length))
+        {
+            return false;
+        }
+
+        _frame = ArrayPool<byte>.Shared.Rent((int)frame.Length);
+        frame.CopyTo(_frame);
+        Frame = _frame.AsMemory(0, (int)frame.Length);
+        Weigh(frame.Length);
+        return true;
+    }
+
+    /// <summary>Keeps a buffer until the response is sent. False if the broker buffers too much already.</summary>
+    public bool TryHold(IDisposable buffer, int bytes)
+    {
+        if (!Services.BytesBuffered.TryTake(bytes))
+        {
+            return false;
+        }
+
+        _heldBytes += bytes;
+        _buffers.Add(buffer);
+        return true;
+    }
+
+    /// <summary>Counts bytes towards the connection's backpressure limit.</summary>
+    public void Weigh(long bytes)
+    {
+        Interlocked.Add(ref _windowBytes, bytes);
+        connection.Window.AddBytes(bytes);
+    }
+
+    /// <summary>Frees the frame and lets the next produce request start.</summary>
+    public void AllowNext()
+    {
+        ReleaseFrame();
+        _started.TrySetResult();
+    }
+
+    public void ReleaseFrame()
+    {
+        if (_frame is not null)
+        {
+            ArrayPool<byte>.Shared.Return(_frame);
+            Services.BytesBuffered.Give(Frame.Length);
+            Weigh(-Frame.Length);
+            (_frame, Frame) = (null, default);
+        }
+    }
+
+    void IReply.Write(IBufferWriter<byte> output, FrameBuffer scratch)
+    {
+        if (Response is byte[] token)
+        {
+            new KafkaWriter(output).WriteBytes(token);
+        }
+        else if (Response is not null)
+        {
+            var writer = new KafkaWriter(scratch, Version, Version >= Api.Versions.Flexible);
+            writer.Write(CorrelationId);
+
+            // A client must be able to read this header before it knows the broker's versions.
+            if (Response is not ApiVersionsResponse)
+            {
+                writer.WriteNoTags();
+            }
+
+            MessageCodec.Of(Api.Response).Write(writer, Response);
+            new KafkaWriter(output).Write((int)scratch.Length);
+            scratch.CopyTo(output);
+            scratch.Reset();
+        }
+    }
+
+    void IReply.Leave(RequestWindow window)
+    {
+        _buffers.ForEach(static buffer => buffer.Dispose());
+        Services.BytesBuffered.Give(_heldBytes);
+        window.Leave(_windowBytes);
+    }
+}

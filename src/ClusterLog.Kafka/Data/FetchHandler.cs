@@ -1,0 +1,117 @@
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Fetching;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Records;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+using DotNext.Buffers;
+
+namespace ClusterLog.Kafka.Data;
+
+/// <summary>Long-poll fetches. Fetch sessions are declined, so every request names all its partitions.</summary>
+internal sealed class FetchHandler(ClientServices services, OffsetHandler offsets)
+{
+    /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
+    private const int RecordGrowthBytes = 4;
+
+    private readonly FetchService _fetch = new(services);
+
+    public async Task<FetchResponse> FetchAsync(KafkaRequest request, FetchRequest body)
+    {
+        if (body.SessionId != 0)
+        {
+            return new(request.ThrottleMs, KafkaError.FetchSessionIdNotFound, 0, []);
+        }
+
+        var topics = Array.ConvertAll(body.Topics, topic => Resolve(request, topic));
+        Slot[] valid = [.. topics.SelectMany(static slots => slots).Where(static slot => slot.Error == KafkaError.None)];
+        await ReadAsync(request, valid.Length == topics.Sum(static slots => slots.Length) ? body : body with { MaxWaitMs = 0 }, valid);
+        await Task.WhenAll(valid.Where(static slot => slot.Error == KafkaError.OffsetOutOfRange && slot.Wanted.Offset > slot.End)
+            .Select(slot => ConfirmOutOfRangeAsync(request, slot)));
+        return new(request.ThrottleMs, KafkaError.None, 0, [.. body.Topics.Zip(topics, (topic, slots) => new FetchResponse.Topic(
+            topic.Name,
+            topic.Id,
+            Array.ConvertAll(slots, slot => new FetchResponse.Partition(
+                slot.Wanted.Partition, slot.Error, slot.End, slot.End, slot.Start, body.IsolationLevel == 0 ? null : [], -1, slot.Records))))]);
+    }
+
+    private Slot[] Resolve(KafkaRequest request, FetchRequest.Topic topic)
+    {
+        var name = request.Version < FetchRequest.TopicIdsSince ? topic.Name : ClusterLookup.TopicNameOf(services, topic.Id);
+        return Array.ConvertAll(topic.Partitions, partition => new Slot(new(name ?? "", partition.Index, partition.Offset, partition.MaxBytes) { TopicId = topic.Id })
+        {
+            Error = name is null ? KafkaError.UnknownTopicId : ClusterLookup.CheckEpoch(request, name, partition.Index, partition.CurrentLeaderEpoch),
+        });
+    }
+
+    private async Task ReadAsync(KafkaRequest request, FetchRequest body, Slot[] slots)
+    {
+        var call = new KafkaCall(request);
+        try
+        {
+            var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
+            _fetch.Fetch(call, Array.ConvertAll(slots, static slot => slot.Wanted), body.MaxWaitMs, body.MinBytes, bytesMax);
+            await call.Done.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            Array.ForEach(slots, slot => slot.Error = KafkaErrors.OfPartition(call.Code));
+            var bytesLeft = bytesMax;
+            foreach (var (slot, fetched) in slots.Zip(call.Fetched))
+            {
+                (slot.Error, slot.Start, slot.End) = (KafkaErrors.OfPartition(fetched.Error), fetched.LogStart, fetched.HighWatermark);
+                Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
+                bytesLeft -= slot.Records.Length;
+            }
+        }
+        finally
+        {
+            call.Release();
+        }
+    }
+
+    // The limit applies again, because batches grow when they are decompressed. The first of a response may exceed it.
+    private static void Export(KafkaRequest request, Slot slot, in FetchedPartition fetched, int bytesLeft, bool isFirst)
+    {
+        var (count, capacity) = (0, 0);
+        while (count < fetched.Batches.Count && RecordBatchHeader.TryRead(fetched.Batches[count].FirstSpan, out var header))
+        {
+            var bytes = RecordBatchHeader.Size + header.RecordsBytes + (RecordGrowthBytes * header.RecordCount);
+            if (capacity + bytes > bytesLeft && !(isFirst && count == 0))
+            {
+                break;
+            }
+
+            (count, capacity) = (count + 1, capacity + bytes);
+        }
+
+        if (count > 0 && new PoolingArrayBufferWriter<byte>() is var output && request.TryHold(output, capacity))
+        {
+            var length = 0;
+            output.GetSpan(capacity);
+            for (var i = 0; i < count && BatchExporter.TryExport(fetched.Batches[i].First, slot.Wanted.Offset, output); i++)
+            {
+                length = output.WrittenCount;
+            }
+
+            (slot.Records, slot.Error) = (output.WrittenMemory[..length], length == 0 ? KafkaError.CorruptMessage : KafkaError.None);
+        }
+    }
+
+    // This error resets the consumer's position, so it must not come from a deposed leader whose log is behind.
+    private async Task ConfirmOutOfRangeAsync(KafkaRequest request, Slot slot)
+    {
+        var end = await offsets.FindAsync(request, slot.Wanted.Topic, slot.Wanted.Partition, OffsetHandler.Latest, leaderEpoch: -1);
+        slot.Error = end.Error == KafkaError.None && slot.Wanted.Offset > end.Offset ? KafkaError.OffsetOutOfRange : end.Error;
+    }
+
+    private sealed record Slot(FetchPartition Wanted)
+    {
+        public KafkaError Error { get; set; }
+
+        public long Start { get; set; } = -1;
+
+        public long End { get; set; } = -1;
+
+        public ReadOnlyMemory<byte> Records { get; set; }
+    }
+}

@@ -1,0 +1,86 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.Services.Fetching;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Kafka.Data;
+
+/// <summary>Finds offsets, and moves a partition's start.</summary>
+internal sealed class OffsetHandler(ClientServices services)
+{
+    public const long Latest = -1;
+
+    private const long MaxTimestamp = -3;
+
+    private readonly OffsetService _offsets = new(services);
+    private readonly TrimService _trim = new(services);
+
+    public async Task<ListOffsetsResponse> ListAsync(KafkaRequest request, ListOffsetsRequest body) => new(
+        request.ThrottleMs,
+        await body.Topics.MapAsync(async topic => new ListOffsetsResponse.Topic(topic.Name, await topic.Partitions.MapAsync(
+            partition => FindAsync(request, topic.Name, partition.Index, partition.Timestamp, partition.CurrentLeaderEpoch)))));
+
+    /// <summary>Consumers ask this to detect truncation. They only read committed records, so every epoch is valid to the log's end.</summary>
+    public async Task<OffsetForLeaderEpochResponse> FindEpochEndAsync(KafkaRequest request, OffsetForLeaderEpochRequest body) => new(
+        request.ThrottleMs,
+        await body.Topics.MapAsync(async topic => new OffsetForLeaderEpochResponse.Topic(topic.Name, await topic.Partitions.MapAsync(async partition =>
+        {
+            var end = await FindAsync(request, topic.Name, partition.Index, Latest, partition.CurrentLeaderEpoch);
+            return new OffsetForLeaderEpochResponse.Partition(end.Error, end.Index, end.Offset < 0 ? -1 : partition.LeaderEpoch, end.Offset);
+        }))));
+
+    public async Task<DeleteRecordsResponse> DeleteRecordsAsync(KafkaRequest request, DeleteRecordsRequest body) => new(
+        request.ThrottleMs,
+        await body.Topics.MapAsync(async topic => new DeleteRecordsResponse.Topic(topic.Name, await topic.Partitions.MapAsync(async partition =>
+        {
+            var (error, _, start) = await request.CallAsync(KafkaErrors.OfPartition, async call =>
+            {
+                var end = (await LookUpAsync(call, new(topic.Name, partition.Index, Latest))).Offset;
+                return partition.Offset < Latest || partition.Offset > end
+                    ? throw new BrokerException(ErrorCode.OffsetOutOfRange, $"The partition ends at offset {end}.")
+                    : await _trim.TrimAsync(call, new(topic.Name, partition.Index), partition.Offset == Latest ? end : partition.Offset, body.TimeoutMs);
+            });
+            return new DeleteRecordsResponse.Partition(partition.Index, error == KafkaError.None ? start : -1, error);
+        }))));
+
+    public async Task<ListOffsetsResponse.Partition> FindAsync(KafkaRequest request, string topic, int partition, long timestamp, int leaderEpoch)
+    {
+        if (ClusterLookup.CheckEpoch(request, topic, partition, leaderEpoch) is not KafkaError.None and var stale)
+        {
+            return new(partition, stale, -1, -1, -1);
+        }
+
+        var (error, _, found) = await request.CallAsync(KafkaErrors.OfPartition, call => timestamp switch
+        {
+            < MaxTimestamp => throw new KafkaErrorException(KafkaError.UnsupportedVersion, $"Offset query {timestamp} is not supported."),
+            MaxTimestamp => FindNewestAsync(call, new(topic, partition, 0)),
+            _ => LookUpAsync(call, new(topic, partition, timestamp)),
+        });
+        return new(partition, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
+    }
+
+    // A binary search over timestamps: at most 64 index lookups.
+    private async Task<ListedOffset> FindNewestAsync(KafkaCall call, ListOffsetsPartition wanted)
+    {
+        var best = await LookUpAsync(call, wanted);
+        for (var (low, high) = (best.Timestamp, long.MaxValue); best.Offset >= 0 && low < high;)
+        {
+            var middle = high - ((high - low) / 2);
+            var found = await LookUpAsync(call, wanted with { Timestamp = middle });
+            (best, low, high) = found.Offset < 0 ? (best, low, middle - 1) : (found, Math.Max(middle, found.Timestamp), high);
+        }
+
+        return best;
+    }
+
+    private async Task<ListedOffset> LookUpAsync(KafkaCall call, ListOffsetsPartition wanted)
+    {
+        call.Caller.Closed.ThrowIfCancellationRequested();
+        var found = (await _offsets.ListAsync(call, [wanted]))[0];
+        return found.Error == ErrorCode.None ? found : throw new BrokerException(found.Error, $"{wanted.Topic}/{wanted.Partition} is not served here.");
+    }
+}

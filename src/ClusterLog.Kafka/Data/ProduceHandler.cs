@@ -1,0 +1,117 @@
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Records;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Kafka.Data;
+
+/// <summary>Produce and InitProducerId. Every acknowledgement means a majority, also with acks=1.</summary>
+internal sealed class ProduceHandler(ClientServices services)
+{
+    private readonly ProduceService _produce = new(services);
+
+    public async Task<InitProducerIdResponse> InitAsync(KafkaRequest request, InitProducerIdRequest body)
+    {
+        var (error, _, id) = await request.CallAsync(
+            static code => ErrorCodes.IsTransient(code) ? KafkaError.CoordinatorLoadInProgress : KafkaErrors.OfCluster(code),
+            call => body.TransactionalId is null
+                ? Task.FromResult(_produce.InitProducer(call, call.Caller.ClientName))
+                : throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Transactions are not supported."));
+        return error == KafkaError.None ? new(request.ThrottleMs, error, id.Value, 0) : new(request.ThrottleMs, error, -1, -1);
+    }
+
+    public async Task<ProduceResponse?> ProduceAsync(KafkaRequest request, ProduceRequest body)
+    {
+        var batches = await StartAllAsync(request, body);
+        request.AllowNext();
+        foreach (var batch in batches)
+        {
+            await batch.Call.Done;
+        }
+
+        await request.Predecessor;
+        var topics = Array.ConvertAll(body.Topics, topic => new ProduceResponse.Topic(
+            topic.Name, Array.ConvertAll(topic.Partitions, _ => Finish(request.Connection, batches.Dequeue()))));
+        if (body.Acks != 0)
+        {
+            return new(topics, request.ThrottleMs);
+        }
+
+        // Only a closed connection makes such a producer refresh its metadata.
+        request.CloseReason = topics.SelectMany(static topic => topic.Partitions).FirstOrDefault(static one => one.Error != KafkaError.None)?.Message;
+        return null;
+    }
+
+    private async ValueTask<Queue<StartedBatch>> StartAllAsync(KafkaRequest request, ProduceRequest body)
+    {
+        if (body.Topics.Any(static topic => topic.Partitions.Any(static partition => KafkaBatchHeader.IsCompressed(partition.Records.Span))))
+        {
+            // Codecs are too slow for a socket thread.
+            await Task.Yield();
+        }
+
+        var batches = new Queue<StartedBatch>();
+        var startedAt = services.Time.GetTimestamp();
+        using var importer = new BatchImporter(services.Options.Limits, services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        foreach (var topic in body.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var target = new TopicPartition(topic.Name, partition.Index);
+                try
+                {
+                    var stored = body.Acks is -1 or 0 or 1
+                        ? importer.Import(partition.Records, out var header)
+                        : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
+                    batches.Enqueue(new(target, header.BaseSequence, await StartAsync(request, target, stored, body.TimeoutMs, startedAt), null));
+                }
+                catch (KafkaErrorException refusal)
+                {
+                    var call = new KafkaCall(request);
+                    call.Fail(ErrorCode.InvalidBatch, refusal.Message);
+                    batches.Enqueue(new(target, -1, call, refusal.Error));
+                }
+            }
+        }
+
+        return batches;
+    }
+
+    // Backpressure waits here. As an error it would lose batches with acks=0, and let later ones overtake a retry.
+    private async ValueTask<KafkaCall> StartAsync(KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch, int timeoutMs, long startedAt)
+    {
+        await request.Connection.Caller.ProduceShare.WaitForTurnAsync();
+        while (true)
+        {
+            var call = new KafkaCall(request);
+            _produce.Produce(call, new(target.Topic, target.Partition), new(batch), Acks.All, timeoutMs, backlog: false);
+            if (!call.Done.IsCompleted || call.Code != ErrorCode.TooManyRequests
+                || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= services.CommitTimeout(timeoutMs))
+            {
+                return call;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), services.Time);
+        }
+    }
+
+    private static ProduceResponse.Partition Finish(KafkaConnection connection, StartedBatch batch)
+    {
+        var call = batch.Call;
+        var error = batch.Refusal ?? call.Code switch
+        {
+            // An old sequence that matches no remembered batch: some of its records may be new.
+            ErrorCode.None when call.Produced.BaseOffset < 0 => KafkaError.OutOfOrderSequenceNumber,
+            ErrorCode.RequestTimedOut => KafkaError.RequestTimedOut,
+            ErrorCode.TooManyRequests or ErrorCode.QueueFull => KafkaError.NotEnoughReplicas,
+            var code => KafkaErrors.OfPartition(code),
+        };
+        error = batch.Sequence < 0 ? error : connection.Gaps.Explain(batch.Target, batch.Sequence, error);
+        var offset = error == KafkaError.None ? call.Produced.BaseOffset : -1;
+        return new(batch.Target.Partition, error, offset, -1, -1, [], KafkaRequest.Shorten(call.Message));
+    }
+
+    private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);
+}

@@ -1,0 +1,66 @@
+using System.Collections.Frozen;
+using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Services;
+using ClusterLog.Kafka.Admin;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Data;
+using ClusterLog.Kafka.Wire;
+using Microsoft.AspNetCore.Connections;
+
+namespace ClusterLog.Kafka;
+
+/// <summary>The Kafka front end of one broker. ApiVersions advertises exactly this table.</summary>
+internal sealed class KafkaProtocol : IClientProtocol
+{
+    private readonly ClientServices _services;
+
+    public KafkaProtocol(ClientServices services)
+    {
+        _services = services;
+        var offsets = new OffsetHandler(services);
+        KafkaApi[] apis =
+        [
+            .. Session(),
+            .. Data(new(services), new(services, offsets), offsets),
+            .. Admin(new(services), new(services), new(services), new(services)),
+        ];
+        Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);
+    }
+
+    public FrozenDictionary<short, KafkaApi> Apis { get; }
+
+    public FramedConnection Accept(ConnectionContext transport) => new KafkaConnection(transport, Apis, _services);
+
+    private KafkaApi[] Session() =>
+    [
+        KafkaApi.Of((KafkaRequest _, ApiVersionsRequest _) =>
+            Task.FromResult(ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key))), quota: null),
+        KafkaApi.Of((KafkaRequest request, SaslHandshakeRequest body) => Task.FromResult(request.Connection.Sasl.Begin(request, body.Mechanism)), quota: null),
+        KafkaApi.Of((KafkaRequest request, SaslAuthenticateRequest body) => request.Connection.Sasl.StepAsync(request, body.Token), quota: null),
+    ];
+
+    private static KafkaApi[] Data(ProduceHandler produce, FetchHandler fetch, OffsetHandler offsets) =>
+    [
+        KafkaApi.Of<InitProducerIdRequest, InitProducerIdResponse>(produce.InitAsync),
+        KafkaApi.Of<ProduceRequest, ProduceResponse?>(produce.ProduceAsync, QuotaClass.Produce),
+        KafkaApi.Of<FetchRequest, FetchResponse>(fetch.FetchAsync, QuotaClass.Fetch),
+        KafkaApi.Of<ListOffsetsRequest, ListOffsetsResponse>(offsets.ListAsync),
+        KafkaApi.Of<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(offsets.FindEpochEndAsync),
+        KafkaApi.Of<DeleteRecordsRequest, DeleteRecordsResponse>(offsets.DeleteRecordsAsync),
+    ];
+
+    private static KafkaApi[] Admin(MetadataHandler metadata, TopicHandler topics, ConfigHandler configs, AclHandler acls) =>
+    [
+        KafkaApi.Of<MetadataRequest, MetadataResponse>(metadata.DescribeAsync, QuotaClass.Essential),
+        KafkaApi.Of<DescribeClusterRequest, DescribeClusterResponse>(metadata.DescribeClusterAsync),
+        KafkaApi.Of<CreateTopicsRequest, CreateTopicsResponse>(topics.CreateAsync),
+        KafkaApi.Of<DeleteTopicsRequest, DeleteTopicsResponse>(topics.DeleteAsync),
+        KafkaApi.Of<CreatePartitionsRequest, CreatePartitionsResponse>(topics.GrowAsync),
+        KafkaApi.Of<DescribeConfigsRequest, DescribeConfigsResponse>(configs.DescribeAsync),
+        KafkaApi.Of<AlterConfigsRequest, AlterConfigsResponse>(configs.ReplaceAsync),
+        KafkaApi.Of<IncrementalAlterConfigsRequest, AlterConfigsResponse>(configs.ChangeAsync),
+        KafkaApi.Of<DescribeAclsRequest, DescribeAclsResponse>(acls.DescribeAsync),
+        KafkaApi.Of<CreateAclsRequest, CreateAclsResponse>(acls.CreateAsync),
+        KafkaApi.Of<DeleteAclsRequest, DeleteAclsResponse>(acls.DeleteAsync),
+    ];
+}

@@ -1,0 +1,94 @@
+using System.Runtime.InteropServices;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Kafka.Records;
+
+/// <summary>Transcodes the Kafka batches of one request into stored batches with the same codec, producer and sequences.</summary>
+/// <param name="now">Unix ms. Delays count from it, and records without a timestamp get it.</param>
+internal sealed class BatchImporter(LimitOptions limits, long now) : IDisposable
+{
+    private const long NoTimestamp = -1;
+
+    private readonly RecordBatchBuilder _builder = new(0);
+    private readonly List<RecordHeader> _headers = [];
+    private BatchDecompressor? _decompressor;
+
+    /// <summary>The result is valid until the next call.</summary>
+    /// <exception cref="KafkaErrorException">The batch is invalid or too large.</exception>
+    public ReadOnlyMemory<byte> Import(ReadOnlyMemory<byte> batch, out KafkaBatchHeader header)
+    {
+        try
+        {
+            header = KafkaBatchHeader.Read(batch);
+            var records = batch[KafkaBatchHeader.Size..];
+            AppendAll(header.Compression == CompressionType.None ? records : (_decompressor ??= new()).Decompress(header.Compression, records), header);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new KafkaErrorException(KafkaError.InvalidRecord, $"Invalid batch: {error.Message}.");
+        }
+
+        _builder.Compress(header.Compression);
+        var stored = _builder.Build(header.ProducerId, header.ProducerEpoch, header.BaseSequence);
+
+        // Native consumers must be able to receive it in one frame.
+        RequireWithin(stored.Length, limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax, "batch", nameof(limits.FrameBytesMax));
+        return stored;
+    }
+
+    public void Dispose()
+    {
+        _builder.Dispose();
+        _decompressor?.Dispose();
+    }
+
+    private void AppendAll(ReadOnlyMemory<byte> records, in KafkaBatchHeader header)
+    {
+        _builder.Renew(RecordBatchHeader.Size + records.Length);
+        var reader = new KafkaReader(records);
+        for (var i = 0; i < header.Count; i++)
+        {
+            var record = reader.Take(reader.ReadVarint());
+            RequireWithin(record.Length, limits.RecordBytesMax, "record", nameof(limits.RecordBytesMax));
+            RequireWithin(Append(new(record), header.BaseTimestamp), limits.RecordBytesMax, "record", nameof(limits.RecordBytesMax));
+        }
+
+        RequireEnd(reader.Remaining);
+    }
+
+    // attributes, timestamp delta, offset delta, key, value, headers
+    private int Append(KafkaReader record, long baseTimestamp)
+    {
+        var (_, timestamp, _) = (record.ReadInt8(), baseTimestamp + record.ReadVarint(), record.ReadVarint());
+        var (key, value) = (record.TakeOrNull(record.ReadVarint()), record.TakeOrNull(record.ReadVarint()));
+        var delivery = default(DeliveryAttributes);
+        _headers.Clear();
+        for (var left = record.ReadVarint(); left != 0; left--)
+        {
+            _headers.Add(new(record.TakeText(record.ReadVarint()), record.TakeOrNull(record.ReadVarint())));
+            delivery = DeliveryHeaders.Apply(_headers[^1], delivery, now);
+        }
+
+        RequireEnd(record.Remaining);
+        return _builder.Append(timestamp == NoTimestamp ? now : timestamp, key, value, CollectionsMarshal.AsSpan(_headers), delivery);
+    }
+
+    private static void RequireEnd(int remaining)
+    {
+        if (remaining > 0)
+        {
+            throw new InvalidDataException($"{remaining} bytes follow the last field");
+        }
+    }
+
+    private static void RequireWithin(int bytes, int bytesMax, string what, string setting)
+    {
+        if (bytes > bytesMax)
+        {
+            throw new KafkaErrorException(KafkaError.MessageTooLarge, $"A {what} has {bytes} bytes; the maximum is {bytesMax} (Limits.{setting}).");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Buffers.Binary;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Kafka.Records;
+
+/// <summary>The header of a Kafka record batch (magic 2). Big-endian.</summary>
+/// <remarks>
+/// <code>
+///  0 baseOffset   8 length of the rest   12 leaderEpoch   16 magic   17 CRC-32C of the rest   21 attributes   23 lastOffsetDelta
+/// 27 baseTimestamp   35 maxTimestamp   43 producerId   51 producerEpoch   53 baseSequence   57 count   61 records
+/// </code>
+/// </remarks>
+internal readonly record struct KafkaBatchHeader(
+    CompressionType Compression, long BaseTimestamp, long ProducerId, short ProducerEpoch, int BaseSequence, int Count)
+{
+    public const int Size = 61;
+
+    private const sbyte Magic = 2;
+    private const int LengthAt = 8;
+    private const int EpochAt = 12;
+    private const int CrcAt = 17;
+    private const int AttributesAt = 21;
+    private const int CountAt = 57;
+    private const int CodecBits = 0x07;
+    private const int TransactionBits = 0x30;
+
+    public static bool IsCompressed(ReadOnlySpan<byte> batch) => batch.Length >= Size && (batch[AttributesAt + 1] & CodecBits) != 0;
+
+    /// <summary>Validates the one batch that a producer may send per partition.</summary>
+    public static KafkaBatchHeader Read(ReadOnlyMemory<byte> batch)
+    {
+        var reader = new KafkaReader(batch);
+        var (_, length, _, magic) = (reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt8());
+        if (magic != Magic || length != batch.Length - EpochAt)
+        {
+            throw new InvalidDataException("expected exactly one batch of message format 2");
+        }
+
+        if ((uint)reader.ReadInt32() != Crc32C.Compute(reader.Rest.Span))
+        {
+            throw new KafkaErrorException(KafkaError.CorruptMessage, "The batch's CRC does not match its contents.");
+        }
+
+        var (attributes, lastDelta, timestamp, _) = (reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
+        var header = new KafkaBatchHeader(
+            (CompressionType)(attributes & CodecBits), timestamp, reader.ReadInt64(), reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt32());
+        return (attributes & TransactionBits) != 0 ? throw new InvalidDataException("transactional and control batches are not supported")
+            : header.Count < 1 || lastDelta != header.Count - 1 ? throw new InvalidDataException($"{header.Count} records end at delta {lastDelta}")
+            : header.ProducerId < 0 ? header with { ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }
+            : header;
+    }
+
+    /// <summary>Writes the header for a stored batch, uncompressed and without its producer. <see cref="Seal"/> completes it.</summary>
+    public static void Write(KafkaWriter writer, in RecordBatchHeader stored)
+    {
+        writer.Write(stored.BaseOffset);
+        writer.Write(0);
+        writer.Write(int.CreateSaturating(stored.Term));
+        writer.Write(Magic);
+        writer.Write(0);
+        writer.Write((short)0);
+        writer.Write(stored.LastOffsetDelta);
+        writer.Write(stored.BaseTimestamp);
+        writer.Write(stored.MaxTimestamp);
+        writer.Write(-1L);
+        writer.Write((short)-1);
+        writer.Write(-1);
+        writer.Write(0);
+    }
+
+    /// <summary>Sets the length, the record count and the CRC.</summary>
+    public static void Seal(Span<byte> batch, int count)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(batch[LengthAt..], batch.Length - EpochAt);
+        BinaryPrimitives.WriteInt32BigEndian(batch[CountAt..], count);
+        BinaryPrimitives.WriteUInt32BigEndian(batch[CrcAt..], Crc32C.Compute(batch[AttributesAt..]));
+    }
+}

@@ -1,0 +1,90 @@
+using ClusterLog.Kafka.Records;
+using ClusterLog.Kafka.Tests.Wire;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Compression;
+
+namespace ClusterLog.Kafka.Tests.Records;
+
+public sealed class BatchImporterTests
+{
+    public static TheoryData<string> Codecs => ["gzip", "snappy", "xerial", "lz4", "zstd"];
+
+    [Theory]
+    [InlineData("none")]
+    [MemberData(nameof(Codecs))]
+    public void Import_OfMutatedBatches_FailsCleanlyOrStoresReadableRecords(string codec)
+    {
+        var valid = Compress(RawClient.Batch(5, bytes: 40), codec);
+        Assert.Equal(5, ImportAndCount(valid));
+        for (var seed = 0; seed < 3000; seed++)
+        {
+            var batch = Samples.Mutate(valid, new(seed));
+            if (batch.Length >= KafkaBatchHeader.Size)
+            {
+                KafkaBatchHeader.Seal(batch, 5);
+            }
+
+            var error = Record.Exception(() => Assert.Equal(5, ImportAndCount(batch)));
+            Assert.True(error is null or KafkaErrorException, $"Seed {seed}: {error}");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Codecs))]
+    public void Import_OfADecompressionBomb_IsTooLarge(string codec)
+    {
+        var bomb = Compress(RawClient.Batch(34, bytes: 1_000_000), codec);
+
+        Assert.Equal(KafkaError.MessageTooLarge, Assert.Throws<KafkaErrorException>(() => ImportAndCount(bomb)).Error);
+    }
+
+    [Fact]
+    public void Import_BeyondTheRequestsBudget_IsTooLarge()
+    {
+        var batch = Compress(RawClient.Batch(30, bytes: 1_000_000), "zstd");
+        using var importer = new BatchImporter(new(), now: 0);
+
+        var errors = Enumerable.Range(0, 6).Select(i => (Record.Exception(() => importer.Import(batch, out _)) as KafkaErrorException)?.Error);
+
+        Assert.Equal([null, null, null, null, KafkaError.MessageTooLarge, KafkaError.MessageTooLarge], errors.ToArray());
+    }
+
+    private static int ImportAndCount(byte[] batch)
+    {
+        using var importer = new BatchImporter(new(), now: 0);
+        var opened = RecordBatchReader.TryOpen(importer.Import(batch, out _), out var reader);
+        var count = opened.IsValid ? 0 : throw new KafkaErrorException(KafkaError.InvalidRecord, "The service rejects it.");
+        while (reader.TryRead(out _))
+        {
+            count++;
+        }
+
+        return reader.Error is null ? count : -1;
+    }
+
+    private static byte[] Compress(byte[] plain, string codec)
+    {
+        var type = codec == "xerial" ? CompressionType.Snappy : Enum.Parse<CompressionType>(codec, ignoreCase: true);
+        var records = plain[KafkaBatchHeader.Size..];
+        var blocks = records.Chunk(64 << 10).Select(Block);
+        byte[] batch = [.. plain[..KafkaBatchHeader.Size], .. codec switch
+        {
+            "none" => records,
+            "xerial" => [0x82, .. "SNAPPY\0"u8, 0, 0, 0, 1, 0, 0, 0, 1, .. blocks.SelectMany(RawClient.Frame)],
+            "lz4" => [0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82, .. blocks.SelectMany(block => BitConverter.GetBytes(block.Length).Concat(block)), 0, 0, 0, 0],
+            _ => Block(records),
+        }];
+        batch[22] = (byte)type;
+        KafkaBatchHeader.Seal(batch, KafkaBatchHeader.Read(plain).Count);
+        return batch;
+
+        byte[] Block(byte[] bytes)
+        {
+            var output = new byte[bytes.Length + 100];
+            Assert.True(RecordCompression.TryCompress(type, bytes, output, out var written));
+            return output[..written];
+        }
+    }
+}
