@@ -9,7 +9,7 @@ namespace ClusterLog.Client.Requests;
 /// </summary>
 internal static class Inbox
 {
-    public const string Topic = "replies";
+    public const string Topic = ReplyNames.SharedTopic;
 
     private static readonly CreateTopicOptions Options = new()
     {

@@ -14,7 +14,7 @@ internal readonly record struct ReplyAddress(TopicPartition Partition, string Co
     /// <summary>Of a reply: why there is none. The reply has no value then.</summary>
     public const string ErrorHeader = "clusterlog.error";
 
-    private const string TopicHeader = "clusterlog.reply.topic";
+    private const string TopicHeader = ReplyNames.TopicHeader;
     private const string PartitionHeader = "clusterlog.reply.partition";
     private const string DeadlineHeader = "clusterlog.deadline";
 

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Controllers.Moves;
 
@@ -10,7 +11,7 @@ namespace ClusterLog.Broker.Controllers.Moves;
 /// </summary>
 internal static class ReplicaGrowth
 {
-    private const string ReplyTopic = "replies";
+    private const string ReplyTopic = ReplyNames.SharedTopic;
 
     /// <summary>The topics with a partition that has fewer established replicas than it should, by name, each with that number.</summary>
     public static IEnumerable<(TopicInfo Topic, int Replicas)> FindLacking(MetadataSnapshot snapshot, int replicasDefault)

@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 
@@ -10,9 +11,7 @@ namespace ClusterLog.Broker.Services.Producing;
 /// <summary>Authorizes what a validated batch refers to: its producer id and its reply topics.</summary>
 internal static class BatchAccess
 {
-    private const string SharedReplies = "replies";
-
-    private static ReadOnlySpan<byte> ReplyHeader => "clusterlog.reply.topic"u8;
+    private static readonly byte[] ReplyHeader = Encoding.UTF8.GetBytes(ReplyNames.TopicHeader);
 
     public static BrokerException? Refuse(Authorizer access, PartitionInfo partition, ReadOnlyMemory<byte> batch, in RecordBatchHeader header)
     {
@@ -38,8 +37,8 @@ internal static class BatchAccess
         {
             foreach (var header in record.Headers)
             {
-                if (Ascii.Equals(ReplyHeader, header.Key) && Encoding.UTF8.GetString(header.Value.GetValueOrDefault().Span) is var topic
-                    && !(topic == SharedReplies && access.Allows(AclResourceType.Topic, topic, AclOperation.Read))
+                if (header.Key == ReplyNames.TopicHeader && Encoding.UTF8.GetString(header.Value.GetValueOrDefault().Span) is var topic
+                    && !(topic == ReplyNames.SharedTopic && access.Allows(AclResourceType.Topic, topic, AclOperation.Read))
                     && access.Refuse(AclResourceType.Topic, topic, AclOperation.Write) is { } refusal)
                 {
                     return refusal;

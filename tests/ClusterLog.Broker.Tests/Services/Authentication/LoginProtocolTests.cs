@@ -75,6 +75,18 @@ public sealed class LoginProtocolTests : IAsyncDisposable
     }
 
     [Fact(Timeout = HangsAfterMs)]
+    public async Task Failures_ForManyUsers_ThrottleTheAddress()
+    {
+        await _login.StartAsync(options => options.Authentication.FailuresPerMinuteMax = 1);
+
+        var errors = await Task.WhenAll(Enumerable.Range(0, 60).Select(async i =>
+            (await (await _login.OpenAsync(isEncrypted: true)).TryAskAsync(Plain($"guess-{i}"))).Error));
+
+        Assert.InRange(errors.Count(error => error == ErrorCode.AuthenticationFailed), 25, 55);
+        Assert.Contains(ErrorCode.TooManyRequests, errors);
+    }
+
+    [Fact(Timeout = HangsAfterMs)]
     public async Task Optional_AdmitsAnonymousClients_ButNotAfterAFailedLogin()
     {
         await _login.StartAsync(options => options.Authentication.Mode = AuthenticationMode.Optional);
