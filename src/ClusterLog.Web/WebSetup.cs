@@ -18,6 +18,7 @@ internal static class WebSetup
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton(options).AddSingleton<SessionStore>().AddSingleton<ClientPool>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClientPool>());
+        ApiSetup.AddServices(services);
         if (options.HasConsole)
         {
             services.AddAntiforgery(antiforgery =>
@@ -33,6 +34,7 @@ internal static class WebSetup
     public static void Map(WebApplication application)
     {
         application.UseMiddleware<ProblemResponses>().UseMiddleware<ConnectionLimit>().UseMiddleware<BrowserGuard>().UseMiddleware<Authentication>();
+        ApiSetup.Map(application);
         if (application.Services.GetRequiredService<WebOptions>().HasConsole)
         {
             application.UseAntiforgery();

@@ -9,7 +9,7 @@ namespace ClusterLog.Web.Api;
 
 /// <summary>Problem details (RFC 9457), of a request or of one of its records.</summary>
 /// <param name="Code">The name of an <see cref="ErrorCode"/>, or of the HTTP status.</param>
-internal sealed record Problem(int Status, string Code, string Detail)
+internal sealed record Problem(int Status, string Code, string Detail) : IResult
 {
     public const string ContentType = "application/problem+json";
 
@@ -52,6 +52,8 @@ internal sealed record Problem(int Status, string Code, string Detail)
         };
     }
 
+    public Task ExecuteAsync(HttpContext httpContext) => ProblemResponses.WriteAsync(httpContext, this);
+
     // Clients retry 429 and 503 blindly, so an unknown outcome never has these.
     private static int StatusOf(ClusterLogException error) => error.Code switch
     {
@@ -62,7 +64,7 @@ internal sealed record Problem(int Status, string Code, string Detail)
         UnknownTopic or UnknownPartition or UnknownBroker or UnknownGroup or UnknownSubscription or UnknownUser => 404,
         InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or MalformedRequest => 400,
         RecordTooLarge or FrameTooLarge => 413,
-        TooManyRequests or TooManyConnections or QuotaExceeded or QueueFull or StorageFull => 429,
+        var code when Backpressure.Is(code) => 429,
         ShuttingDown => 503,
         _ => error.IsTransient ? 503 : 409,
     };

@@ -3,11 +3,14 @@ using ClusterLog.Client;
 namespace ClusterLog.Web.Sessions;
 
 /// <summary>One use of a pooled client. Dispose the lease, never the client.</summary>
-internal sealed class ClientLease(ClusterLogClient client, string user, Action release, CancellationToken ended) : IDisposable
+internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> producer, string user, Action release, CancellationToken ended) : IDisposable
 {
     private Action? _release = release;
 
     public ClusterLogClient Client => client;
+
+    /// <summary>The caller's shared producer, which reports backpressure instead of waiting. Do not dispose it.</summary>
+    public Producer Producer => producer.Value;
 
     /// <summary>The user name, or <c>ANONYMOUS</c>.</summary>
     public string User => user;

@@ -41,7 +41,7 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         }
 
         await (evicted?.CloseAsync() ?? Task.CompletedTask);
-        return new(entry.Client, caller.Session.User, () => Release(entry), entry.Ended.Token);
+        return new(entry.Client, entry.Producer, caller.Session.User, () => Release(entry), entry.Ended.Token);
     }
 
     public async ValueTask DisposeAsync()
@@ -60,7 +60,8 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         {
             foreach (var (key, entry) in _entries)
             {
-                if (_isClosed || !key.Session.IsValid || (entry.Leases == 0 && time.GetElapsedTime(entry.UsedAt) >= IdleTimeout))
+                // One sweep of grace, so that a user who changes their own password gets the answer.
+                if (_isClosed || (!key.Session.IsValid && ++entry.InvalidSweeps > 1) || (entry.Leases == 0 && time.GetElapsedTime(entry.UsedAt) >= IdleTimeout))
                 {
                     _entries.Remove(key);
                     closing.Add(entry);
@@ -123,6 +124,19 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         // Never disposed: it has no timer, and leases may outlive the entry.
         public CancellationTokenSource Ended { get; } = new();
 
+        // One request per partition, so that a refused batch does not fail those behind it with sequence errors.
+        public Lazy<Producer> Producer { get; } = new(() => Client.CreateProducer(new()
+        {
+            Name = "http",
+            Linger = TimeSpan.FromMilliseconds(2),
+            DeliveryTimeout = Client.Options.RequestTimeout,
+            RequestsInFlightPerPartitionMax = 1,
+            AllowDuplicateHeaders = true,
+            ReportsAtOnce = Backpressure.Is,
+        }));
+
+        public int InvalidSweeps { get; set; }
+
         public int Leases { get; set; }
 
         public long UsedAt { get; set; }
@@ -132,6 +146,7 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
             // A failing callback belongs to its request, and must not stop the sweep.
             await Ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Client.DisposeAsync();
+            await (Producer.IsValueCreated ? Producer.Value.DisposeAsync() : default);
         }
     }
 }

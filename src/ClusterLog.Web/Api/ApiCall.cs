@@ -1,0 +1,21 @@
+using ClusterLog.Client;
+using ClusterLog.Client.Consuming;
+using ClusterLog.Web.Sessions;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>What every route handler gets: the caller's client, and a token that ends with the request or the session.</summary>
+internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, CancellationToken Aborted)
+{
+    public ClusterLogClient Client => Lease.Client;
+
+    public Admin Admin => Client.Admin;
+
+    public SecurityAdmin Security => Admin.Security;
+
+    public static ValueTask<ApiCall?> BindAsync(HttpContext context) => new(context.Features.Get<ApiCall>());
+
+    public StartPosition Position(string text) => StartPositionParser.TryParse(text, Time.GetUtcNow(), out var position)
+        ? position
+        : throw new ArgumentException($"'{text}' is not a position. Expected {StartPositionParser.Expected}.");
+}

@@ -1,0 +1,70 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Web.Sessions;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Middleware that prepares an API request for its handler: names, query, body and the caller's client.</summary>
+internal sealed class ApiRequests(RequestDelegate next, ClientPool pool, JsonBodies bodies, TimeProvider time)
+{
+    public Task InvokeAsync(HttpContext context) =>
+        context.Request.Path.StartsWithSegments(ApiSetup.Root) && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);
+
+    // Kestrel decodes %25 but not %2F, which makes names ambiguous. It also resolves "..", which could turn a DELETE into its parent's.
+    private static void DecodeNames(HttpContext context, RoutePattern pattern)
+    {
+        var raw = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0].Trim('/').Split('/');
+        if (raw.Length != pattern.PathSegments.Count)
+        {
+            throw new ArgumentException("The request target must be a path without '.' or '..' segments.");
+        }
+
+        foreach (var (text, segment) in raw.Zip(pattern.PathSegments))
+        {
+            if (segment.Parts is [RoutePatternParameterPart parameter])
+            {
+                context.Request.RouteValues[parameter.Name] = Uri.UnescapeDataString(text);
+            }
+        }
+    }
+
+    // An ignored "?dryRun=true" or "?partition=1" would change more than the caller meant.
+    private static void CheckQuery(HttpRequest request, RouteEndpoint route)
+    {
+        var known = route.Metadata.OfType<IParameterBindingMetadata>()
+            .Where(one => one.HasTryParse && one.IsOptional && !request.RouteValues.ContainsKey(one.Name)).Select(static one => one.Name);
+        foreach (var (name, values) in request.Query)
+        {
+            if (values.Count > 1 || !known.Contains(name, StringComparer.OrdinalIgnoreCase))
+            {
+                throw new ArgumentException($"The query parameter '{name}' is repeated, or unknown to this route. See /openapi/v1.json.");
+            }
+        }
+    }
+
+    private async Task ServeAsync(HttpContext context, RouteEndpoint route)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        DecodeNames(context, route.RoutePattern);
+        CheckQuery(context.Request, route);
+        await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
+        using var lease = await pool.RentAsync(context.User, context.RequestAborted);
+        using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
+        context.Features.Set(new ApiCall(lease, time, aborted.Token));
+        try
+        {
+            await next(context);
+        }
+        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException && lease.Ended.IsCancellationRequested)
+        {
+            throw new ClusterLogException(ErrorCode.AuthenticationRequired, "The session ended during the request.")
+            {
+                IsOutcomeUnknown = !HttpMethods.IsGet(context.Request.Method),
+            };
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Dead letters. Brokers write them to one partition, so an offset identifies one.</summary>
+internal static class DeadLetterRoutes
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        var all = api.MapGroup("").WithTags("Dead letters");
+        all.MapList("/dead-letters", static call => call.Admin.ListDeadLettersAsync(call.Aborted), static one => one.Subscription)
+            .Named("countDeadLetters", "Count each subscription's dead letters");
+        var letters = all.MapGroup("/subscriptions/{subscription}/dead-letters");
+        letters.MapGet("", ListAsync).Named("listDeadLetters", "Read dead letters");
+        letters.MapPost("/redrive", RedriveAsync).Named("redrive", "Deliver dead letters again: all, or by offset or exact reason");
+        letters.MapDelete("", static async (ApiCall call, string subscription) => new PurgeResult(await call.Admin.PurgeDeadLettersAsync(subscription, call.Aborted)))
+            .Named("purgeDeadLetters", "Discard all dead letters");
+    }
+
+    private static async Task<Page<RecordJson>> ListAsync(ApiCall call, string subscription, int? limit, long? cursor)
+    {
+        List<RecordJson> records = [];
+        var letters = call.Admin.ReadDeadLettersAsync(subscription, call.Aborted).Where(letter => letter.Offset.Value >= (cursor ?? 0));
+        return new(records, await RecordJson.FillAsync(records, letters, Require.Limit(limit)) ? $"{records[^1].Offset + 1}" : null);
+    }
+
+    private static Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
+    {
+        var offsets = body.Offsets is null ? null : Require.Items(body.Offsets, "offsets").ToHashSet();
+        var options = new RedriveOptions
+        {
+            Where = letter => offsets?.Contains(letter.Offset.Value) != false && (body.Reason is null || letter.GetHeader(LetterHeaders.Reason) == body.Reason),
+            RecordsMax = body.Limit ?? offsets?.Count ?? long.MaxValue,
+            Copies = body.Copies,
+        };
+        return call.Admin.RedriveAsync(subscription, options, call.Aborted);
+    }
+
+    internal sealed record RedriveBody(long[]? Offsets = null, string? Reason = null, long? Limit = null, bool Copies = false);
+
+    internal sealed record PurgeResult(long Purged);
+}

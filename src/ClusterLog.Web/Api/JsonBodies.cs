@@ -1,0 +1,88 @@
+using System.Text;
+using System.Threading.RateLimiting;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Reads request bodies within a memory budget, and converts them to UTF-8 without replacing any character.</summary>
+internal sealed class JsonBodies(WebOptions options) : IDisposable
+{
+    /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
+    private const int TotalBytesMax = 64 << 20;
+
+    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+
+    /// <summary>Replaces the request's body. Its share of the budget is returned when the response is complete.</summary>
+    public async Task ReadAsync(HttpContext context, IAcceptsMetadata? accepts)
+    {
+        var request = context.Request;
+        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = options.BodyBytesMax;
+        using var body = new MemoryStream();
+        for (var isComplete = false; !isComplete;)
+        {
+            // Only bytes that have arrived count, so a slow sender cannot reserve the budget.
+            var read = await request.BodyReader.ReadAtLeastAsync(16 << 10, context.RequestAborted);
+            foreach (var segment in read.Buffer)
+            {
+                body.Write(segment.Span);
+            }
+
+            (isComplete, var length) = (read.IsCompleted, (int)read.Buffer.Length);
+            request.BodyReader.AdvanceTo(read.Buffer.End);
+            Reserve(context, length);
+        }
+
+        if (body.Length == 0 ? accepts is { IsOptional: false } : accepts is null)
+        {
+            throw new ArgumentException(accepts is null ? "This route takes no body." : "This route needs a JSON body. See /openapi/v1.json.");
+        }
+
+        if (body.Length > 0 && request.HasJsonContentType())
+        {
+            request.Body = new MemoryStream(ToUtf8(body.ToArray(), request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"')));
+            request.ContentType = "application/json";
+        }
+    }
+
+    public void Dispose() => _memory.Dispose();
+
+    private static byte[] ToUtf8(byte[] body, string? charset)
+    {
+        // JSON starts with an ASCII character, so zero bytes show the encoding even without a byte order mark.
+        var name = body switch
+        {
+            [0xEF, 0xBB, 0xBF, ..] => "utf-8",
+            [0xFF, 0xFE, 0, 0, ..] or [_, 0, 0, 0, ..] => "utf-32",
+            [0xFF, 0xFE, ..] or [_, 0, ..] => "utf-16",
+            [0xFE, 0xFF, ..] or [0, ..] => "utf-16BE",
+            _ => charset?.ToLowerInvariant() is null or "utf8" ? "utf-8" : charset,
+        };
+        try
+        {
+            return name == "utf-8" && System.Text.Unicode.Utf8.IsValid(body)
+                ? body
+                : Encoding.Convert(Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback), Encoding.UTF8, body);
+        }
+        catch (DecoderFallbackException error)
+        {
+            throw new ArgumentException($"The body is not valid {name} at byte {error.Index}. Send UTF-8, with binary data in the Base64 fields.");
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            throw new BadHttpRequestException($"The charset '{name}' is not supported. Send UTF-8.", StatusCodes.Status415UnsupportedMediaType);
+        }
+    }
+
+    private void Reserve(HttpContext context, int bytes)
+    {
+        if (bytes > 0)
+        {
+            context.Response.RegisterForDispose(_memory.AttemptAcquire(bytes) is { IsAcquired: true } share
+                ? share
+                : throw new ClusterLogException(ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies."));
+        }
+    }
+}

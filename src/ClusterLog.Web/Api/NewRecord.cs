@@ -1,0 +1,71 @@
+using System.Text;
+using System.Text.Json;
+using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>A record to produce. A string key or value is stored as UTF-8, and other JSON as written.</summary>
+internal sealed record NewRecord(
+    byte[]? KeyBase64 = null,
+    byte[]? ValueBase64 = null,
+    RecordJson.HeaderJson[]? Headers = null,
+    int? Partition = null,
+    string? Timestamp = null,
+    string? DeliverAt = null,
+    int? DelayMs = null,
+    byte Priority = 0,
+    string? RoutingKey = null,
+    string? MessageId = null)
+{
+    public JsonElement Key { get; init; }
+
+    public JsonElement Value { get; init; }
+
+    public ProducerRecord ToRecord(string topic, string path) => new(topic)
+    {
+        Key = BytesOf(TextOf(Key, path), KeyBase64, $"{path}.key"),
+        Value = Value.ValueKind == JsonValueKind.Undefined && ValueBase64 is null
+            ? throw new ArgumentException($"{path} needs value or valueBase64. A null value is a tombstone.")
+            : BytesOf(TextOf(Value, path), ValueBase64, $"{path}.value"),
+        Headers = Array.ConvertAll(
+            Require.Items(Headers ?? [], $"{path}.headers", min: 0), one => new RecordHeader(one.Name, BytesOf(one.Value, one.ValueBase64, $"{path}.headers[].value"))),
+        Partition = Partition is { } partition ? Require.Range(partition, 0, int.MaxValue, $"{path}.partition") : null,
+        Timestamp = TimeOf(Timestamp, $"{path}.timestamp"),
+        DeliverAt = TimeOf(DeliverAt, $"{path}.deliverAt"),
+        DeliverAfter = DelayMs is { } delay ? TimeSpan.FromMilliseconds(Require.Range(delay, 0, int.MaxValue, $"{path}.delayMs")) : null,
+        Priority = Priority,
+        RoutingKey = RoutingKey,
+        MessageId = MessageId,
+    };
+
+    // A null array would convert to empty memory, not to null.
+    public static ReadOnlyMemory<byte>? BytesOf(string? text, byte[]? binary, string name) => (text, binary) switch
+    {
+        (null, null) => default(ReadOnlyMemory<byte>?),
+        (null, _) => binary,
+        (_, null) => Encoding.UTF8.GetBytes(text),
+        _ => throw new ArgumentException($"Give only one of {name} and {name}Base64."),
+    };
+
+    private static DateTimeOffset? TimeOf(string? text, string name) => text is null ? null
+        : TimeParser.TryParseAbsolute(text, out var time) ? time
+        : throw new ArgumentException($"{name} must be an ISO 8601 time, such as 2030-01-31T12:00:00Z.");
+
+    private static string? TextOf(JsonElement json, string path)
+    {
+        try
+        {
+            return json.ValueKind switch
+            {
+                JsonValueKind.Undefined or JsonValueKind.Null => null,
+                JsonValueKind.String => json.GetString(),
+                _ => json.GetRawText(),
+            };
+        }
+        catch (InvalidOperationException)
+        {
+            throw new ArgumentException($"{path} has an unpaired surrogate. Send binary data in keyBase64 or valueBase64.");
+        }
+    }
+}

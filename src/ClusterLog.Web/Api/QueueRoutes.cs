@@ -1,0 +1,83 @@
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Receive, ack, nack and extend. The broker that serves them keeps no state.</summary>
+internal static class QueueRoutes
+{
+    private const int LeaseMsMax = 12 * 3600 * 1000;
+
+    internal enum NackAction
+    {
+        Fail = SettleVerb.Fail,
+        Release = SettleVerb.Release,
+        Reject = SettleVerb.Reject,
+    }
+
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        var queue = api.MapGroup("/subscriptions/{subscription}").WithTags("Queues");
+        queue.MapPost("/receive", ReceiveAsync).Named("receive", "Lease records");
+        queue.MapPost("/ack", static (ApiCall call, string subscription, AckBody body) => SettleAsync(call, subscription, body.Receipts, SettleVerb.Ack))
+            .Named("ack", "Mark records as done").Produces<BatchResponse<Settled>>();
+        queue.MapPost("/nack", NackAsync).Named("nack", "Fail, release or reject records").Produces<BatchResponse<Settled>>();
+        queue.MapPost("/extend", static (ApiCall call, string subscription, ExtendBody body) =>
+                SettleAsync(call, subscription, body.Receipts, SettleVerb.Extend, Lease(body.LeaseMs)))
+            .Named("extend", "Keep leases for a time from now").Produces<BatchResponse<Settled>>();
+    }
+
+    private static int Lease(int leaseMs) => Require.Range(leaseMs, 0, LeaseMsMax, nameof(leaseMs));
+
+    private static async Task<Received> ReceiveAsync(ApiCall call, string subscription, ReceiveBody? body)
+    {
+        var (limit, waitMs, leaseMs) = body ?? new();
+        var receiver = new QueueReceiver(call, subscription, Require.Limit(limit), leaseMs is { } lease ? Lease(lease) : -1);
+        return new(await receiver.ReceiveAsync(Require.Wait(waitMs)));
+    }
+
+    private static Task<IResult> NackAsync(ApiCall call, string subscription, NackBody body)
+    {
+        var delayMs = body.DelayMs is { } delay ? Require.Range(delay, 0, int.MaxValue, "delayMs") : body.Action == NackAction.Fail ? -1 : 0;
+        return SettleAsync(call, subscription, body.Receipts, (SettleVerb)body.Action, delayMs, Worker.Shorten(body.Reason));
+    }
+
+    private static async Task<IResult> SettleAsync(ApiCall call, string subscription, string[] receipts, SettleVerb verb, int delayMs = 0, string reason = "")
+    {
+        var records = Require.Items(receipts, nameof(receipts)).Select((receipt, i) =>
+            Receipt.Parse(subscription, receipt) ?? throw new ArgumentException($"receipts[{i}] is not a receipt of subscription '{subscription}'."));
+
+        // One call each, so that each has its own error. The sender batches them, and its disposal waits for the answers.
+        var calls = records.Select(record => new SettleCall([record], verb, delayMs, reason)).ToList();
+        await using (var sender = new SettleSender(call.Client.Access, subscription))
+        {
+            calls.ForEach(one => sender.SendAsync(one));
+        }
+
+        return new BatchResponse<Settled>([.. receipts.Zip(calls, static (receipt, one) => new Settled(receipt, ErrorOf(one)))]).ToResult(static one => one.Error);
+    }
+
+    // A transient failure means that the time was up, possibly during an attempt.
+    private static Problem? ErrorOf(SettleCall call) =>
+        call.Failure is { } failure ? Problem.Of(new ClusterLogException(failure.Code, failure.Message) { IsOutcomeUnknown = failure.IsOutcomeUnknown || failure.IsTransient })
+        : call.Lost.Count > 0 ? Problem.Of(new ClusterLogException(ErrorCode.LeaseLost, "The record was leased again, or is already settled.")) with
+        {
+            IsOutcomeUnknown = call.MayBeDone,
+        }
+        : null;
+
+    internal sealed record ReceiveBody(int Limit = 1, int WaitMs = 0, int? LeaseMs = null);
+
+    internal sealed record Received(IReadOnlyList<QueueReceiver.Delivery> Items);
+
+    internal sealed record AckBody(string[] Receipts);
+
+    internal sealed record NackBody(string[] Receipts, NackAction Action = NackAction.Fail, string Reason = "", int? DelayMs = null);
+
+    internal sealed record ExtendBody(string[] Receipts, int LeaseMs);
+
+    internal sealed record Settled(string Receipt, Problem? Error);
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using ClusterLog.Client;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Where a fetch or tail continues, on any broker. Its text is <c>topicId.partition.offset</c> or <c>topicId.all.offset0.offset1...</c>.</summary>
+internal sealed class RecordCursor(string topic, Guid topicId, int? partition, List<long> offsets)
+{
+    /// <summary>Keeps a cursor within the limit of a request line. Larger topics are read by partition.</summary>
+    private const int PartitionsMax = 256;
+    private const string All = "all";
+
+    private Guid TopicId => topicId;
+
+    /// <summary>Resumes at <paramref name="text"/>, or else starts at <paramref name="from"/>. Fails if the caller may not read now.</summary>
+    public static async Task<RecordCursor> OpenAsync(ApiCall call, string topic, int? partition, StartPosition from, string? text)
+    {
+        var access = call.Client.Access;
+        var resumed = string.IsNullOrEmpty(text) ? null : Parse(topic, text, ref partition);
+        var found = await access.Metadata.GetCurrentTopicAsync(topic, call.Aborted);
+        TopicIds.RequireSame(topic, resumed?.TopicId ?? default, found.TopicId);
+        if (partition is null && found.Partitions.Count > PartitionsMax)
+        {
+            throw new ArgumentException($"Topic '{topic}' has more than {PartitionsMax} partitions. Read one at a time with ?partition=.");
+        }
+
+        await CheckAccessAsync(access, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
+        int[] numbers = partition is { } only ? [only] : [.. Enumerable.Range(0, found.Partitions.Count)];
+        return resumed ?? new(topic, found.TopicId, partition, await ResolveAsync(call, topic, numbers, from));
+    }
+
+    /// <summary>Partitions that were added since start at their first record.</summary>
+    public ConsumeOptions ToOptions() => new()
+    {
+        Topic = topic,
+        TopicId = topicId,
+        Partitions = partition is { } only ? [only] : null,
+        FromOffsets = offsets.Index().ToDictionary(one => partition ?? one.Index, static one => new Offset(one.Item)),
+        FetchBytesMax = 256 << 10,
+        PartitionFetchBytesMax = 64 << 10,
+    };
+
+    public void Advance(RecordJson record)
+    {
+        var index = partition is null ? record.Partition : 0;
+        offsets.AddRange(Enumerable.Repeat(0L, Math.Max(0, index + 1 - offsets.Count)));
+        offsets[index] = record.Offset + 1;
+    }
+
+    public override string ToString() => $"{topicId:N}.{(object?)partition ?? All}.{string.Join('.', offsets)}";
+
+    public static RecordCursor Parse(string topic, string text, ref int? partition)
+    {
+        if (text.Split('.') is not [var id, var scope, _, ..] parts || !Guid.TryParseExact(id, "N", out var topicId)
+            || (scope != All && (parts.Length != 3 || Number(scope) > int.MaxValue)))
+        {
+            throw Invalid();
+        }
+
+        int? own = scope == All ? null : (int)Number(scope);
+        partition = (partition ?? own) == own ? own : throw new ArgumentException($"The cursor is for partition '{scope}', not {partition}.");
+        return new(topic, topicId, own, [.. parts[2..].Select(Number)]);
+
+        static long Number(string digits) => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : throw Invalid();
+
+        static ArgumentException Invalid() => new("cursor and Last-Event-ID must be the 'next' of an earlier fetch, or the id of an event.");
+    }
+
+    // An empty fetch. The consumer would wait out a quota, and report a denial only after a tail has sent its status.
+    private static Task<FetchResponse> CheckAccessAsync(ClusterAccess access, TopicPartition id, CancellationToken cancellationToken) => access.RetryAsync(
+        async token =>
+        {
+            var request = new FetchRequest(0, 1, 1, [new(id.Topic, id.Partition, long.MaxValue, 1)]);
+            var answer = await Backpressure.SurfaceAsync(LeaderCall.AskOnceAsync<FetchRequest, FetchResponse>(access, id, request, token));
+            return answer.Partitions is [{ Error: ErrorCode.AccessDenied }]
+                ? throw new ClusterLogException(ErrorCode.AccessDenied, $"The caller needs Read on topic '{id.Topic}'.")
+                : answer;
+        },
+        cancellationToken);
+
+    private static async Task<List<long>> ResolveAsync(ApiCall call, string topic, int[] numbers, StartPosition from)
+    {
+        if (from.Kind == StartPositionKind.Offset)
+        {
+            return [.. numbers.Select(_ => from.Value)];
+        }
+
+        // The ends first, so that a record that arrives between the lookups is not skipped.
+        var ends = from.Kind == StartPositionKind.Timestamp ? await FindAsync(OffsetLookup.Latest) : null;
+        var starts = await FindAsync(OffsetLookup.ToTimestamp(from));
+        return [.. numbers.Select(number => (starts[number].Offset < 0 ? ends! : starts)[number].Offset)];
+
+        Task<IReadOnlyDictionary<int, ListedOffset>> FindAsync(long timestamp) =>
+            call.Client.Access.RetryAsync(token => new OffsetLookup(call.Client.Access).FindAsync(topic, numbers, timestamp, token), call.Aborted);
+    }
+}

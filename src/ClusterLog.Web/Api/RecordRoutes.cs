@@ -1,0 +1,101 @@
+using System.Buffers.Text;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.Json;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Options;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Produce, fetch, tail and get by key.</summary>
+internal static class RecordRoutes
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        var topic = api.MapGroup("/topics/{topic}").WithTags("Records");
+        topic.MapPost("/records", ProduceAsync).Named("produce", "Produce records and wait for their commit").Produces<BatchResponse<Produced>>();
+        topic.MapGet("/records", FetchAsync).Named("fetch", "Fetch records from a position or cursor");
+        topic.MapGet("/tail", TailAsync).Named("tail", "Stream records as server-sent events; Last-Event-ID resumes")
+            .Produces<RecordJson>(contentType: RecordTail.ContentType);
+        topic.MapGet("/latest", GetAsync).Named("getByKey", "Get the latest record of a key in a compacted topic").Produces<RecordJson>();
+    }
+
+    private static async Task<IResult> ProduceAsync(ApiCall call, string topic, ProduceBody body)
+    {
+        var records = Require.Items(body.Records, "records").Select((record, i) => record.ToRecord(topic, $"records[{i}]")).ToList();
+
+        // Once, instead of once per record.
+        await call.Client.Access.Metadata.GetTopicAsync(topic, call.Aborted);
+        var results = await Task.WhenAll(records.ConvertAll(record => SendAsync(call, record)));
+        return new BatchResponse<Produced>(results).ToResult(static result => result.Error);
+    }
+
+    private static async Task<Produced> SendAsync(ApiCall call, ProducerRecord record)
+    {
+        try
+        {
+            var report = await call.Lease.Producer.ProduceAsync(record, call.Aborted);
+            return new(report.Partition.Partition, report.Offset.Value, report.IsDuplicate, null);
+        }
+        catch (Exception error) when (Problem.Of(error) is { } problem)
+        {
+            return new(null, null, false, problem);
+        }
+    }
+
+    private static async Task<Page<RecordJson>> FetchAsync(
+        ApiCall call, string topic, int? partition, string? cursor, int? limit, string from = "earliest", int waitMs = 0)
+    {
+        var (count, wait) = (Require.Limit(limit), Require.Wait(waitMs));
+        var position = await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor);
+        var records = await ReadAsync(call, position.ToOptions() with { UntilEnd = true }, count, call.Client.Options.RequestTimeout);
+        if (records is [] && wait > TimeSpan.Zero && await ReadAsync(call, position.ToOptions(), 1, wait) is { } first)
+        {
+            records = await ReadAsync(call, position.ToOptions() with { UntilEnd = true }, count, call.Client.Options.RequestTimeout) ?? first;
+        }
+
+        (records ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"A partition of '{topic}' did not answer in time."))
+            .ForEach(position.Advance);
+        return new(records, position.ToString());
+    }
+
+    /// <summary>Null if the time is up before the first record.</summary>
+    private static async Task<List<RecordJson>?> ReadAsync(ApiCall call, ConsumeOptions options, int limit, TimeSpan time)
+    {
+        using var timeout = new CancellationTokenSource(time, call.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.Aborted);
+        List<RecordJson> records = [];
+        try
+        {
+            await RecordJson.FillAsync(records, call.Client.ConsumeAsync(options, either.Token), limit);
+            return records;
+        }
+        catch (OperationCanceledException) when (!call.Aborted.IsCancellationRequested)
+        {
+            return records.Count > 0 ? records : null;
+        }
+    }
+
+    private static async Task<RecordTail> TailAsync(
+        ApiCall call, HttpRequest request, IOptions<JsonOptions> json, string topic, int? partition, string? cursor, string from = "latest")
+    {
+        cursor = $"{request.Headers["Last-Event-ID"]}" is { Length: > 0 } last ? last : cursor;
+        return new(call, await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor), json.Value.SerializerOptions);
+    }
+
+    private static async Task<IResult> GetAsync(ApiCall call, string topic, string? key, string? keyBase64)
+    {
+        // An unescaped "+" arrives as a space, which Base64 decoders skip.
+        var binary = keyBase64?.Replace(' ', '+') is not { } text ? null
+            : Base64.IsValid(text) ? Convert.FromBase64String(text) : throw new ArgumentException("keyBase64 is not Base64.");
+        var bytes = NewRecord.BytesOf(key, binary, nameof(key)) ?? throw new ArgumentException("Give the query parameter key or keyBase64.");
+        return await call.Client.GetAsync(topic, bytes, call.Aborted) is { } record
+            ? TypedResults.Ok(new RecordJson(record))
+            : new Problem(StatusCodes.Status404NotFound, "UnknownKey", $"Topic '{topic}' has no record with this key.");
+    }
+
+    internal sealed record ProduceBody(NewRecord[] Records);
+
+    internal sealed record Produced(int? Partition, long? Offset, bool IsDuplicate, Problem? Error);
+}

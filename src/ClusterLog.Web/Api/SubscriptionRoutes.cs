@@ -1,0 +1,54 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Subscription administration.</summary>
+internal static class SubscriptionRoutes
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        var all = api.MapGroup("/subscriptions").WithTags("Subscriptions");
+        all.MapList("", static call => call.Admin.ListSubscriptionsAsync(call.Aborted), static one => one.Name).Named("listSubscriptions", "List subscriptions");
+        all.MapPost("", CreateAsync).Named("createSubscription", "Create a subscription");
+        var one = all.MapGroup("/{subscription}");
+        one.MapGet("", static (ApiCall call, string subscription) => call.Admin.DescribeSubscriptionAsync(subscription, call.Aborted))
+            .Named("describeSubscription", "Get a subscription's settings and progress");
+        one.MapDelete("", static (ApiCall call, string subscription) => call.Admin.DeleteSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
+            .Named("deleteSubscription", "Delete a subscription");
+        one.MapPatch("/settings", static (ApiCall call, string subscription, Dictionary<string, ScalarText> body) =>
+                call.Admin.AlterSubscriptionAsync(subscription, Require.Settings(body), call.Aborted))
+            .Named("configureSubscription", "Change a subscription's settings");
+        one.MapPost("/seek", static (ApiCall call, string subscription, SeekBody body) => call.Admin.SeekSubscriptionAsync(
+                subscription, call.Position(body.To.Text), new() { Topic = body.Topic, Partition = body.Partition, SkipEarlier = body.SkipEarlier }, call.Aborted)
+                .OnePageAsync())
+            .Named("seekSubscription", "Deliver again from a position");
+        one.MapGet("/records", PeekAsync).Named("peek", "Read ready, delayed, leased, waiting or parked records without leasing them");
+        one.MapGet("/trace/{partition}/{offset}", static (ApiCall call, string subscription, int partition, long offset, string? topic) => (topic is null
+                ? call.Admin.TraceRecordAsync(subscription, partition, new(offset), call.Aborted)
+                : call.Admin.TraceRecordAsync(subscription, new TopicPartition(topic, partition), new(offset), call.Aborted)).OnePageAsync())
+            .Named("traceRecord", "List one record's leases and failures");
+    }
+
+    private static async Task<Created> CreateAsync(ApiCall call, NewSubscription body)
+    {
+        var options = new SubscriptionOptions { From = call.Position(body.From?.Text ?? "earliest"), Settings = Require.Settings(body.Settings) };
+        await call.Admin.CreateSubscriptionAsync(body.Name, body.Topic, options, call.Aborted);
+        return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");
+    }
+
+    private static async Task<Page<Peeked>> PeekAsync(ApiCall call, string subscription, int? limit, string state = "ready")
+    {
+        var found = await call.Admin.PeekAsync(subscription, new() { State = Require.Name<WorkState>(state), RecordsMax = Require.Limit(limit) }, call.Aborted);
+        return new([.. found.Select(static one => new Peeked(one.State, one.Deliveries, one.Failures, one.At, one.Reason, new(one.Record)))]);
+    }
+
+    internal sealed record NewSubscription(string Name, string Topic, ScalarText? From = null, Dictionary<string, ScalarText>? Settings = null);
+
+    internal sealed record SeekBody(ScalarText To, string? Topic = null, int? Partition = null, bool SkipEarlier = false);
+
+    internal sealed record Peeked(WorkState State, int Deliveries, int Failures, DateTimeOffset? At, string? Reason, RecordJson Record);
+}

@@ -1,0 +1,52 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>Topic administration.</summary>
+internal static class TopicRoutes
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        var topics = api.MapGroup("/topics").WithTags("Topics");
+        topics.MapList("", static call => call.Admin.ListTopicsAsync(call.Aborted), static one => one.Name).Named("listTopics", "List topics");
+        topics.MapPost("", static async (ApiCall call, NewTopic body) => TypedResults.Created(
+                $"{ApiSetup.Root}/topics/{Uri.EscapeDataString(body.Name)}",
+                await call.Admin.CreateTopicAsync(
+                    body.Name, new CreateTopicOptions { Partitions = body.Partitions, Replicas = body.Replicas, Config = Require.Settings(body.Config) }, call.Aborted)))
+            .Named("createTopic", "Create a topic");
+        topics.MapGet("/{topic}", static (ApiCall call, string topic) => call.Admin.DescribeTopicAsync(topic, call.Aborted))
+            .Named("describeTopic", "Get a topic's settings, leaders and offsets");
+        topics.MapDelete("/{topic}", static (ApiCall call, string topic) => call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync())
+            .Named("deleteTopic", "Delete a topic");
+        topics.MapPatch("/{topic}/config", static (ApiCall call, string topic, Dictionary<string, ScalarText> body) =>
+                call.Admin.AlterTopicAsync(topic, Require.Settings(body), call.Aborted))
+            .Named("configureTopic", "Change a topic's settings");
+        topics.MapPost("/{topic}/resize", static (ApiCall call, string topic, ResizeBody body) => (body.Force
+                ? call.Admin.ForceResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted)
+                : call.Admin.ResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted)).NoContentAsync())
+            .Named("resizeTopic", "Add partitions or change the replica count");
+        topics.MapGet("/{topic}/offsets", static (ApiCall call, string topic, string at = "latest") =>
+                call.Admin.ListOffsetsAsync(topic, call.Position(at), call.Aborted).OnePageAsync())
+            .Named("listOffsets", "Find a position in each partition");
+        topics.MapPost("/{topic}/trim", static (ApiCall call, string topic, TrimBody body) =>
+                call.Admin.TrimTopicAsync(topic, call.Position(body.Before.Text), body.Partition, call.Aborted).OnePageAsync())
+            .Named("trimTopic", "Delete the records before a position");
+        topics.MapPut("/{topic}/partitions/{partition}/move", static (ApiCall call, string topic, int partition, MoveBody body) =>
+                call.Admin.MovePartitionAsync(new(topic, partition), [.. body.Brokers.Select(static id => new BrokerId(id))], call.Aborted).NoContentAsync())
+            .Named("movePartition", "Start moving a partition's replicas");
+        topics.MapDelete("/{topic}/partitions/{partition}/move", static (ApiCall call, string topic, int partition) =>
+                call.Admin.CancelMoveAsync(new(topic, partition), call.Aborted).NoContentAsync())
+            .Named("cancelMove", "Cancel a move");
+    }
+
+    internal sealed record NewTopic(string Name, int Partitions = 0, int Replicas = 0, Dictionary<string, ScalarText>? Config = null);
+
+    internal sealed record ResizeBody(int? Partitions = null, int? Replicas = null, bool Force = false);
+
+    internal sealed record TrimBody(ScalarText Before, int? Partition = null);
+
+    internal sealed record MoveBody(int[] Brokers);
+}
