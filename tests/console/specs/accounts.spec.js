@@ -1,4 +1,4 @@
-import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
 
 async function fillDialog(page, opener, fields, button) {
   await page.getByRole('button', { name: opener }).click();
@@ -12,17 +12,21 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
   await row(page, name).getByRole('button', { name: 'Edit roles' }).click();
   await submit(page.getByRole('dialog'), { Roles: 'shipping' }, 'Save');
   await expect(row(page, name).locator('.badge')).toHaveText(['shipping']);
+  await screenshot(page, 'users');
 
   await page.getByRole('link', { name: 'ACLs' }).click();
   await fillDialog(page, 'Add ACL', { Principal: name, 'Resource name': 'invoices.*' }, 'Add');
   await expect(row(page, `User:${name}`)).toContainText(/Allow\s*Read\s*Topic\s*invoices\.\*/);
+  await screenshot(page, 'acls');
 
   await page.getByRole('link', { name: 'Quotas' }).click();
   await fillDialog(page, 'Set quota', { User: name, 'Produce bytes per second': 'lots' }, 'Save');
   await expect(page.getByRole('dialog')).toContainText('Produce bytes must be');
+  await screenshot(page, 'quota-dialog');
   await page.getByLabel('Produce bytes per second').fill('10MB');
   await page.keyboard.press('Enter');
   await expect(row(page, name)).toContainText('10.0 MB/s');
+  await screenshot(page, 'quotas');
 
   await page.getByRole('link', { name: 'Users' }).click();
   await row(page, name).getByRole('button', { name: 'Delete' }).click();
@@ -31,6 +35,7 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
 
   await page.goto('/audit?q=DeleteUser');
   await expect(row(page, name)).toContainText(/succeeded.*admin/s);
+  await screenshot(page, 'audit');
 });
 
 test('a read-only user sees what it may, and changes nothing', async ({ page, cluster, logIn }) => {
@@ -42,6 +47,7 @@ test('a read-only user sees what it may, and changes nothing', async ({ page, cl
   await cluster.cli('acl add viewer --operation read --topic viewer.*');
   await logIn('/', 'viewer');
   await expect(page.getByRole('heading', { name: 'Access denied' })).toBeVisible();
+  await screenshot(page, 'denied');
 
   await page.getByRole('link', { name: 'Topics' }).click();
   await expect(row(page, 'viewer.news')).toBeVisible();
@@ -73,4 +79,5 @@ test('logging out ends every tab, and a wrong password is rejected', async ({ pa
   await expect(other).toHaveURL(/\/login\?.*returnUrl=%2Fbrokers/);
   await submit(page, { User: 'admin', Password: 'wrong' }, 'Log in');
   await expect(page.getByRole('alert')).toHaveText('The credentials are wrong.');
+  await screenshot(page, 'login');
 });

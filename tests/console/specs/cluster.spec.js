@@ -1,4 +1,4 @@
-import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
 
 const PAGES = {
   b: 'Brokers', p: 'Partitions', t: 'Topics', g: /groups/i, q: 'Queues', d: 'Dead letters',
@@ -50,6 +50,7 @@ test('traffic is charted, and a drain shows its move until it is cancelled', asy
   await confirmByName(page, 'Drain broker', `broker ${id}`);
   await expect(row(page, 'moving/0')).toContainText('MB to copy');
   await expect(row(page, 'moving/0').getByRole('progressbar')).toHaveAttribute('aria-valuenow', /^[1-9]\d?$/);
+  await screenshot(page, 'brokers');
 
   await row(page, 'Draining').getByRole('button', { name: 'Undrain' }).click();
   await expect(row(page, 'Draining')).toBeHidden();

@@ -1,4 +1,4 @@
-import { expect, row, test } from '../support/fixtures.js';
+import { expect, row, screenshot, test } from '../support/fixtures.js';
 
 const health = (page) => page.getByRole('status', { name: 'Cluster health' });
 
@@ -18,12 +18,15 @@ test('a killed broker is reported by the others and by its own page, until it is
 
   const notice = orphan.getByRole('alertdialog', { name: 'Broker 3 is not responding' });
   await expect(notice.getByRole('link', { name: 'Continue on broker 1' })).toHaveAttribute('href', `${cluster.url(1)}/brokers`);
+  await screenshot(orphan, 'disconnected');
   await expect(health(page)).toContainText('Broker 3 is down');
   await expect(row(page, 'without a leader')).toContainText('Critical');
+  await screenshot(page, 'overview-outage');
   await page.getByRole('link', { name: 'under-replicated' }).click();
   await page.getByRole('searchbox').fill('outage');
   await expect(row(page, /outage.*Under-replicated.*3 down/s)).toHaveCount(3);
   await expect(row(page, 'outage-single')).toContainText('Offline');
+  await screenshot(page, 'partitions');
   await page.getByRole('link', { name: 'Brokers' }).click();
   await expect(row(page, 'Broker 3')).toContainText('Down');
   await expect(health(page)).toContainText('Broker 3 is down');

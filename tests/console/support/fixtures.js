@@ -64,4 +64,12 @@ export async function confirmByName(page, action, name) {
   await submit(dialog, { Name: name }, action);
 }
 
+/** With SCREENSHOTS set to a directory, saves the page there in both themes. */
+export async function screenshot(page, name) {
+  for (const colorScheme of process.env.SCREENSHOTS ? ['dark', 'light'] : []) {
+    await page.emulateMedia({ colorScheme });
+    await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${colorScheme}.png`, animations: 'disabled' });
+  }
+}
+
 export const row = (page, text) => page.getByRole('row').filter({ hasText: text });
