@@ -12,7 +12,7 @@ test('a killed broker is reported by the others and by its own page, until it is
   await expect(page.getByRole('group', { name: 'Brokers up' })).toContainText('3 of 3');
   const orphan = await context.newPage();
   await orphan.goto(`${cluster.url(3)}/brokers`);
-  await expect(row(orphan, 'Broker 3')).toBeVisible();
+  await expect(orphan.getByText('Continue on broker 1')).toBeAttached();
 
   await cluster.kill(3);
 
@@ -31,6 +31,9 @@ test('a killed broker is reported by the others and by its own page, until it is
   await expect(row(page, 'Broker 3')).toContainText('Down');
   await expect(health(page)).toContainText('Broker 3 is down');
 
+  // A hung broker keeps its connections open, and with it the majority is gone.
+  cluster.signal(2, 'SIGSTOP');
+  await expect(health(page)).toContainText('Broker 2 is down; broker 3 is down').finally(() => cluster.signal(2, 'SIGCONT'));
   await cluster.start();
 
   await expect(row(page, 'Broker 3')).toContainText('Up');

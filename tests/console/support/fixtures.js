@@ -51,10 +51,16 @@ export const test = base.extend({
 
 /** Fills fields by label and clicks a button. */
 export async function submit(scope, fields, button) {
-  for (const [label, value] of Object.entries(fields)) {
-    await scope.getByLabel(label, { exact: true }).fill(value);
-  }
+  const inputs = Object.entries(fields).map(([label, value]) => [scope.getByLabel(label, { exact: true }), value]);
 
+  // A dialog that has just opened moves the focus, which can send text to the wrong field.
+  await expect(async () => {
+    for (const [input, value] of inputs) {
+      await input.fill(value);
+    }
+
+    expect(await Promise.all(inputs.map(([input]) => input.inputValue()))).toEqual(Object.values(fields));
+  }).toPass({ timeout: 45_000 });
   await scope.getByRole('button', { name: button, exact: true }).click();
 }
 
