@@ -54,7 +54,12 @@ public sealed partial class Admin
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Ends the call; what is purged by then stays so.</param>
     /// <exception cref="ClusterLogException">As of <see cref="ReadDeadLettersAsync"/>.</exception>
-    public async Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken = default)
+    public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken = default) =>
+        PurgeDeadLettersAsync(subscription, static _ => true, long.MaxValue, cancellationToken);
+
+    /// <summary>Purges the letters that meet a condition, up to a count. The others stay.</summary>
+    internal async Task<long> PurgeDeadLettersAsync(
+        string subscription, Func<ConsumedRecord, bool> where, long recordsMax, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         var letters = new DeadLetterQueue(_access, subscription);
@@ -62,8 +67,11 @@ public sealed partial class Admin
         var worker = await letters.OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = worker.ConfigureAwait(false);
         var count = 0L;
-        while (await letters.TakeAsync(worker, DeadLetterQueue.BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } taken)
+        while (count < recordsMax
+            && await letters.TakeAsync(worker, DeadLetterQueue.BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } taken)
         {
+            taken = [.. taken.Where(letter => where(letter.Record)).Take(int.CreateSaturating(recordsMax - count))];
+
             // First: a letter that is given up can free no key later.
             await originals.DropAsync(taken, cancellationToken).ConfigureAwait(false);
             await DeadLetterQueue.FinishAsync(worker, taken, cancellationToken).ConfigureAwait(false);

@@ -21,6 +21,12 @@ public sealed record RedriveOptions
     /// </summary>
     public bool Copies { get; init; }
 
+    /// <summary>Changes each copy before it is produced.</summary>
+    internal Func<ProducerRecord, ProducerRecord>? EditCopy { get; init; }
+
+    /// <summary>Receives the position of each stored copy, on any thread.</summary>
+    internal Action<DeliveryReport>? OnCopied { get; init; }
+
     internal void Validate()
     {
         ArgumentNullException.ThrowIfNull(Where);

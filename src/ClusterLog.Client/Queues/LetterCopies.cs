@@ -3,7 +3,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Client.Queues;
 
 /// <summary>Produces the records of dead letters anew, to the topics that they came from. One call at a time.</summary>
-internal sealed class LetterCopies(ClusterAccess access)
+internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
 {
     /// <summary>Why the first letter that could not be copied was left; null if there was none.</summary>
     public ClusterLogException? Refusal { get; private set; }
@@ -48,6 +48,7 @@ internal sealed class LetterCopies(ClusterAccess access)
         foreach (var letter in letters)
         {
             var copy = ToCopy(letter, partitions);
+            copy = redrive.EditCopy?.Invoke(copy) ?? copy;
             sent.Add(TrySendAsync(producer, letter.Record, copy, cancellationToken));
             if (copy.MessageId is not null)
             {
@@ -62,7 +63,7 @@ internal sealed class LetterCopies(ClusterAccess access)
     }
 
     /// <returns>Why this letter cannot be copied; null once it is.</returns>
-    private static async Task<ClusterLogException?> TrySendAsync(
+    private async Task<ClusterLogException?> TrySendAsync(
         Producer producer, ConsumedRecord letter, ProducerRecord copy, CancellationToken cancellationToken)
     {
         if (letter.GetHeader(LetterHeaders.Content) is not null)
@@ -72,11 +73,13 @@ internal sealed class LetterCopies(ClusterAccess access)
 
         try
         {
-            if ((await producer.ProduceAsync(copy, cancellationToken).ConfigureAwait(false)).IsDuplicate)
+            var report = await producer.ProduceAsync(copy, cancellationToken).ConfigureAwait(false);
+            if (report.IsDuplicate)
             {
-                await producer.ProduceAsync(copy with { MessageId = null }, cancellationToken).ConfigureAwait(false);
+                report = await producer.ProduceAsync(copy with { MessageId = null }, cancellationToken).ConfigureAwait(false);
             }
 
+            redrive.OnCopied?.Invoke(report);
             return null;
         }
         catch (ClusterLogException error) when (
@@ -100,7 +103,7 @@ internal sealed class LetterCopies(ClusterAccess access)
             Partition = from.Partition < partitions ? from.Partition : null,
             Delivery = record.Delivery.OfCopy(),
             MessageId = record.GetHeader(LetterHeaders.MessageId),
-            Headers = [.. record.Headers.Where(static header => !header.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal))],
+            Headers = [.. LetterHeaders.OfOriginal(record)],
         };
     }
 }

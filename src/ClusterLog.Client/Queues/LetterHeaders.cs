@@ -17,6 +17,10 @@ internal static class LetterHeaders
     /// <summary>Present if the value is not the record's: <c>batch</c> for a record batch that holds it, or <c>omitted</c>.</summary>
     public const string Content = Prefix + "content";
 
+    /// <summary>The headers that a letter's record had before it failed.</summary>
+    public static IEnumerable<RecordHeader> OfOriginal(ConsumedRecord letter) =>
+        letter.Headers.Where(static header => !header.Name.StartsWith(Prefix, StringComparison.Ordinal));
+
     /// <summary>Whether these are the headers of a dead letter. Its record was accepted once, so the producer does not check it again.</summary>
     public static bool AreOfLetter(IReadOnlyList<RecordHeader>? headers) =>
         headers is not null && headers.Any(static header => header.Name == Topic) && headers.Any(static header => header.Name == Offset);
