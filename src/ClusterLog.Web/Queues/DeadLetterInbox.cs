@@ -1,0 +1,82 @@
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Web.Records;
+
+namespace ClusterLog.Web.Queues;
+
+/// <summary>Lists a subscription's dead letters, and redrives or purges single ones.</summary>
+internal sealed class DeadLetterInbox(ClusterLogClient client, string subscription, string topic)
+{
+    public const int LettersMax = 1_000;
+
+    private const int ReasonCharsMax = 1_000;
+
+    public static string ReasonOf(ConsumedRecord letter) =>
+        letter.GetHeader(LetterHeaders.Reason) is { Length: > 0 } reason ? PayloadView.Line(reason, ReasonCharsMax) : "No reason given";
+
+    /// <summary>The first letters that are left. It takes no leases, which would hide them from a concurrent redrive.</summary>
+    public async Task<IReadOnlyList<(string Reason, RecordRow Row)>> ListAsync(CancellationToken cancellationToken) =>
+        await (await PeekAsync(cancellationToken))
+            .Where(letter => letter.GetHeader(LetterHeaders.Subscription) == subscription)
+            .Select(static letter => (Reason: ReasonOf(letter), Row: RecordRow.Of(letter)))
+            .OrderBy(static one => one.Row.Offset)
+            .ToListAsync(cancellationToken);
+
+    /// <summary>Delivers the original again, to this subscription only.</summary>
+    public Task RedriveAsync(ConsumedRecord letter, CancellationToken cancellationToken) => RedriveOneAsync(letter, new(), cancellationToken);
+
+    /// <summary>Produces a copy with another key, value and headers. The letter is removed only after the copy is stored.</summary>
+    public async Task<DeliveryReport> RedriveEditedAsync(ConsumedRecord letter, RecordDraft draft, CancellationToken cancellationToken)
+    {
+        var edited = draft.ToRecord(topic);
+        var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(letter.Key.GetValueOrDefault().Span);
+        DeliveryReport stored = default;
+        var options = new RedriveOptions
+        {
+            Copies = true,
+            EditCopy = copy => copy with { Key = edited.Key, Value = edited.Value, Headers = edited.Headers, Partition = isSameKey ? copy.Partition : null },
+            OnCopied = report => stored = report,
+        };
+        await RedriveOneAsync(letter, options, cancellationToken);
+        return stored;
+    }
+
+    public async Task PurgeAsync(ConsumedRecord letter, CancellationToken cancellationToken)
+    {
+        if (await client.Admin.PurgeDeadLettersAsync(subscription, Is(letter), 1, cancellationToken) == 0)
+        {
+            throw NotWaiting();
+        }
+    }
+
+    private async Task<IAsyncEnumerable<ConsumedRecord>> PeekAsync(CancellationToken cancellationToken)
+    {
+        var redrive = RedriveSubscription.NameOf(subscription);
+        if (await new SubscriptionLookup(client.Access).FindOrNullAsync(redrive, cancellationToken) is null)
+        {
+            return client.ConsumeAsync(new ConsumeOptions { Topic = topic, UntilEnd = true }, cancellationToken).Take(LettersMax);
+        }
+
+        var ready = await client.Admin.PeekAsync(redrive, new() { RecordsMax = LettersMax }, cancellationToken);
+        return ready.Select(static one => one.Record).ToAsyncEnumerable();
+    }
+
+    private async Task RedriveOneAsync(ConsumedRecord letter, RedriveOptions options, CancellationToken cancellationToken)
+    {
+        var result = await client.Admin.RedriveAsync(subscription, options with { Where = Is(letter), RecordsMax = 1 }, cancellationToken);
+        if (result.Redriven == 0)
+        {
+            throw result.Gone == 0 ? NotWaiting()
+                : options.Copies ? new ClusterLogException(ErrorCode.UnknownTopic, "The original topic was deleted. The letter stays.")
+                : new ClusterLogException(ErrorCode.OffsetOutOfRange, "The original record was deleted. Use Edit to produce a copy of it.");
+        }
+    }
+
+    // The time tells it from a letter at the same offset of a recreated topic.
+    private static Func<ConsumedRecord, bool> Is(ConsumedRecord letter) =>
+        other => (other.Partition, other.Offset, other.Timestamp) == (letter.Partition, letter.Offset, letter.Timestamp);
+
+    private static ClusterLogException NotWaiting() => new(
+        ErrorCode.InvalidArgument, "Nothing changed: this letter was already redriven or purged, or another client is holding it.");
+}

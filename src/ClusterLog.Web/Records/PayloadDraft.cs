@@ -1,0 +1,68 @@
+using System.Text;
+using System.Text.Json;
+using MessagePack;
+
+namespace ClusterLog.Web.Records;
+
+/// <summary>A key, value or header in a form. Unless it is edited, it gives back exactly the bytes that it was made of.</summary>
+internal sealed class PayloadDraft
+{
+    public const int BytesMax = 64 << 10;
+    public const int CharsMax = BytesMax * 2;
+
+    private ReadOnlyMemory<byte>? _tooLarge;
+
+    /// <summary>The name, if it is a header.</summary>
+    public string Name { get; set; } = "";
+
+    public PayloadFormat Format { get; set; }
+
+    public string Text { get; set; } = "";
+
+    public bool IsReadOnly => _tooLarge is not null;
+
+    public static PayloadDraft Of(ReadOnlyMemory<byte>? payload, string name = "") => payload switch
+    {
+        null => new() { Name = name, Format = PayloadFormat.Null },
+        { Length: > BytesMax } => new() { Name = name, _tooLarge = payload },
+
+        // A browser's text area drops carriage returns.
+        { } bytes when !PayloadView.IsText(bytes.Span) || bytes.Span.Contains((byte)'\r') =>
+            new() { Name = name, Format = PayloadFormat.Hex, Text = Convert.ToHexStringLower(bytes.Span) },
+        { } bytes => new() { Name = name, Format = PayloadView.Of(bytes).Format, Text = Encoding.UTF8.GetString(bytes.Span) },
+    };
+
+    /// <exception cref="ArgumentException">The text is not in its format, or too long. The message starts with the label.</exception>
+    public ReadOnlyMemory<byte>? ToBytes(string label)
+    {
+        if (IsReadOnly || Format == PayloadFormat.Null)
+        {
+            return _tooLarge;
+        }
+
+        try
+        {
+            var bytes = Text.Length <= CharsMax ? Encode() : null;
+            return bytes?.Length <= BytesMax ? bytes : throw new ArgumentException($"{label} is over {BytesMax >> 10} KiB. Use the CLI or the HTTP API.");
+        }
+        catch (Exception error) when (error is FormatException or JsonException or OverflowException or MessagePackSerializationException)
+        {
+            throw new ArgumentException($"{label} is not valid {(Format == PayloadFormat.Hex ? "hex" : "JSON")}: {error.Message}", error);
+        }
+    }
+
+    private byte[] Encode()
+    {
+        if (Format is PayloadFormat.Json or PayloadFormat.MessagePack)
+        {
+            JsonDocument.Parse(Text, new() { MaxDepth = PayloadView.DepthMax }).Dispose();
+        }
+
+        return Format switch
+        {
+            PayloadFormat.Hex => Convert.FromHexString(string.Concat(Text.Where(static c => !char.IsWhiteSpace(c)))),
+            PayloadFormat.MessagePack => MessagePackSerializer.ConvertFromJson(Text),
+            _ => Encoding.UTF8.GetBytes(Text),
+        };
+    }
+}

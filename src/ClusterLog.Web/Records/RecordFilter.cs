@@ -1,0 +1,38 @@
+using System.Buffers;
+using System.Text;
+using ClusterLog.Client;
+
+namespace ClusterLog.Web.Records;
+
+/// <summary>Conditions that a record must all meet. An empty one is ignored, and case does not matter.</summary>
+/// <param name="Key">Part of the key.</param>
+/// <param name="Header">A header's name, or <c>name=text</c> where the text is part of its value.</param>
+/// <param name="Text">Part of the key, the value or any header's value.</param>
+internal sealed record RecordFilter(string? Key = null, string? Header = null, string? Text = null)
+{
+    private readonly string[] _header = (Header ?? "").Split('=', 2);
+
+    public bool IsEmpty => string.IsNullOrEmpty(Key + Header + Text);
+
+    public bool Matches(ConsumedRecord record) =>
+        Contains(record.Key, Key)
+        && (string.IsNullOrEmpty(Header) || record.Headers.Any(Matches))
+        && (Contains(record.Value, Text) || Contains(record.Key, Text) || record.Headers.Any(header => Contains(header.Value, Text)));
+
+    private bool Matches(RecordHeader header) =>
+        header.Name.Equals(_header[0], StringComparison.OrdinalIgnoreCase) && Contains(header.Value, _header.ElementAtOrDefault(1));
+
+    private static bool Contains(ReadOnlyMemory<byte>? payload, string? text)
+    {
+        if (string.IsNullOrEmpty(text))
+        {
+            return true;
+        }
+
+        var bytes = payload.GetValueOrDefault().Span;
+        var chars = ArrayPool<char>.Shared.Rent(bytes.Length);
+        var isFound = chars.AsSpan(0, Encoding.UTF8.GetChars(bytes, chars)).Contains(text, StringComparison.OrdinalIgnoreCase);
+        ArrayPool<char>.Shared.Return(chars);
+        return isFound;
+    }
+}

@@ -1,0 +1,14 @@
+using ClusterLog.Client;
+
+namespace ClusterLog.Web.Records;
+
+/// <summary>What a table shows of a record. It holds no payload, so an open page keeps no fetch buffer alive.</summary>
+internal sealed record RecordRow(string Topic, int Partition, long Offset, DateTimeOffset Time, string? Key, string? Value, long Bytes)
+{
+    public static RecordRow Of(ConsumedRecord record) => new(
+        record.Topic, record.Partition.Partition, record.Offset.Value, record.Timestamp,
+        PayloadView.Preview(record.Key), PayloadView.Preview(record.Value), SizeOf(record));
+
+    public static long SizeOf(ConsumedRecord record) =>
+        (record.Key?.Length ?? 0L) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => header.Name.Length + (header.Value?.Length ?? 0));
+}

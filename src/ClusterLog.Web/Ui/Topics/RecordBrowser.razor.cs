@@ -1,0 +1,158 @@
+using ClusterLog.Web.Records;
+using ClusterLog.Web.Ui.Controls;
+using Microsoft.AspNetCore.Components;
+
+namespace ClusterLog.Web.Ui.Topics;
+
+/// <summary>Browses, searches or tails a topic. The address holds the query, and a new query cancels the running one.</summary>
+public sealed partial class RecordBrowser
+{
+    private Query _form = new();
+    private (Query Query, bool IsLive, int Version)? _applied;
+    private IReadOnlyList<RecordRow> _rows = [];
+    private RecordSearch? _search;
+    private RecordTail? _tail;
+    private CancellationTokenSource? _running;
+    private bool _wantsRestart;
+    private bool _wantsPage;
+    private int _offline;
+
+    [Parameter, EditorRequired] public string Topic { get; set; } = "";
+
+    /// <summary>A change runs the search again.</summary>
+    [Parameter] public int Version { get; set; }
+
+    protected override TimeSpan PollInterval => IsLive ? TimeSpan.FromSeconds(1) : Timeout.InfiniteTimeSpan;
+
+    [SupplyParameterFromQuery] private string? From { get; set; }
+    [SupplyParameterFromQuery] private string? Partition { get; set; }
+    [SupplyParameterFromQuery] private string? Key { get; set; }
+    [SupplyParameterFromQuery] private string? Header { get; set; }
+    [SupplyParameterFromQuery] private string? Text { get; set; }
+    [SupplyParameterFromQuery] private string? Live { get; set; }
+    [SupplyParameterFromQuery] private string? Record { get; set; }
+
+    private bool IsLive => Live is not null;
+
+    private Query Wanted => new() { From = From ?? "", Partition = Partition ?? "", Key = Key ?? "", Header = Header ?? "", Text = Text ?? "" };
+
+    protected override void OnParametersSet()
+    {
+        var wanted = (Wanted, IsLive, IsLive ? 0 : Version);
+        if (_applied != wanted)
+        {
+            (_applied, _form) = (wanted, Wanted);
+            Restart();
+        }
+    }
+
+    protected override async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        using var running = _running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            if (_wantsRestart || (_search is null && _tail is null))
+            {
+                await StartAsync(Wanted, running.Token);
+            }
+
+            if (_tail is not null)
+            {
+                await _tail.PollAsync((await DescribeAsync(running.Token)).Spans, running.Token);
+                _rows = _tail.Rows;
+            }
+            else if (_wantsPage)
+            {
+                _wantsPage = false;
+                StateHasChanged();
+                _rows = await _search!.NextAsync(running.Token);
+            }
+        }
+        catch (OperationCanceledException) when (running.IsCancellationRequested)
+        {
+            // The user cancelled before any record was read.
+        }
+        finally
+        {
+            _running = null;
+        }
+    }
+
+    private static string IdOf(RecordRow row) => $"{row.Partition}-{row.Offset}";
+
+    private async Task StartAsync(Query query, CancellationToken cancellationToken)
+    {
+        (_wantsRestart, _wantsPage, _search, _tail, _rows) = (false, true, null, null, []);
+        StateHasChanged();
+        var (reader, spans) = await DescribeAsync(cancellationToken);
+        var filter = new RecordFilter(query.Key, query.Header, query.Text);
+        if (IsLive)
+        {
+            _tail = new(spans, added => new(reader.ReadAsync, added, filter, isNewestFirst: true, Time));
+            return;
+        }
+
+        var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
+        spans = isNewestFirst ? spans : await reader.FromAsync(spans, FormInput.Position("From", query.From, Time), cancellationToken);
+        _search = new(reader.ReadAsync, spans, filter, isNewestFirst, Time);
+    }
+
+    private async Task<(TopicReader Reader, OffsetSpan[] Spans)> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var partition = FormInput.Number("The partition", Partition);
+        var topic = await Client.Admin.DescribeTopicAsync(Topic, cancellationToken);
+        if (partition >= topic.Partitions.Count)
+        {
+            throw new FormatException($"The partition must be from 0 to {topic.Partitions.Count - 1}.");
+        }
+
+        var spans = TopicReader.SpansOf(topic, partition);
+        _offline = (partition is null ? topic.Partitions.Count : 1) - spans.Length;
+        return (new(Client, Topic, topic.Id), spans);
+    }
+
+    private void Submit(bool isLive)
+    {
+        if (_form == Wanted && isLive == IsLive)
+        {
+            Restart();
+            return;
+        }
+
+        (string Name, string Value)[] query =
+        [
+            ("from", _form.From), ("partition", _form.Partition), ("key", _form.Key), ("header", _form.Header), ("text", _form.Text),
+            ("live", isLive ? "1" : ""), ("record", ""),
+        ];
+        Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(
+            query.ToDictionary(static one => one.Name, static object? (one) => one.Value is "" ? null : one.Value)));
+    }
+
+    private void Restart()
+    {
+        _wantsRestart = true;
+        _running?.Cancel();
+        Refresh();
+    }
+
+    private void CancelOrContinue()
+    {
+        if (_running is not null)
+        {
+            _running.Cancel();
+            return;
+        }
+
+        _wantsPage = true;
+        Refresh();
+    }
+
+    private sealed record Query
+    {
+        public string From { get; set; } = "";
+        public string Partition { get; set; } = "";
+        public string Key { get; set; } = "";
+        public string Header { get; set; } = "";
+        public string Text { get; set; } = "";
+    }
+}
