@@ -273,4 +273,10 @@ public enum ErrorCode : short
     /// <summary>The user already exists.</summary>
     /// <remarks>Change its password or roles, or choose another name.</remarks>
     UserAlreadyExists = 62,
+
+    /// <summary>The transaction has ended, has timed out, or does not include the partition.</summary>
+    TransactionNotOpen = 63,
+
+    /// <summary>The transactional id is not initialized, or has expired.</summary>
+    UnknownTransaction = 64,
 }

@@ -69,6 +69,8 @@ public static class ErrorCodes
             [ErrorCode.QuotaExceeded] = (true, "a quota is exceeded"),
             [ErrorCode.UnknownUser] = (false, "the user does not exist"),
             [ErrorCode.UserAlreadyExists] = (false, "the user exists already"),
+            [ErrorCode.TransactionNotOpen] = (false, "the transaction is not open"),
+            [ErrorCode.UnknownTransaction] = (false, "the transactional id is unknown"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -112,7 +112,7 @@ internal sealed partial class BrokerParts
             Shards,
             Mesh,
             Leaders,
-            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards),
+            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards, Clients.Transactions.Link),
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
     }

@@ -9,6 +9,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
@@ -127,9 +128,9 @@ internal sealed partial class BrokerParts
     };
 
     private IPartitionMachine NewMachine(PartitionInfo partition) =>
-        partition.IsCoordinator
-            ? new GroupCoordinator(partition, Groups)
-            : new Partition(partition, new PartitionServices { Horizons = HorizonTable, MessageIdArchive = MessageIds });
+        !partition.IsCoordinator ? new Partition(partition, new PartitionServices { Horizons = HorizonTable, MessageIdArchive = MessageIds })
+        : partition.Topic == InternalTopics.Transactions ? new TransactionCoordinator(partition, (group, state) => Clients.Transactions.FinishAsync(group, state))
+        : new GroupCoordinator(partition, Groups);
 
     private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
 

@@ -138,6 +138,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(ClientConnections);
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
+        await DisposeAsync(Clients?.Transactions);
         await DisposeAsync(Mesh);
         await DisposeAsync(Listeners);
         await _registering;
@@ -274,6 +275,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Usage = new(Time),
             Audit = new(Options.Audit.Enabled, AuditBuffers),
             Groups = Groups,
+            Transactions = new(new(Options.BrokerId, Shards, Mesh, Leaders, () => Metadata.Snapshot, Time), Shards, Time),
             RandomOf = RandomOf,
             Health = Health,
             Time = Time,

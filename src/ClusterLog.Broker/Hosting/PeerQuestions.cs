@@ -5,6 +5,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
@@ -27,7 +28,8 @@ internal sealed class PeerQuestions(
     IMetadataGroup? members = null,
     LagReader? lags = null,
     LetterBox? letters = null,
-    IShards? shards = null)
+    IShards? shards = null,
+    ParticipantLink? transactions = null)
 {
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
@@ -46,6 +48,7 @@ internal sealed class PeerQuestions(
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
+            ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

@@ -31,6 +31,8 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     public void Subscription(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Subscription, name, operation));
 
+    public void Transaction(string id, AclOperation operation) => Throw(Refuse(AclResourceType.TransactionalId, id, operation));
+
     public void Cluster(AclOperation operation) => Throw(Refuse(AclResourceType.Cluster, SecurityNames.Any, operation));
 
     /// <summary>A subscription gives no access to a topic that the caller may not read.</summary>
@@ -104,7 +106,7 @@ internal readonly struct Authorizer(ServiceRequest request)
         Rules.Allows(User, request.Caller.Host, type, name, operation)
         && (request.Caller.ForwardedHost is not { } host || Rules.Allows(User, host, type, name, operation))
         && (type != AclResourceType.Topic
-            || name is not (InternalTopics.Groups or InternalTopics.Audit)
+            || name is not (InternalTopics.Groups or InternalTopics.Transactions or InternalTopics.Audit)
             || Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Describe));
 
     private BrokerException? Decide(bool isAllowed, AclResourceType type, string name, AclOperation operation)

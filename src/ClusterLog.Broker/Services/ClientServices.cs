@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
@@ -13,6 +14,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Quotas;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -83,6 +85,8 @@ internal sealed class ClientServices
 
     public required GroupServices Groups { get; init; }
 
+    public required TransactionDriver Transactions { get; init; }
+
     /// <summary>The source of randomness for works on the shard of a group, to be used on its thread alone.</summary>
     public required Func<GroupId, Random> RandomOf { get; init; }
 
@@ -128,6 +132,16 @@ internal sealed class ClientServices
 
         var (code, message) = Metadata.UnknownPartition(key.Topic, key.Partition, key.TopicId);
         throw new BrokerException(code, message);
+    }
+
+    /// <summary>Has a group that this broker leads apply a command about a transaction.</summary>
+    /// <exception cref="BrokerException">It was refused. After a transient error it may still be applied.</exception>
+    public async Task<TransactionResult> ProposeAsync<TCommand>(GroupId group, TCommand command)
+    {
+        var result = await new TransactionWork<TCommand>(group, command).PostAsync(Shards, Time.GetMilliseconds() + CommitTimeout(0));
+        return result.Error == ErrorCode.None
+            ? result
+            : throw new BrokerException(result.Error, result.Message!) { Leader = result.Error == ErrorCode.NotLeader ? Leaders.LeaderOf(group) : default };
     }
 
     /// <summary>The timeout of an administrative request; 0 or less means the default.</summary>

@@ -29,6 +29,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>The name in metrics and logs.</summary>
     public abstract string ApiName { get; }
 
+    /// <summary>Whether fetches and the latest offset include open and aborted transactions.</summary>
+    public bool ReadsUncommitted { get; set; }
+
     /// <summary>The time stamp at which its frame was complete.</summary>
     public long StartedAt { get; protected set; }
 

@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Batches;
 /// bits  0-2   compression of the records, see CompressionType
 ///       3-5   format of the records, 0 = ours
 ///       6     control: written by the broker, not for consumers
-///       7     part of a transaction
+///       7     unused: the produce request says whether a batch is transactional
 ///       8     compacted: records were taken out by a broker, see CompactedBatch
 ///       9     has a delivery block before the records, see DeliveryBlock
 ///       10-15 reserved, 0
@@ -22,6 +22,9 @@ internal readonly record struct BatchAttributes(ushort Bits)
     private const int CompactedBit = 1 << 8;
     private const int DeliveriesBit = 1 << 9;
     private const int ReservedMask = 0xFC00;
+
+    /// <summary>Those of a <see cref="TransactionMarker"/>.</summary>
+    public static BatchAttributes Control => new(ControlBit);
 
     /// <summary>How the records are compressed.</summary>
     public CompressionType Compression => (CompressionType)(Bits & CompressionMask);

@@ -92,7 +92,7 @@ internal static class RecordBatchValidator
             return Invalid($"record format {attributes.RecordFormat} is not known");
         }
 
-        if (attributes.IsControl || attributes.IsTransactional)
+        if ((attributes.IsControl && !(attributes.IsCompacted && header.RecordCount == 0)) || attributes.IsTransactional)
         {
             return Invalid("a client may not set the control and transaction bits");
         }

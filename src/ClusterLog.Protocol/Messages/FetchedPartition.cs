@@ -27,6 +27,9 @@ internal readonly record struct FetchedPartition(
     IReadOnlyList<ReadOnlySequence<byte>> Batches)
     : IWireFields<FetchedPartition>
 {
+    /// <summary>The last stable offset. Not on the wire.</summary>
+    public long StableOffset { get; init; }
+
     /// <inheritdoc/>
     public static int FieldCount => 6;
 

@@ -12,6 +12,9 @@ public enum AclResourceType : byte
     /// <summary>The cluster. Its name is always <c>*</c>.</summary>
     Cluster = 4,
 
+    /// <summary>A transactional id.</summary>
+    TransactionalId = 5,
+
     /// <summary>A subscription.</summary>
     Subscription = 100,
 }

@@ -50,6 +50,7 @@ public sealed class ReplyWriterTests
                 Audit = null!,
                 Keys = null!,
                 Groups = null!,
+                Transactions = null!,
                 RandomOf = null!,
                 StartedAt = 0,
             });

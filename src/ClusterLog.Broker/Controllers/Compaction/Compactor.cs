@@ -183,7 +183,15 @@ internal sealed partial class Compactor : IAsyncDisposable
         var before = log.SealedBytes(0).All;
         var horizon = _horizons.Of(group).At(
             _time.GetUtcNow().ToUnixTimeMilliseconds(), partition.Config.TombstoneGraceMs);
-        var compactor = new PartitionCompactor(_map ??= new OffsetMap(_options.MapBytesMax));
+        var (stable, aborted) = await _shards.AskAsync(group, shard =>
+            shard.Find(group)?.Machine is Partition state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
+        if (step == CompactionStep.Compact && stable <= earlier.To)
+        {
+            PutOff(partition, "An open transaction holds it back, or its replica is still starting.");
+            return;
+        }
+
+        var compactor = new PartitionCompactor(_map ??= new OffsetMap(_options.MapBytesMax), stable, aborted);
         var outcome = step == CompactionStep.Compact
             ? await compactor.RunAsync(log, earlier.To, horizon, cancellationToken)
             : await compactor.DropTombstonesAsync(log, earlier, horizon, cancellationToken);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Keys;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
@@ -16,7 +17,9 @@ namespace ClusterLog.Broker.Controllers.Compaction;
 /// rest. The horizon is what they do agree on: below it, no replica holds what a mark deletes.
 /// </para>
 /// </summary>
-internal sealed class PartitionCompactor(OffsetMap map)
+/// <param name="stableOffset">Records from here on may still be aborted, and supersede nothing.</param>
+/// <param name="aborted">These records supersede nothing, and are removed.</param>
+internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long.MaxValue, AbortedOffsets aborted = default)
 {
     private TombstoneMap _remaining = new(0);
     private long _horizon;
@@ -36,8 +39,8 @@ internal sealed class PartitionCompactor(OffsetMap map)
         LogCompaction log, long from, long horizon, CancellationToken cancellationToken)
     {
         map.Clear();
-        var until = log.SealedOffset;
-        await log.ReadAsync(from, entry => Note(entry, ref until), cancellationToken);
+        var until = Math.Min(log.SealedOffset, stableOffset);
+        await log.ReadAsync(from, entry => entry.NextOffset <= stableOffset && Note(entry, ref until), cancellationToken);
         Begin(until, Math.Min(horizon, until));
         return await log.RewriteAsync(until, Compact, concerns: null, cancellationToken)
             ? new(until, Math.Min(until, _understoodTo), _superseded, _tombstones, _remaining)
@@ -77,7 +80,7 @@ internal sealed class PartitionCompactor(OffsetMap map)
     private bool Note(LogEntry entry, ref long until)
     {
         using var memory = new RecordMemory();
-        if (entry.Kind != EntryKind.Data || !RecordBatchReader.TryOpen(entry.Payload, memory, out var reader).IsValid)
+        if (entry.Kind != EntryKind.Data || !RecordBatchReader.TryOpen(aborted.Hide(entry), memory, out var reader).IsValid)
         {
             return true;
         }
@@ -118,7 +121,7 @@ internal sealed class PartitionCompactor(OffsetMap map)
             return true;
         }
 
-        if (map.Latest(KeyDigest.Of(key.Span)) > record.Offset)
+        if (aborted.Contains(record.Offset) || map.Latest(KeyDigest.Of(key.Span)) > record.Offset)
         {
             return Drop(record.Offset, ref _superseded);
         }

@@ -25,7 +25,7 @@ internal static class ReplicaGrowth
         BrokerInfo[] active = [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active)];
         var wanted = Math.Min(active.Length, Math.Min(replicasDefault, InternalTopics.ReplicasMax));
         return snapshot.Subscriptions.Values.Select(static subscription => subscription.Settings.DeadLetterTopic)
-            .Concat([InternalTopics.Groups, InternalTopics.Audit, ReplyTopic]).Distinct().Order(StringComparer.Ordinal)
+            .Concat([InternalTopics.Groups, InternalTopics.Transactions, InternalTopics.Audit, ReplyTopic]).Distinct().Order(StringComparer.Ordinal)
             .Select(name => snapshot.Topics.GetValueOrDefault(name)).OfType<TopicInfo>()
             .Where(topic => !topic.WasReplicaCountLowered
                 && (topic.IsInternal || topic.ReplicaCount >= active.Count(broker => WasThereFor(topic, broker, snapshot)))

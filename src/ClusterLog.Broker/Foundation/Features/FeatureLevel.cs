@@ -27,6 +27,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 15     users, ACLs and quotas (metadata commands 70 to 79, and their state); the audit topic
 /// 16     Kafka clients: classic groups, deleted offsets and leader epochs of offsets (coordinator commands 9 to 13, and their state);
 ///        brokers' Kafka addresses
+/// 17     transactions: their coordinators, markers, commands 20 and 21 of partitions and group coordinators, and ACLs on transactional ids
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
@@ -87,6 +88,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state that Kafka clients need.</summary>
     public const int Kafka = 16;
 
+    /// <summary>Enables transactions.</summary>
+    public const int Transactions = 17;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Kafka);
+    public static FeatureLevels Spoken { get; } = new(First, Transactions);
 }

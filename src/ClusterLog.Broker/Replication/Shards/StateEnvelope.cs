@@ -28,6 +28,9 @@ internal static class StateEnvelope
     /// <summary>The state of a coordinator of consumer groups.</summary>
     public const byte Groups = (byte)'G';
 
+    /// <summary>A transaction coordinator.</summary>
+    public const byte Transactions = (byte)'T';
+
     private const int ChecksumAt = 2;
 
     /// <summary>Fills in the header of a state whose body stands behind it already.</summary>

@@ -43,7 +43,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
     /// <summary>Posts the question to the partition's shard.</summary>
     /// <param name="partition">Null where there is no such partition.</param>
-    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait)
+    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, bool isUncommitted)
     {
         (_wanted, _partition) = (wanted, partition);
         if (partition is null)
@@ -54,7 +54,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
             return;
         }
 
-        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait);
+        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait) { IsUncommitted = isUncommitted };
         if (!services.Shards.Post(partition.Group, this))
         {
             throw new BrokerException(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
@@ -139,10 +139,13 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 break;
             }
 
-            _batches.Add(new ReadOnlySequence<byte>(entry.Payload));
+            _batches.Add(new ReadOnlySequence<byte>(_read.Aborted.Hide(entry)));
         }
 
-        return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches);
+        return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
+        {
+            StableOffset = _read.StableOffset,
+        };
     }
 
     /// <summary>Gives back the payloads, and keeps nothing but room.</summary>

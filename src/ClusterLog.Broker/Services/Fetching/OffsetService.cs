@@ -25,10 +25,10 @@ internal sealed class OffsetService(ClientServices services)
         return await Task.WhenAll(partitions.Select(wanted =>
             request.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Describe) is { } refusal
                 ? Task.FromResult(Answer(wanted, refusal.Code, NoneFound, NoneFound))
-                : FindAsync(wanted)));
+                : FindAsync(wanted, request.ReadsUncommitted)));
     }
 
-    private async Task<ListedOffset> FindAsync(ListOffsetsPartition wanted)
+    private async Task<ListedOffset> FindAsync(ListOffsetsPartition wanted, bool isUncommitted)
     {
         if (services.Metadata.Snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId) is not { } partition)
         {
@@ -37,7 +37,7 @@ internal sealed class OffsetService(ClientServices services)
 
         if (wanted.Timestamp == Latest)
         {
-            var (code, offset) = await ReadLatestAsync(partition);
+            var (code, offset) = await ReadLatestAsync(partition, isUncommitted);
             return Answer(wanted, code, offset, NoneFound);
         }
 
@@ -57,9 +57,9 @@ internal sealed class OffsetService(ClientServices services)
     }
 
     /// <summary>One past the last record, all that were acknowledged before the request included.</summary>
-    private async Task<(ErrorCode Code, long Offset)> ReadLatestAsync(PartitionInfo partition)
+    private async Task<(ErrorCode Code, long Offset)> ReadLatestAsync(PartitionInfo partition, bool isUncommitted)
     {
-        var work = new LatestOffsetWork(partition)
+        var work = new LatestOffsetWork(partition, isUncommitted)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + (long)services.Options.Limits.ProduceTimeoutMax.TotalMilliseconds,
         };

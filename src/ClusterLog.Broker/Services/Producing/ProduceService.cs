@@ -1,7 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -31,14 +30,14 @@ internal sealed class ProduceService(ClientServices services)
     public ProducerId InitProducer(ServiceRequest request, string name)
     {
         request.Access.InitProducer();
-        var id = services.MetadataService.NextProducerId();
-        id = request.Access.Mode == AuthorizationMode.Off || request.Caller.Principal.IsAnonymous ? id : ProducerOwnership.ToOwned(id);
+        var id = ProducerOwnership.NewId(request);
         services.Logger.ProducerStarted(id.Value, name);
         return id;
     }
 
     /// <summary>Copies the batch before it returns. Ends the request with Complete or Fail, on any thread.</summary>
-    public void Produce(ServiceRequest request, PartitionKey target, ReadOnlySequence<byte> records, Acks acks, int timeoutMs, bool backlog)
+    public void Produce(
+        ServiceRequest request, PartitionKey target, ReadOnlySequence<byte> records, Acks acks, int timeoutMs, bool backlog, bool isTransactional = false)
     {
         if (FindPartition(request, target) is not { } partition
             || IsStopping(request, partition)
@@ -75,7 +74,8 @@ internal sealed class ProduceService(ClientServices services)
 
         ProducerOwnership.Bind(request.Caller.Principal.Name, batch.Span, ref header);
         reply.RecordCount = header.RecordCount;
-        var work = ProduceWork.Of(_works, partition, batch, header, acks, reply);
+        var work = ProduceWork.Of(_works, partition, batch, header, isTransactional ? Acks.All : acks, reply);
+        work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
         work.TooLarge = RecordSizeCheck.Check(partition, batch);
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);

@@ -1,7 +1,10 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
@@ -11,8 +14,9 @@ namespace ClusterLog.Broker.Services.Queues;
 /// <summary>Settles leased records: they are a part of the next entry of their partition's log.</summary>
 internal sealed class SettleService(ClientServices services)
 {
+    /// <param name="transaction">If set, the items are acks that take effect when it commits, and a lost lease fails the call.</param>
     public async Task<IReadOnlyList<ErrorCode>> SettleAsync(
-        ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs)
+        ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Queue(name, target.Topic);
         if (items.Any(static item => item.Verb is SettleVerb.Redeliver or SettleVerb.Drop))
@@ -38,6 +42,15 @@ internal sealed class SettleService(ClientServices services)
         }
 
         var (partition, subscription) = found;
+        if (transaction is { } producer)
+        {
+            HeldAck[] acks = [.. items.Select(item => item is { Verb: SettleVerb.Ack, Count: > 0, Offset: >= 0 and <= long.MaxValue - int.MaxValue }
+                ? new HeldAck(subscription.Id, item.Offset, item.Count, item.Token)
+                : throw new BrokerException(ErrorCode.InvalidArgument, "A transaction takes only acks, each of at least one record."))];
+            await services.ProposeAsync(partition.Group, new HoldAcksCommand(ProducerOwnership.Resolve(request, producer), acks));
+            return new ErrorCode[items.Count];
+        }
+
         var work = new SettleWork(partition, subscription, items, services.RandomOf(partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),

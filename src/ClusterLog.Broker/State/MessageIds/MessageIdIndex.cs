@@ -32,6 +32,9 @@ internal sealed partial class MessageIdIndex
     /// <summary>What the partition's state says of the ids. Replicated.</summary>
     public MessageIdSpan Span { get; }
 
+    /// <summary>Whether the record at an offset is aborted, and so has not used up its id.</summary>
+    public Func<long, bool> IsAborted { get; init; } = static _ => false;
+
     private long WindowMs => _partition.Address.Config.DeduplicationMs;
 
     private Replica Replica => _partition.Replica;
@@ -174,7 +177,9 @@ internal sealed partial class MessageIdIndex
 
         // What is applied again after a start seems to be new here. The span knows better.
         var place = _table.Find(id) ?? archived;
-        return place?.AgeAt(Replica.NowMilliseconds) < WindowMs && Span.Covers(place.Value.Offset) ? place.Value.Offset : null;
+        return place?.AgeAt(Replica.NowMilliseconds) < WindowMs && Span.Covers(place.Value.Offset) && !IsAborted(place.Value.Offset)
+            ? place.Value.Offset
+            : null;
     }
 
     private void Add(ReadOnlySpan<KeyDigest> ids, long baseOffset, long storedAt)

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -62,6 +63,7 @@ internal static class FeatureGate
         RemoveBrokerCommand => (FeatureLevel.Joining, "removing a broker"),
         SetMetadataVotersCommand => (FeatureLevel.Joining, "choosing who votes on the metadata"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
+        CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Transactions } => (FeatureLevel.Transactions, "a transaction"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
         CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
             (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),
@@ -77,6 +79,8 @@ internal static class FeatureGate
             (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
         CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
         RegisterBrokerCommand { Broker.KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
+        AlterSecurityCommand alter when alter.Change.Acls.Any(static acl => acl.ResourceType == AclResourceType.TransactionalId) =>
+            (FeatureLevel.Transactions, "an ACL on transactional ids"),
         AlterSecurityCommand => (FeatureLevel.Security, "managing users, ACLs and quotas"),
         _ => (FeatureLevel.First, string.Empty),
     };

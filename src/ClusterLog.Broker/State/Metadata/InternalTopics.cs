@@ -10,6 +10,9 @@ internal static class InternalTopics
     /// <summary>Its partitions are the coordinators of consumer groups.</summary>
     public const string Groups = "__groups";
 
+    /// <summary>Its partitions are the coordinators of transactions.</summary>
+    public const string Transactions = "__transactions";
+
     /// <summary>The audit trail: the only internal topic with records, which clients may fetch but not change.</summary>
     public const string Audit = "__audit";
 

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -49,6 +50,12 @@ internal sealed class BatchAppender
 
         if ((work.MessageIds is not null || _partition.ExistingMessageIds is not null) && !IsReadyFor(work))
         {
+            return;
+        }
+
+        if (Admit(work) is { Error: not ErrorCode.None } refusal)
+        {
+            work.Fail(refusal.Error, refusal.Message!);
             return;
         }
 
@@ -103,9 +110,19 @@ internal sealed class BatchAppender
     /// <summary>Records a committed batch of an idempotent producer.</summary>
     public void OnCommitted(long producerId, int epoch, AppendedBatch batch)
     {
-        Producers.Append(producerId, epoch, batch);
+        Producers.Append(producerId, epoch, batch, _partition.Transactions);
         _deduplication.OnCommitted(producerId);
     }
+
+    private TransactionResult Admit(ProduceWork work)
+    {
+        var producer = new ProducerEpoch(work.Header.ProducerId, work.Header.ProducerEpoch);
+        return _partition.Transactions?.Admit(producer, work.IsTransactional) ?? (work.IsTransactional ? TransactionResult.NotOpen(producer) : default);
+    }
+
+    /// <summary>A record is not reported as a duplicate of one that may still be aborted.</summary>
+    private bool RepeatsUndecided(long[] offsets, long baseOffset, long producerId) => Array.Exists(offsets, offset =>
+        offset < 0 && ~offset < baseOffset && _partition.Transactions!.IsUndecided(~offset, producerId, _partition.HighWatermark));
 
     private void ParkOrRedirect(ProduceWork work)
     {
@@ -207,6 +224,13 @@ internal sealed class BatchAppender
     {
         var baseOffset = Replica.Log.NextOffset;
         var verdict = MessageIds.Judge(ids, work.Archived, baseOffset);
+        if (_partition.Transactions is not null && RepeatsUndecided(verdict.Offsets, baseOffset, work.Header.ProducerId))
+        {
+            MessageIds.TakeBack(ids, baseOffset);
+            work.Fail(ErrorCode.TooManyRequests, $"An open transaction in {Address} has a record with the same message id.");
+            return;
+        }
+
         work.Offsets = verdict.Offsets;
         if (verdict.StoredCount == 0)
         {

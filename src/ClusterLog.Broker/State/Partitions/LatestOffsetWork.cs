@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// Reads a partition's high watermark so that it counts every record that was acknowledged before the question, also
 /// where this leader has been replaced and does not know it yet.
 /// </summary>
-internal sealed class LatestOffsetWork(PartitionInfo address) : PendingRead, IShardWork
+internal sealed class LatestOffsetWork(PartitionInfo address, bool isUncommitted = false) : PendingRead, IShardWork
 {
     private readonly TaskCompletionSource<(ErrorCode Code, long Offset)> _answer =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +33,8 @@ internal sealed class LatestOffsetWork(PartitionInfo address) : PendingRead, ISh
     /// <inheritdoc/>
     public void Abandon() => Fail(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
-    protected override void OnCompleted() => _answer.TrySetResult((ErrorCode.None, _partition!.HighWatermark));
+    protected override void OnCompleted() =>
+        _answer.TrySetResult((ErrorCode.None, isUncommitted ? _partition!.HighWatermark : Math.Max(_partition!.StableOffset, _partition.FirstOffset)));
 
     protected override void OnFailed(ErrorCode code, string message) => _answer.TrySetResult((code, -1));
 }

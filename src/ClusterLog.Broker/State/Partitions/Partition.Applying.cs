@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -34,7 +35,7 @@ internal sealed partial class Partition
             throw new InvalidDataException($"{Address}: entry {entry.Index} holds {batch.Length} bytes that are no record batch.");
         }
 
-        CountArrivals(header.OffsetCount, header.MaxTimestamp);
+        CountArrivals(header.Attributes.IsControl ? 0 : header.OffsetCount, header.MaxTimestamp);
         Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
         SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
         Checksum = Crc32C.Append(Checksum, identity);
@@ -42,7 +43,12 @@ internal sealed partial class Partition
         Delays.OnApplied(entry, header);
         HighWatermark = entry.NextOffset;
         var producedCount = header.Attributes.HasDeliveries ? ApplyDeliveries(entry, header) : header.OffsetCount;
-        if (header.ProducerId >= 0)
+        if (Transactions?.ApplyBatch(this, entry, header) == true)
+        {
+            DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
+        }
+
+        if (header.ProducerId >= 0 && !header.Attributes.IsControl)
         {
             _appender.OnCommitted(
                 header.ProducerId,
@@ -93,6 +99,7 @@ internal sealed partial class Partition
         {
             case TrimCommand trim:
                 Trimmer.Apply(trim);
+                Transactions?.TrimTo(Math.Min(StartOffset, MessageIdsFrom));
                 break;
             case CleanedCommand cleaned:
                 Tombstones.Apply(cleaned);
@@ -119,6 +126,12 @@ internal sealed partial class Partition
                 break;
             case ExpireCommand expire:
                 Trimmer.Apply(expire);
+                break;
+            case ParticipantCommand transaction:
+                (Transactions ??= new()).Apply(this, entry, transaction);
+                break;
+            case HoldAcksCommand hold:
+                (Transactions ??= new()).Apply(this, hold);
                 break;
             case DuplicatesCommand duplicates:
                 _appender.OnCommitted(

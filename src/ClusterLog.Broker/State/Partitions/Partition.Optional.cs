@@ -1,10 +1,13 @@
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <content>The state that is created on first use: queues and message ids.</content>
+/// <content>The state that is created on first use: queues, message ids and transactions.</content>
 internal sealed partial class Partition
 {
     private PartitionQueues? _queues;
@@ -12,7 +15,7 @@ internal sealed partial class Partition
     private MessageIdIndex? _messageIds;
 
     /// <summary>
-    /// The offset of the first batch that says how its records are to be delivered, as not before some time; <see cref="long.MaxValue"/>
+    /// The offset of the first batch that says how its records are to be delivered, or is part of a transaction; <see cref="long.MaxValue"/>
     /// before there is any. From there on no record is handed out as work that nobody has looked at. Replicated.
     /// </summary>
     public long DeliveriesFrom { get; private set; } = long.MaxValue;
@@ -52,6 +55,33 @@ internal sealed partial class Partition
     /// <summary>The first offset whose message id is still needed; <see cref="long.MaxValue"/> for none.</summary>
     public long MessageIdsFrom => _messageIds?.Span is { IsEmpty: false } ids ? ids.From : long.MaxValue;
 
+    /// <summary>Null until the first transaction.</summary>
+    public PartitionTransactions? Transactions { get; private set; }
+
+    /// <summary>The last stable offset: no record below it belongs to an open transaction.</summary>
+    public long StableOffset => Transactions?.Oldest is { } oldest ? Math.Max(oldest.Ranges[0].First, StartOffset) : HighWatermark;
+
+    /// <summary>The last entry before the first batch of an open transaction.</summary>
+    public LogIndex StableIndex => Transactions?.Oldest?.FirstIndex.Previous ?? Replica.Applied;
+
+    public AbortedOffsets Aborted => Transactions?.Aborted ?? default;
+
+    public TransactionResult LastTransactionResult => Transactions!.LastResult;
+
+    public void Propose(Proposal proposal, ParticipantCommand command) => (Transactions ??= new()).Propose(this, proposal, command);
+
+    public void Propose(Proposal proposal, HoldAcksCommand command)
+    {
+        // Also keeps the command out of logs below its feature level.
+        if (Transactions?.Ledger.WorkOf(command.Producer) is null && TransactionResult.NotOpen(command.Producer) is var refusal)
+        {
+            proposal.Fail(refusal.Error, refusal.Message!);
+            return;
+        }
+
+        Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, (command with { Now = UnixNow }).Encode());
+    }
+
     private void RestoreQueues(QueueTable? table)
     {
         if (table is not null || _queues is not null)
@@ -70,7 +100,7 @@ internal sealed partial class Partition
 
     private MessageIdIndex Begin(MessageIdSpan span)
     {
-        var index = new MessageIdIndex(this, span, _archive);
+        var index = new MessageIdIndex(this, span, _archive) { IsAborted = offset => Aborted.Contains(offset) };
         if (Replica is not null)
         {
             index.Start();

@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -14,13 +15,13 @@ namespace ClusterLog.Broker.State.Partitions;
 /// A partition's state machine: which offset comes next, what its producers have sent, a checksum over all that was
 /// applied, and the consumers that wait for more. Owned by the shard of its group.
 /// </summary>
-internal sealed partial class Partition : IPartitionMachine, IRetentionHost
+internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITransactionLog<ParticipantCommand>, ITransactionLog<HoldAcksCommand>
 {
     private readonly PartitionRetention _retention;
     private readonly PartitionDurability _durability;
     private readonly BatchAppender _appender;
     private readonly IMessageIdArchive? _archive;
-    private long _announced;
+    private (long End, long Stable) _announced;
     private LogIndex _notedAssignment;
 
     public Partition(PartitionInfo address, PartitionServices services)
@@ -165,6 +166,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost
         {
             ExpiredTo = ExpiredTo,
             AppendTimes = Ages.Times,
+            Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
 
     /// <inheritdoc/>
@@ -181,6 +183,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost
         (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
         Trimmer.Restore(state.StartOffset, state.ExpiredTo);
         _durability.Restore(state.Durability);
+        Transactions = state.Transactions;
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
@@ -193,10 +196,10 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost
     {
         Trimmer.OnApplied();
         _retention.OnApplied();
-        if (HighWatermark > _announced)
+        if ((HighWatermark, StableOffset) != _announced)
         {
             // Commands are nothing to read.
-            _announced = HighWatermark;
+            _announced = (HighWatermark, StableOffset);
             Waits.WakeAll();
         }
 
@@ -207,6 +210,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost
     public void OnLeaderChanged(ReplicaId leader, bool leads)
     {
         _appender.OnLeaderChanged();
+        Transactions?.OnLeaderChanged();
         _retention.OnLeaderChanged(leads);
         Ages.OnLeaderChanged();
         _durability.LookSoon();

@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -74,10 +75,12 @@ internal static class PartitionCommandCodec
             return queues;
         }
 
-        if (kind is MessageIdClockCodec.Kind or Duplicates
+        if (kind is MessageIdClockCodec.Kind or Duplicates or ParticipantCommand.Kind or HoldAcksCommand.Kind
             or RetentionCodec.FreeKind or RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind)
         {
             IPartitionCommand command = kind == MessageIdClockCodec.Kind ? MessageIdClockCodec.Read(ref reader, count)
+                : kind == ParticipantCommand.Kind ? ParticipantCommand.Read(ref reader, count)
+                : kind == HoldAcksCommand.Kind ? HoldAcksCommand.Read(ref reader, count)
                 : kind == Duplicates ? ReadDuplicates(ref reader, count)
                 : kind == RetentionCodec.FreeKind ? RetentionCodec.ReadFree(ref reader, count)
                 : RetentionCodec.ReadCommand(ref reader, kind, count);

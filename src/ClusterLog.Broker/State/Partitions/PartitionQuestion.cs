@@ -15,6 +15,9 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     /// <summary>Whether it may read the records below <see cref="Partition.ExpiredTo"/> that are kept for workers.</summary>
     public bool IsForWork { get; init; }
 
+    /// <summary>Whether it also reads open and aborted transactions.</summary>
+    public bool IsUncommitted { get; init; }
+
     /// <summary>The answer where the shard has stopped.</summary>
     public PartitionRead Abandoned() => PartitionRead.Failed(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
@@ -43,19 +46,25 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
                 ErrorCode.OffsetOutOfRange, $"{address} holds offsets {first} to {end - 1}; asked for {offset}.", end, first);
         }
 
-        if (offset == end)
+        var stable = Math.Max(first, partition.StableOffset);
+        if (offset >= (IsUncommitted ? end : stable))
         {
             Wait(partition);
-            return new PartitionRead(ErrorCode.None, "", end, first, [], null, LogIndex.Zero);
+            return new PartitionRead(ErrorCode.None, "", end, first, [], null, LogIndex.Zero) { StableOffset = stable };
         }
 
-        var cold = replica.Log.TryReadFrom(offset, replica.Applied, bytesMax, entries) ? null : replica.Log.ColdView();
+        var upTo = IsUncommitted ? replica.Applied : partition.StableIndex;
+        var cold = replica.Log.TryReadFrom(offset, upTo, bytesMax, entries) ? null : replica.Log.ColdView();
         if (cold is not null || SizeBytes(entries) < minBytes)
         {
             Wait(partition);
         }
 
-        return new PartitionRead(ErrorCode.None, "", end, first, held.AddForLong(entries), cold, replica.Applied, held);
+        return new PartitionRead(ErrorCode.None, "", end, first, held.AddForLong(entries), cold, upTo, held)
+        {
+            StableOffset = stable,
+            Aborted = IsUncommitted ? default : partition.Aborted,
+        };
     }
 
     private void Wait(Partition partition)

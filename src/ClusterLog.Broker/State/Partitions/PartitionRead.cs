@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -20,6 +21,12 @@ internal readonly record struct PartitionRead(
     LogIndex UpTo,
     PayloadHold? Held = null)
 {
+    /// <summary>The last stable offset.</summary>
+    public long StableOffset { get; init; }
+
+    /// <summary>The entries include aborted batches and markers, which this hides.</summary>
+    public AbortedOffsets Aborted { get; init; }
+
     public static PartitionRead Failed(ErrorCode code, string message, long highWatermark = -1, long firstOffset = -1) =>
         new(code, message, highWatermark, firstOffset, [], null, LogIndex.Zero);
 }

@@ -38,4 +38,7 @@ internal readonly record struct PartitionState(
 
     /// <summary>When records were appended; null if that is not tracked.</summary>
     public AppendTimes? AppendTimes { get; init; }
+
+    /// <summary>Null if the partition has had none.</summary>
+    public PartitionTransactions? Transactions { get; init; }
 }

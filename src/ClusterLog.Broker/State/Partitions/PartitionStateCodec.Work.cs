@@ -38,6 +38,8 @@ internal static partial class PartitionStateCodec
         {
             RetentionCodec.WriteState(ref writer, state.ExpiredTo, state.AppendTimes);
         }
+
+        state.Transactions?.Write(ref writer);
     }
 
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
@@ -81,6 +83,12 @@ internal static partial class PartitionStateCodec
             var (expiredTo, times) = RetentionCodec.ReadState(ref reader, state.HighWatermark);
             state = state with { ExpiredTo = expiredTo, AppendTimes = times };
             known = FieldCountWithRetention;
+        }
+
+        if (count >= FieldCountWithTransactions)
+        {
+            state = state with { Transactions = PartitionTransactions.Read(ref reader, state.HighWatermark) };
+            known = FieldCountWithTransactions;
         }
 
         return state;

@@ -22,7 +22,8 @@ namespace ClusterLog.Broker.State.Partitions;
 ///  messageIds,                                              <see cref="MessageIds.MessageIdSpanCodec"/>; absent where none counts, or nil
 ///                                                           where more follows
 ///  [gap, count ...],                                        <see cref="QueueTable.Freed"/>; absent where none are, unless more follows
-///  retention]                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty
+///  retention,                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty, unless more follows
+///  transactions]                                            <see cref="PartitionTransactions"/>; absent if there were none
 /// </code>
 /// </summary>
 internal static partial class PartitionStateCodec
@@ -39,6 +40,7 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithMessageIds = 14;
     private const int FieldCountWithFreed = 15;
     private const int FieldCountWithRetention = 16;
+    private const int FieldCountWithTransactions = 17;
     private const int ProducerFieldCount = 3;
     private const int BatchFieldCount = 3;
     private const int BatchFieldCountWithSkipped = 4;
@@ -47,14 +49,15 @@ internal static partial class PartitionStateCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        var hasRetention = state.ExpiredTo > 0 || state.AppendTimes is not null;
+        var hasRetention = state.Transactions is not null || state.ExpiredTo > 0 || state.AppendTimes is not null;
         var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        var count = hasRetention ? FieldCountWithRetention
+        var count = state.Transactions is not null ? FieldCountWithTransactions
+            : hasRetention ? FieldCountWithRetention
             : hasFreed ? FieldCountWithFreed
             : hasMessageIds ? FieldCountWithMessageIds
             : hasDeliveries ? FieldCountWithDeliveries

@@ -43,6 +43,9 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     /// <summary>Whether the answer is to tell what waits in the partition.</summary>
     public bool TellsBacklog { get; set; }
 
+    /// <summary>If set, the batch is refused unless its producer and epoch have a transaction open here.</summary>
+    public bool IsTransactional { get; set; }
+
     /// <summary>The message ids, one for each record and the default for those without; null where the batch has none.</summary>
     public KeyDigest[]? MessageIds { get; set; }
 
@@ -170,7 +173,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         var home = _home;
         (_home, _partition, _leader, NextOfProducer) = (null, null, default, null);
         (Batch, TooLarge, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
-        (MessageIds, Archived, Lookup, Offsets) = (null, [], null, []);
+        (MessageIds, Archived, Lookup, Offsets, IsTransactional) = (null, [], null, [], false);
         home?.Add(this);
     }
 

@@ -26,8 +26,8 @@ internal sealed class ProducerTable
 
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId)?.Value;
 
-    /// <summary>Takes a committed batch.</summary>
-    public void Append(long producerId, int epoch, AppendedBatch batch)
+    /// <summary>Takes a committed batch. Producers with an open transaction are not evicted.</summary>
+    public void Append(long producerId, int epoch, AppendedBatch batch, PartitionTransactions? transactions = null)
     {
         if (_producers.TryGetValue(producerId, out var node))
         {
@@ -38,18 +38,21 @@ internal sealed class ProducerTable
         {
             node = _byLastBatch.AddLast(new ProducerState(producerId, epoch));
             _producers.Add(producerId, node);
-            Forget();
+            Forget(transactions);
         }
 
         node.Value.Append(epoch, batch);
     }
 
-    private void Forget()
+    private void Forget(PartitionTransactions? transactions)
     {
-        while (_producers.Count > _producersMax)
+        for (var node = _byLastBatch.First; _producers.Count > _producersMax && node?.Next is { } next; node = next)
         {
-            _producers.Remove(_byLastBatch.First!.Value.ProducerId);
-            _byLastBatch.RemoveFirst();
+            if (transactions?.Ledger.Find(node.Value.ProducerId) is null)
+            {
+                _producers.Remove(node.Value.ProducerId);
+                _byLastBatch.Remove(node);
+            }
         }
     }
 }

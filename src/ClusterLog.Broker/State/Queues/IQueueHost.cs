@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -23,6 +24,11 @@ internal interface IQueueHost
 
     /// <summary>The offset after the last committed record.</summary>
     long HighWatermark { get; }
+
+    /// <summary>Records from here on may belong to open transactions, and are not sorted yet.</summary>
+    long StableOffset { get; }
+
+    AbortedOffsets Aborted { get; }
 
     /// <summary>The deleted records above the start offset.</summary>
     FreedOffsets Freed { get; }

@@ -71,7 +71,7 @@ internal sealed partial class PartitionQueue
         var count = 0L;
         foreach (var run in runs)
         {
-            count += run.State == RunState.Leased && run.Token == token ? run.Count : 0;
+            count += run.State == RunState.Leased && run.Token == token && run.At != HeldAck.Until ? run.Count : 0;
         }
 
         return count;

@@ -26,8 +26,11 @@ internal sealed partial class PartitionQueues
     /// <summary>From where on the log has to be read to say what a queue has ready, and how far it goes; null where it has not.</summary>
     public (long First, long HighWatermark)? FindUnsorted(SubscriptionInfo subscription) =>
         BacklogOf(subscription) is { } backlog && (backlog.Delayed.NeedsMore ? 0 : FindGap(backlog, QueueOf(subscription))?.First) is { } first
-            ? (first, _partition.HighWatermark)
+            ? (first, _partition.StableOffset)
             : null;
+
+    /// <summary>Whether any of these records is aborted, or may still be.</summary>
+    public bool HasUncommitted(long first, long end) => end > _partition.StableOffset || _partition.Aborted.Overlaps(first, end);
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
     public LeasedPicks? Pick(SubscriptionInfo subscription, int recordsMax)
@@ -61,7 +64,7 @@ internal sealed partial class PartitionQueues
         backlog.HasReady(UnixNow, queue);
         var exchange = backlog.Delayed.BeginExchange(queue.Aside.Count);
         var task = exchange is null && FindGap(backlog, queue) is { } gap
-            ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd }
+            ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd, Aborted = _partition.Aborted }
             : null;
         return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
     }
@@ -105,7 +108,7 @@ internal sealed partial class PartitionQueues
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
         var bytesMax = Replica.Services.AsideBytesMax / Math.Max(1, _partition.Address.Subscriptions.Length);
         var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
-        return backlog.FindGap(queue, hasRoom ? _partition.HighWatermark : queue.Next) is { } gap ? _share.Of(gap) : null;
+        return backlog.FindGap(queue, hasRoom ? _partition.StableOffset : queue.Next) is { } gap ? _share.Of(gap) : null;
     }
 
     /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>

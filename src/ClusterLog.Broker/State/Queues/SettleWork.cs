@@ -103,7 +103,7 @@ internal sealed class SettleWork(
     {
         // What is freed does not come again, not even where the queue has gone back to before it.
         var heldTo = Math.Min(queues.Bounds.HighWatermark, queues.Table.Freed.FirstFrom(item.Offset));
-        if (queue is null || (item.Verb == SettleVerb.Redeliver && item.Offset + item.Count > heldTo))
+        if (queue is null || (item.Verb == SettleVerb.Redeliver && (item.Offset + item.Count > heldTo || queues.HasUncommitted(item.Offset, item.Offset + item.Count))))
         {
             return ErrorCode.OffsetOutOfRange;
         }

@@ -1,4 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
@@ -25,27 +27,33 @@ internal sealed record AppliedEntries(
 {
     private const int BytesMax = 4 << 20;
 
+    /// <summary>Entries end before the first open transaction, and include these aborted records.</summary>
+    public AbortedOffsets Aborted { get; init; }
+
     /// <summary>On the group's shard; null where this broker has no replica of it.</summary>
     public static AppliedEntries? Behind(Shard shard, GroupId group, LogIndex position)
     {
-        if (shard.Find(group) is not { } replica)
+        if (shard.Find(group) is not { Machine: Partition partition } replica)
         {
             return null;
         }
 
-        var (log, applied) = (replica.Log, replica.Applied);
+        var (log, applied) = (replica.Log, partition.StableIndex);
         var from = LogIndex.Max(position, log.FirstIndex.Previous);
         var entries = new List<LogEntry>();
         var isHere = from >= applied || log.TryRead(from.Next, applied, BytesMax, entries);
         var held = new PayloadHold();
         return new AppliedEntries(
             from,
-            from > applied ? null : log.TermAt(from),
-            IsAhead: from > applied && replica.IsReadyToServe,
+            from > replica.Applied ? null : log.TermAt(from),
+            IsAhead: from > replica.Applied && replica.IsReadyToServe,
             applied,
             held.AddForLong(entries),
             isHere ? null : log.ColdView(),
-            held);
+            held)
+        {
+            Aborted = partition.Aborted,
+        };
     }
 
     /// <summary>The entries, read from disk where they are not in memory. Off the shard.</summary>

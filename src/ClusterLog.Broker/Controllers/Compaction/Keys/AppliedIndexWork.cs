@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -35,7 +36,11 @@ internal sealed class AppliedIndexWork(PartitionInfo address) : PendingRead, ISh
     /// <inheritdoc/>
     public void Abandon() => Fail(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
-    protected override void OnCompleted() => _answer.TrySetResult(_replica!.Applied);
+    // The key index stops at the first open transaction. A lookup waits for that only if other records lie behind it.
+    protected override void OnCompleted() => _answer.TrySetResult(
+        _replica!.Machine is Partition partition && partition.Transactions?.PendingCount == partition.HighWatermark - partition.StableOffset
+            ? partition.StableIndex
+            : _replica.Applied);
 
     protected override void OnFailed(ErrorCode code, string message) =>
         _answer.TrySetException(new BrokerException(code, message));

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
@@ -145,7 +146,7 @@ internal sealed partial class KeyIndex
         var (applied, term) = (found.From, found.Term ?? default);
         foreach (var entry in entries)
         {
-            IndexKeys(group, entry);
+            IndexKeys(group, entry, found.Aborted);
             (applied, term) = (entry.Index, entry.Term);
         }
 
@@ -157,7 +158,7 @@ internal sealed partial class KeyIndex
         return applied;
     }
 
-    private void IndexKeys(GroupId group, LogEntry entry)
+    private void IndexKeys(GroupId group, LogEntry entry, AbortedOffsets aborted)
     {
         if (entry.Kind != EntryKind.Data)
         {
@@ -165,7 +166,7 @@ internal sealed partial class KeyIndex
         }
 
         using var memory = new RecordMemory();
-        var validation = RecordBatchReader.TryOpen(entry.Payload, memory, out var reader);
+        var validation = RecordBatchReader.TryOpen(aborted.Hide(entry), memory, out var reader);
         _appliedSinceCheckpoint += entry.SizeBytes;
         while (validation.IsValid && reader.TryRead(out var record))
         {

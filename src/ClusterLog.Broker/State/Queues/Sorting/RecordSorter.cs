@@ -34,8 +34,8 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
             return;
         }
 
-        var before = _records.Count;
-        if ((_filter is { NeedsRecords: true } ? OpenBatch(entry.Payload) : LookAtBatch(entry.Payload)) is { } problem)
+        var (before, batch) = (_records.Count, task.Aborted.Hide(entry));
+        if ((_filter is { NeedsRecords: true } ? OpenBatch(batch) : LookAtBatch(batch)) is { } problem)
         {
             // Work like any other, so that whoever gets it notices.
             Problem ??= $"batch at offset {entry.BaseOffset}: {problem}";

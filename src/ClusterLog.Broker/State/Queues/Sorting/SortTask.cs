@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.State.Queues.Sorting;
 
@@ -11,4 +12,7 @@ internal sealed record SortTask(PartitionInfo Partition, SubscriptionInfo Subscr
 {
     /// <summary>No record below this offset says how it is to be delivered.</summary>
     public long PlainEnd { get; init; }
+
+    /// <summary>These records are passed over.</summary>
+    public AbortedOffsets Aborted { get; init; }
 }

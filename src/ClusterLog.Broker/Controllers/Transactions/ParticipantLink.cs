@@ -1,0 +1,74 @@
+using System.Buffers;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Transactions;
+
+/// <summary>
+/// Brings a coordinator's command to a participant's leader, on this broker or another. Thread safe.
+/// <code>request [12, group, command]     response [error, message]</code>
+/// </summary>
+internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests peers, ILeaderLookup leaders, Func<MetadataSnapshot> metadata, TimeProvider time)
+{
+    public const int Kind = 12;
+
+    private const int AttemptMs = 3_000;
+
+    /// <summary>Tries once. UnknownPartition means that the participant is deleted.</summary>
+    public async Task<TransactionResult> SendAsync(GroupId group, ParticipantCommand command, CancellationToken cancellationToken)
+    {
+        // Group ids are never reused, so outdated metadata cannot make a new partition look deleted.
+        if (metadata() is var known && group.Value < known.NextGroupId.Value && !known.ByGroup.ContainsKey(group))
+        {
+            return new(ErrorCode.UnknownPartition, "A topic of the transaction was deleted.");
+        }
+
+        try
+        {
+            var leader = leaders.LeaderOf(group).Leader;
+            if (leader.IsNone || leader.Value == broker)
+            {
+                return await ApplyAsync(group, command).WaitAsync(cancellationToken);
+            }
+
+            var response = await peers.RequestAsync(leader, Encode(group, command), TimeSpan.FromMilliseconds(AttemptMs), cancellationToken);
+            var (error, message) = LetterQuestion.DecodeResponse(response);
+            return new(error, message);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            return new(ErrorCode.LeaderNotAvailable, $"The leader of group {group} did not answer: {error.Message}");
+        }
+    }
+
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    {
+        var reader = new WireReader(request);
+        var (_, _, group, fields, _) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadUInt64(), reader.ReadArrayHeader(), reader.ReadInt32());
+        var command = ParticipantCommand.Read(ref reader, fields);
+        var result = reader.Ok ? await ApplyAsync(new(group), command) : new(ErrorCode.MalformedRequest, reader.Error);
+        return LetterQuestion.EncodeResponse(result.Error, result.Message ?? string.Empty);
+    }
+
+    private Task<TransactionResult> ApplyAsync(GroupId group, ParticipantCommand command) =>
+        new TransactionWork<ParticipantCommand>(group, command).PostAsync(shards, time.GetMilliseconds() + AttemptMs);
+
+    private static ReadOnlyMemory<byte> Encode(GroupId group, ParticipantCommand command)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(3);
+        writer.Write(Kind);
+        writer.Write(group.Value);
+        command.Write(ref writer);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+}

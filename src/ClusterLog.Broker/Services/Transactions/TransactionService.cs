@@ -1,0 +1,135 @@
+using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Transactions;
+
+/// <summary>
+/// Starts and ends transactions. Calls go to the leader of the id's coordinator; other brokers answer NotLeader and name it.
+/// Every call may be repeated after a transient error.
+/// </summary>
+internal sealed class TransactionService(ClientServices services)
+{
+    public const int TimeoutMsMax = 15 * 60_000;
+
+    private const int IdBytesMax = 255;
+    private const int RetryMs = 20;
+
+    /// <summary>Creates the coordinators on first use.</summary>
+    public async ValueTask<PartitionInfo> FindCoordinatorAsync(ServiceRequest request, string id, AclOperation operation = AclOperation.Describe)
+    {
+        request.Access.Transaction(id, operation);
+        return Encoding.UTF8.GetByteCount(id) is < 1 or > IdBytesMax
+            ? throw new BrokerException(ErrorCode.InvalidArgument, $"A transactional id has 1 to {IdBytesMax} bytes.")
+            : (await OpenInternalAsync(request, InternalTopics.Transactions)).CoordinatorOf(id);
+    }
+
+    /// <summary>Fences the id's earlier producer, and returns once that one's transaction has ended everywhere.</summary>
+    /// <param name="nonce">A native client's random number, the same in retries. A Kafka client's previous producer id, or -1.</param>
+    public async Task<ProducerEpoch> InitAsync(ServiceRequest request, string id, int timeoutMs, long nonce, bool isKafka)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        if (timeoutMs is < 1 or > TimeoutMsMax)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"A transaction's timeout is 1 to {TimeoutMsMax} ms; found {timeoutMs}.");
+        }
+
+        var producer = new ProducerEpoch(ProducerOwnership.NewId(request).Value, 0);
+        var state = await ChangeAsync(coordinator, new(isKafka ? TransactionVerb.InitKafka : TransactionVerb.Init, id, producer, nonce) { TimeoutMs = timeoutMs });
+        return await services.Transactions.FinishAsync(coordinator.Group, state)
+            ? state.Producer
+            : throw new BrokerException(ErrorCode.TooManyRequests, $"The previous transaction of '{id}' is still ending.", RetryMs);
+    }
+
+    /// <summary>Opens the transaction if need be, and adds participants. They accept its records, acks or offsets only afterwards.</summary>
+    /// <param name="written">Partitions that will get records.</param>
+    /// <param name="acked">Partitions whose queue records will be acked.</param>
+    /// <param name="groups">Groups whose offsets will be committed.</param>
+    public async Task AddAsync(
+        ServiceRequest request, string id, ProducerEpoch producer, IEnumerable<PartitionKey> written, IEnumerable<PartitionKey> acked, IEnumerable<string> groups)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        var participants = written.Select(key => FindParticipant(request, key, AclOperation.Write).Group)
+            .Concat(acked.Select(key => FindParticipant(request, key, AclOperation.Read).Group)).ToHashSet();
+        foreach (var group in groups)
+        {
+            request.Access.Group(group, AclOperation.Read);
+            participants.Add((await OpenInternalAsync(request, InternalTopics.Groups)).CoordinatorOf(group).Group);
+        }
+
+        var add = new TransactionCommand(TransactionVerb.Add, id, producer, ProducerOwnership.Resolve(request, producer).Id) { Participants = [.. participants] };
+        var open = (await ChangeAsync(coordinator, add)).Active!;
+        var results = await services.Transactions.SendAsync(participants, open.Command, request.Caller.Closed);
+        if (Array.Find(results, static result => result.Error != ErrorCode.None) is { Error: not ErrorCode.None } failure)
+        {
+            // Not NotLeader, which would mean the coordinator.
+            throw new BrokerException(ErrorCodes.IsTransient(failure.Error) ? ErrorCode.TooManyRequests : failure.Error, failure.Message!, RetryMs);
+        }
+    }
+
+    /// <summary>
+    /// Returns whether the transaction is committed, which is final. If it was decided before, that outcome is returned whatever is asked for.
+    /// Waits a few seconds at most for the participants, so that the caller normally sees the effects at once.
+    /// </summary>
+    public async Task<bool> EndAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        var state = await ChangeAsync(coordinator, new(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer));
+        await services.Transactions.FinishAsync(coordinator.Group, state);
+        return state.Last.IsCommitted;
+    }
+
+    /// <summary>An operator's abort of the transaction with this number. Does nothing if it is decided. Returns the state afterwards.</summary>
+    public async Task<TransactionState> AbortAsync(ServiceRequest request, string id, long number)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        request.AuditChange($"transactionalid:{id}", $"abort number={number}");
+        var state = await ChangeAsync(coordinator, new(TransactionVerb.ForceAbort, id, Argument: number));
+        await services.Transactions.FinishAsync(coordinator.Group, state);
+        return state;
+    }
+
+    /// <summary>The number of coordinators, those that this broker leads, and their ids that the caller may see.</summary>
+    public async Task<(int Coordinators, int[] Led, TransactionState[] States)> ListAsync(ServiceRequest request)
+    {
+        services.RequireCaughtUp();
+        var coordinators = FindInternal(InternalTopics.Transactions)?.Partitions ?? [];
+        var tables = await Task.WhenAll(coordinators.Select(coordinator => services.Shards.AskAsync(coordinator.Group, shard =>
+            shard.Find(coordinator.Group) is { IsReadyToServe: true, Machine: TransactionCoordinator machine } ? machine.Table.Ids.Values.ToArray() : null)));
+        return (
+            tables.Length,
+            [.. Enumerable.Range(0, tables.Length).Where(i => tables[i] is not null)],
+            [.. tables.SelectMany(static table => table ?? []).Where(state => request.Access.CanSee(AclResourceType.TransactionalId, state.Id))]);
+    }
+
+    /// <exception cref="BrokerException">The caller cannot use this partition in a transaction.</exception>
+    public PartitionInfo FindParticipant(ServiceRequest request, PartitionKey key, AclOperation operation)
+    {
+        request.Access.Topic(key.Topic, operation);
+        return services.FindPartition(key) switch
+        {
+            { IsInternal: true } => throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly),
+            { Config.Durability: Durability.Memory } or { IsDurabilityPending: true } =>
+                throw new BrokerException(ErrorCode.InvalidArgument, $"Topic '{key.Topic}' needs durability=disk to take part in a transaction."),
+            var partition => partition,
+        };
+    }
+
+    private TopicInfo? FindInternal(string name) => services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is { IsInternal: true } topic ? topic : null;
+
+    private async ValueTask<TopicInfo> OpenInternalAsync(ServiceRequest request, string name)
+    {
+        services.RequireCaughtUp();
+        return FindInternal(name)
+            ?? await services.MetadataService.MakeInternalTopicAsync(name, services.Options.Groups.Coordinators, services.AdminTimeout(0), request.Caller.Closed);
+    }
+
+    private async Task<TransactionState> ChangeAsync(PartitionInfo coordinator, TransactionCommand command) =>
+        (await services.ProposeAsync(coordinator.Group, command)).State!;
+}

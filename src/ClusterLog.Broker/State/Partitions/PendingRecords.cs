@@ -1,0 +1,60 @@
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// What an open transaction has written to a partition, and the acks that it holds there. Replicated.
+/// <code>[firstIndex, [gap, count ...], [[subscription, first, count, token], leasedUntil ...]]</code>
+/// </summary>
+internal sealed class PendingRecords : IPendingWork
+{
+    /// <summary>The entry of its first batch.</summary>
+    public LogIndex FirstIndex { get; private set; }
+
+    public List<(long First, long End)> Ranges { get; } = [];
+
+    /// <summary>With the time at which each lease ends if the transaction aborts.</summary>
+    public OrderedDictionary<HeldAck, long> Acks { get; } = [];
+
+    public bool Contains(long offset) => ~Ranges.BinarySearch((offset, long.MaxValue)) is > 0 and var next && offset < Ranges[next - 1].End;
+
+    public void Add(LogEntry batch)
+    {
+        FirstIndex = Ranges.Count == 0 ? batch.Index : FirstIndex;
+        if (Ranges is [.., var last] && last.End == batch.BaseOffset)
+        {
+            Ranges[^1] = (last.First, batch.NextOffset);
+        }
+        else
+        {
+            Ranges.Add((batch.BaseOffset, batch.NextOffset));
+        }
+    }
+
+    public void Write(ref WireWriter writer)
+    {
+        writer.WriteArrayHeader(3);
+        writer.Write(FirstIndex.Value);
+        QueueRangesCodec.Write(ref writer, Ranges, start: 0);
+        writer.WriteArrayHeader(2 * Acks.Count);
+        foreach (var (ack, leasedUntil) in Acks)
+        {
+            ack.Write(ref writer);
+            writer.Write(leasedUntil);
+        }
+    }
+
+    public void Read(ref WireReader reader)
+    {
+        TransactionCodec.ReadHeader(ref reader, 3);
+        FirstIndex = new(reader.ReadUInt64());
+        Ranges.AddRange(QueueRangesCodec.ReadKept(ref reader, 0, long.MaxValue));
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 2)
+        {
+            Acks[HeldAck.Read(ref reader)] = reader.ReadInt64();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>
+/// A coordinator's commands and checkpoints, as MessagePack. A producer is two fields: id and epoch.
+/// <code>
+/// command  [verb, id, producer, argument, at, timeoutMs, [group ...]]
+/// state    [notedAssignment, [[id, producer, timeoutMs, nonce, keepsEpoch, usedAt, lastProducer, lastIsCommitted, active or nil] ...]]
+/// active   [producer, number, startedAt, [group ...], isCommitted or nil]
+/// </code>
+/// </summary>
+internal static class TransactionCodec
+{
+    private const byte Version = 1;
+
+    public static ReadOnlyMemory<byte> Encode(TransactionCommand command)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(8);
+        writer.Write((int)command.Verb);
+        writer.Write(command.Id);
+        Write(ref writer, command.Producer);
+        writer.Write(command.Argument);
+        writer.Write(command.At);
+        writer.Write(command.TimeoutMs);
+        Write(ref writer, command.Participants);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    /// <exception cref="InvalidDataException">It is no command that this version knows.</exception>
+    public static TransactionCommand DecodeCommand(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(bytes);
+        ReadHeader(ref reader, 8);
+        var command = new TransactionCommand((TransactionVerb)reader.ReadInt32(), reader.ReadString(), ReadProducer(ref reader), reader.ReadInt64())
+        {
+            At = reader.ReadInt64(),
+            TimeoutMs = reader.ReadInt32(),
+            Participants = ReadGroups(ref reader),
+        };
+        return reader.Ok && Enum.IsDefined(command.Verb) ? command : throw new InvalidDataException($"Unknown transaction command {command.Verb}. {reader.Error}");
+    }
+
+    public static ReadOnlyMemory<byte> Encode(TransactionTable table)
+    {
+        var output = new StateWriter();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(2);
+        writer.Write(table.NotedAssignment.Value);
+        writer.WriteArrayHeader(table.Ids.Count);
+        foreach (var state in table.Ids.Values)
+        {
+            Write(ref writer, state);
+        }
+
+        writer.Flush();
+        return output.Seal(StateEnvelope.Transactions, Version);
+    }
+
+    /// <exception cref="InvalidDataException">The state is corrupt.</exception>
+    public static TransactionTable DecodeTable(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Transactions, Version));
+        ReadHeader(ref reader, 2);
+        var table = new TransactionTable { NotedAssignment = new(reader.ReadUInt64()) };
+        foreach (var state in WireList.Read(ref reader, ReadState))
+        {
+            table.Ids[state.Id] = state;
+        }
+
+        return reader.Ok ? table : throw new InvalidDataException($"The state of a transaction coordinator cannot be read. {reader.Error}");
+    }
+
+    public static void Write(ref WireWriter writer, ProducerEpoch producer)
+    {
+        writer.Write(producer.Id);
+        writer.Write(producer.Epoch);
+    }
+
+    public static ProducerEpoch ReadProducer(ref WireReader reader) => new(reader.ReadInt64(), reader.ReadInt32());
+
+    /// <summary>Requires an array of exactly so many fields. A new field needs a new feature level.</summary>
+    public static void ReadHeader(ref WireReader reader, int fields) => RequireFields(ref reader, reader.ReadArrayHeader(), fields);
+
+    public static void RequireFields(ref WireReader reader, int found, int fields)
+    {
+        if (reader.Ok && found != fields)
+        {
+            reader.Fail($"{fields} fields", $"{found}");
+        }
+    }
+
+    private static void Write(ref WireWriter writer, TransactionState state)
+    {
+        writer.WriteArrayHeader(11);
+        writer.Write(state.Id);
+        Write(ref writer, state.Producer);
+        writer.Write(state.TimeoutMs);
+        writer.Write(state.Nonce);
+        writer.Write(state.KeepsEpoch);
+        writer.Write(state.UsedAt);
+        Write(ref writer, state.Last.Producer);
+        writer.Write(state.Last.IsCommitted);
+        if (state.Active is not { } active)
+        {
+            writer.WriteNil();
+            return;
+        }
+
+        writer.WriteArrayHeader(6);
+        Write(ref writer, active.Producer);
+        writer.Write(active.Number);
+        writer.Write(active.StartedAt);
+        Write(ref writer, active.Participants);
+        OptionalField.Write(ref writer, active.IsCommitted);
+    }
+
+    private static TransactionState ReadState(ref WireReader reader)
+    {
+        ReadHeader(ref reader, 11);
+        return new(reader.ReadString(), ReadProducer(ref reader), reader.ReadInt32(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadInt64())
+        {
+            Last = (ReadProducer(ref reader), reader.ReadBoolean()),
+            Active = reader.TryReadNil() ? null : ReadActive(ref reader),
+        };
+    }
+
+    private static ActiveTransaction ReadActive(ref WireReader reader)
+    {
+        ReadHeader(ref reader, 6);
+        return new(ReadProducer(ref reader), reader.ReadInt64(), reader.ReadInt64(), ReadGroups(ref reader), OptionalField.ReadBoolean(ref reader));
+    }
+
+    private static void Write(ref WireWriter writer, ImmutableArray<GroupId> groups) =>
+        WireList.WriteLongs(ref writer, [.. groups.Select(static group => (long)group.Value)]);
+
+    private static ImmutableArray<GroupId> ReadGroups(ref WireReader reader) => [.. WireList.Read(ref reader, static (ref one) => new GroupId(one.ReadUInt64()))];
+}

@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>The numbers are stored. Each says what <see cref="TransactionCommand.Argument"/> means.</summary>
+internal enum TransactionVerb
+{
+    /// <summary>The client's nonce. The producer id is the new one.</summary>
+    Init = 1,
+
+    /// <summary>The producer id that the client had, or -1.</summary>
+    InitKafka = 2,
+
+    /// <summary>The producer id that participants see.</summary>
+    Add = 3,
+
+    Commit = 4,
+
+    Abort = 5,
+
+    /// <summary>The transaction's number. By a timeout or an operator.</summary>
+    ForceAbort = 6,
+
+    /// <summary>The transaction's number. Every participant has applied the outcome.</summary>
+    Complete = 7,
+
+    /// <summary>The metadata index of the coordinator's replica assignment.</summary>
+    NoteAssignment = 8,
+}
+
+/// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>
+internal sealed record TransactionCommand(TransactionVerb Verb, string Id, ProducerEpoch Producer = default, long Argument = 0)
+{
+    /// <summary>The leader's time, in Unix ms.</summary>
+    public long At { get; init; }
+
+    public int TimeoutMs { get; init; }
+
+    public ImmutableArray<GroupId> Participants { get; init; } = [];
+}
+
+/// <summary>What a command came to on a coordinator or a participant. The default is success.</summary>
+internal readonly record struct TransactionResult(ErrorCode Error, string? Message)
+{
+    /// <summary>On a coordinator, the id's state afterwards.</summary>
+    public TransactionState? State { get; init; }
+
+    public static TransactionResult NotOpen(ProducerEpoch producer) =>
+        new(ErrorCode.TransactionNotOpen, $"The transaction of {producer} has ended, has timed out, or does not include this partition.");
+}

@@ -1,0 +1,97 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+using ClusterLog.Storage;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>
+/// The state machine of a partition of <see cref="InternalTopics.Transactions"/>. Its log entry is a transaction's commit point.
+/// The leader aborts transactions that time out. Owned by the shard of its group.
+/// </summary>
+/// <param name="finish">Sends a decided transaction's outcome to its participants. Called again until it is complete; must not block.</param>
+internal sealed class TransactionCoordinator(PartitionInfo address, Action<GroupId, TransactionState> finish) : IPartitionMachine, ITransactionLog<TransactionCommand>
+{
+    private const long CheckIntervalMs = 500;
+
+    private bool _serves;
+
+    public TransactionTable Table { get; private set; } = new();
+
+    public PartitionInfo Address { get; private set; } = address;
+
+    public Replica Replica { get; set; } = null!;
+
+    public TransactionResult LastTransactionResult { get; private set; }
+
+    public LogIndex NotedAssignment => LogIndex.Max(Table.NotedAssignment, Address.CreatedAt);
+
+    private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void Propose(Proposal proposal, TransactionCommand command) =>
+        Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command with { At = UnixNow }));
+
+    public void Apply(LogEntry entry)
+    {
+        if (entry.Kind == EntryKind.Command)
+        {
+            LastTransactionResult = Table.Apply(entry.Index, TransactionCodec.DecodeCommand(entry.Payload));
+            if (_serves && LastTransactionResult.State is { } state)
+            {
+                Watch(state);
+            }
+        }
+    }
+
+    public void OnApplied()
+    {
+        if (!_serves && Replica.IsReadyToServe)
+        {
+            _serves = true;
+            Replica.CallSoon();
+        }
+    }
+
+    public void OnDue(long nowMilliseconds)
+    {
+        foreach (var state in Table.Ids.Values.Where(state => _serves && state.Active is not null))
+        {
+            // Also if it starts in the future: the previous leader's clock may have been far ahead.
+            if (state.Active is { IsCommitted: null } open && Math.Abs(UnixNow - open.StartedAt) > state.TimeoutMs)
+            {
+                var abort = new TransactionCommand(TransactionVerb.ForceAbort, state.Id, Argument: open.Number);
+                Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
+            }
+
+            Watch(state);
+        }
+    }
+
+    public void OnLeaderChanged(ReplicaId leader, bool leads) => _serves = false;
+
+    public void OnStopped() => _serves = false;
+
+    public void Follow(PartitionInfo address) => Address = address;
+
+    public ReadOnlyMemory<byte>? NoteAssignment(LogIndex at) =>
+        TransactionCodec.Encode(new TransactionCommand(TransactionVerb.NoteAssignment, string.Empty, Argument: (long)at.Value));
+
+    public ReadOnlyMemory<byte> Capture() => TransactionCodec.Encode(Table);
+
+    public void Restore(RaftSnapshot snapshot) => Table = TransactionCodec.DecodeTable(snapshot.State);
+
+    public void TrimLog(PartitionLog log) => log.TrimTo(log.LastIndex);
+
+    private void Watch(TransactionState state)
+    {
+        if (state.Active is { } active)
+        {
+            Replica.CallAt(Replica.NowMilliseconds + CheckIntervalMs);
+            if (active.IsCommitted is not null)
+            {
+                finish(Replica.Group, state);
+            }
+        }
+    }
+}

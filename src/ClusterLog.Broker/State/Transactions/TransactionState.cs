@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>What the coordinator knows of one transactional id. Replicated.</summary>
+/// <param name="Producer">Only this id and epoch may act. Each initialization issues a new id, which fences the earlier holder.</param>
+/// <param name="Nonce">Identifies the last initialization, so that a retry of it changes nothing.</param>
+/// <param name="KeepsEpoch">True for Kafka clients. Native ones get a new epoch for each transaction.</param>
+/// <param name="UsedAt">Unix ms.</param>
+internal sealed record TransactionState(string Id, ProducerEpoch Producer, int TimeoutMs, long Nonce, bool KeepsEpoch, long UsedAt)
+{
+    /// <summary>The transaction that is open, or whose participants are still being told its outcome.</summary>
+    public ActiveTransaction? Active { get; init; }
+
+    /// <summary>The latest decision, for a client that asks again.</summary>
+    public (ProducerEpoch Producer, bool IsCommitted) Last { get; init; } = (ProducerEpoch.None, false);
+}
+
+/// <param name="Producer">As participants know it: a logged-in user's id is hashed.</param>
+/// <param name="Number">The index of the coordinator entry that opened it.</param>
+/// <param name="StartedAt">Unix ms.</param>
+/// <param name="Participants">Partitions and group coordinators.</param>
+/// <param name="IsCommitted">Null while it is open.</param>
+internal sealed record ActiveTransaction(ProducerEpoch Producer, long Number, long StartedAt, ImmutableArray<GroupId> Participants, bool? IsCommitted)
+{
+    /// <summary>What its participants must apply now.</summary>
+    public ParticipantCommand Command => new(Producer, Number, IsCommitted);
+}
+
+internal readonly record struct ProducerEpoch(long Id, int Epoch)
+{
+    public static ProducerEpoch None => new(-1, -1);
+
+    public override string ToString() => $"producer {Id} epoch {Epoch}";
+}

@@ -1,0 +1,128 @@
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>The transactional ids of one coordinator: a function of its log.</summary>
+internal sealed class TransactionTable
+{
+    /// <summary>Beyond this many, a new id replaces the one that was idle longest. With the next limit, the state fits a peer frame.</summary>
+    public const int IdsMax = 5_000;
+
+    public const int ParticipantsMax = 1_000;
+
+    private const long EvictableAfterMs = 3_600_000;
+
+    /// <summary>Kafka's epochs have 16 bits. They may wrap at an initialization, because the producer id changes too.</summary>
+    private const int InitialEpochs = 1 << 14;
+
+    public SortedDictionary<string, TransactionState> Ids { get; } = new(StringComparer.Ordinal);
+
+    public LogIndex NotedAssignment { get; set; }
+
+    public TransactionResult Apply(LogIndex index, TransactionCommand command)
+    {
+        var state = Ids.GetValueOrDefault(command.Id);
+        var result = command.Verb switch
+        {
+            TransactionVerb.NoteAssignment => Note(new((ulong)command.Argument)),
+            TransactionVerb.Init or TransactionVerb.InitKafka => Init(state, command),
+            _ when state is null => new(ErrorCode.UnknownTransaction, $"Transactional id '{command.Id}' is not initialized, or has expired."),
+            TransactionVerb.Add => Add(state, command, (long)index.Value),
+            TransactionVerb.Commit or TransactionVerb.Abort => End(state, command),
+            _ when state.Active?.Number != command.Argument => Done(state),
+            TransactionVerb.ForceAbort => Done(AbortOpen(state)),
+            _ => Done(state.Active.IsCommitted is null ? state : state with { Active = null }),
+        };
+        if (result is { Error: ErrorCode.None, State: { } after })
+        {
+            Ids[after.Id] = after with { UsedAt = command.At };
+        }
+
+        return result;
+    }
+
+    private TransactionResult Note(LogIndex assignment)
+    {
+        NotedAssignment = LogIndex.Max(NotedAssignment, assignment);
+        return default;
+    }
+
+    private TransactionResult Init(TransactionState? state, TransactionCommand command)
+    {
+        var isKafka = command.Verb == TransactionVerb.InitKafka;
+        var fresh = new TransactionState(command.Id, new(command.Producer.Id, 0), command.TimeoutMs, command.Argument, isKafka, command.At);
+        if (state is null)
+        {
+            return TryMakeRoom(command.At) ? Done(fresh) : new(ErrorCode.TooManyRequests, $"The coordinator has {IdsMax} transactional ids in recent use.");
+        }
+
+        if (command.Argument != -1 && command.Argument == state.Nonce)
+        {
+            return Done(state);
+        }
+
+        if (isKafka && command.Argument != -1 && command.Argument != state.Producer.Id)
+        {
+            return Fenced(state);
+        }
+
+        var ended = AbortOpen(state);
+        return Done(fresh with
+        {
+            Producer = new(command.Producer.Id, (int)((state.Producer.Epoch + 1L) % InitialEpochs)),
+            Active = ended.Active,
+            Last = ended.Last,
+        });
+    }
+
+    private bool TryMakeRoom(long now) => Ids.Count < IdsMax
+        || (Ids.Values.Where(one => one.Active is null && now - one.UsedAt >= EvictableAfterMs).MinBy(static one => one.UsedAt) is { } idle && Ids.Remove(idle.Id));
+
+    private static TransactionResult Add(TransactionState state, TransactionCommand command, long index)
+    {
+        var producer = command.Producer with { Id = command.Argument };
+        var active = state.Active ?? new(producer, index, command.At, [], IsCommitted: null);
+        active = active with { Participants = [.. active.Participants.Union(command.Participants)] };
+        return command.Producer != state.Producer ? Stale(state, command.Producer)
+            : active.IsCommitted is not null ? new(ErrorCode.TooManyRequests, $"The previous transaction of '{state.Id}' is still ending.")
+            : active.Producer != producer ? Fenced(state)
+            : active.Participants.Length > ParticipantsMax ? new(ErrorCode.InvalidArgument, $"A transaction covers at most {ParticipantsMax} partitions.")
+            : Done(state with { Active = active });
+    }
+
+    // On success, Last is the outcome of the caller's transaction, which may not be the one that it asked for.
+    private static TransactionResult End(TransactionState state, TransactionCommand command)
+    {
+        if (command.Producer != state.Producer)
+        {
+            return command.Producer == state.Last.Producer && !state.KeepsEpoch ? Done(state) : Stale(state, command.Producer);
+        }
+
+        if (state.KeepsEpoch && state.Active is not { IsCommitted: null })
+        {
+            return command.Producer == state.Last.Producer ? Done(state) : TransactionResult.NotOpen(command.Producer);
+        }
+
+        return Done(Decide(state, command.Verb == TransactionVerb.Commit, bumpsEpoch: !state.KeepsEpoch));
+    }
+
+    // Always a new epoch: the client does not know, and would otherwise commit the rest of its records as a new transaction.
+    private static TransactionState AbortOpen(TransactionState state) =>
+        state.Active is { IsCommitted: null } ? Decide(state, commits: false, bumpsEpoch: true) : state;
+
+    private static TransactionState Decide(TransactionState state, bool commits, bool bumpsEpoch) => state with
+    {
+        Producer = bumpsEpoch ? state.Producer with { Epoch = state.Producer.Epoch + 1 } : state.Producer,
+        Active = state.Active is { IsCommitted: null } open ? open with { IsCommitted = commits } : state.Active,
+        Last = (state.Producer, commits),
+    };
+
+    private static TransactionResult Stale(TransactionState state, ProducerEpoch producer) =>
+        producer.Id == state.Producer.Id && !state.KeepsEpoch ? TransactionResult.NotOpen(producer) : Fenced(state);
+
+    private static TransactionResult Fenced(TransactionState state) =>
+        new(ErrorCode.ProducerFenced, $"Transactional id '{state.Id}' has a newer producer or epoch.");
+
+    private static TransactionResult Done(TransactionState state) => new() { State = state };
+}

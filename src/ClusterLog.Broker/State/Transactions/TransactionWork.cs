@@ -1,0 +1,56 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Transactions;
+
+/// <summary>A state machine that takes commands about transactions.</summary>
+internal interface ITransactionLog<in TCommand>
+{
+    /// <summary>The result of the entry that was applied last.</summary>
+    TransactionResult LastTransactionResult { get; }
+
+    /// <summary>Called on a leader that is ready to serve.</summary>
+    void Propose(Proposal proposal, TCommand command);
+}
+
+/// <summary>Brings one idempotent command to its group's leader, and waits until it is applied.</summary>
+internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command) : Proposal, IShardWork
+{
+    private readonly TaskCompletionSource<TransactionResult> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ITransactionLog<TCommand>? _log;
+
+    /// <summary>Never throws. After a transient error the command may or may not be applied.</summary>
+    public Task<TransactionResult> Answer => _answer.Task;
+
+    public override ErrorCode CodeWhenOutcomeUnknown => ErrorCode.NotLeader;
+
+    public Task<TransactionResult> PostAsync(IShards shards, long deadlineMilliseconds)
+    {
+        DeadlineMilliseconds = deadlineMilliseconds;
+        if (!shards.Post(group, this))
+        {
+            Abandon();
+        }
+
+        return Answer;
+    }
+
+    public void Run(Shard shard)
+    {
+        if (shard.Find(group) is { IsReadyToServe: true, Machine: ITransactionLog<TCommand> log })
+        {
+            (_log = log).Propose(this, command);
+        }
+        else
+        {
+            Fail(ErrorCode.NotLeader, $"This broker does not lead group {group}.");
+        }
+    }
+
+    public void Abandon() => Fail(CodeWhenOutcomeUnknown, $"Group {group} has stopped on this broker.");
+
+    protected override void OnCompleted() => _answer.TrySetResult(_log!.LastTransactionResult);
+
+    protected override void OnFailed(ErrorCode code, string message) => _answer.TrySetResult(new(code, message));
+}
