@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
+using ClusterLog.Server.Demo;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
 using ClusterLog.Server.Telemetry;
@@ -24,6 +25,7 @@ internal sealed class DevCommand
 
         Examples:
           clusterlog-server dev
+          clusterlog-server dev --demo
           clusterlog-server dev --secure
           clusterlog-server dev --data-dir /tmp/clusterlog --port-base 19400
         """;
@@ -58,6 +60,11 @@ internal sealed class DevCommand
         Description = "Turn on TLS, logins, ACLs, audit and encryption at rest. Writes the admin's login to DIR/admin.env.",
     };
 
+    private readonly Option<bool> _demo = new("--demo")
+    {
+        Description = "Run a small order-processing workload on topics named demo.*, to explore in the web console.",
+    };
+
     private readonly ServerConsole _console;
 
     private DevCommand(ServerConsole console) => _console = console;
@@ -71,6 +78,7 @@ internal sealed class DevCommand
             dev._port,
             dev._level,
             dev._secure,
+            dev._demo,
         };
         command.SetAction((parsed, _) => dev.ExecuteAsync(parsed));
         return command;
@@ -114,7 +122,9 @@ internal sealed class DevCommand
         using var export = OtlpExport.Start(ConfigurationLoader.Load(telemetry).Options, brokers, logs.Factory);
         using var signals = new StopSignals();
         var runner = new BrokerRunner(brokers, logs, signals, _console);
-        return await runner.RunAsync(() => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)));
+        return await runner.RunAsync(
+            () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)),
+            parsed.GetValue(_demo) ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);
     }
 
     private static string? Prepare(DevSecurity security, bool isSecure)

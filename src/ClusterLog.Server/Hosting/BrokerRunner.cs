@@ -34,8 +34,9 @@ internal sealed class BrokerRunner
     private TimeSpan StopTimeout => _options.Max(options => options.ShutdownTimeout);
 
     /// <param name="ready">Called once, when every group of every broker has a leader.</param>
+    /// <param name="workload">Starts after that, and is cancelled before the brokers stop.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
-    public async Task<int> RunAsync(Action ready)
+    public async Task<int> RunAsync(Action ready, Func<CancellationToken, Task>? workload = null)
     {
         Logger.Starting(BrokerVersion.Text, Environment.ProcessId);
         if (!await StartAsync())
@@ -45,7 +46,7 @@ internal sealed class BrokerRunner
         }
 
         using var ending = new CancellationTokenSource();
-        var announcing = AnnounceAsync(ready, ending.Token);
+        var announcing = AnnounceAsync(ready, workload, ending.Token);
         var failures = _brokers.Select(broker => broker.Failure).ToList();
         await Task.WhenAny([_signals.Asked, .. failures]);
         await ending.CancelAsync();
@@ -85,16 +86,17 @@ internal sealed class BrokerRunner
         return true;
     }
 
-    private async Task AnnounceAsync(Action ready, CancellationToken cancellationToken)
+    private async Task AnnounceAsync(Action ready, Func<CancellationToken, Task>? workload, CancellationToken cancellationToken)
     {
         try
         {
             await Task.WhenAll(_brokers.Select(broker => broker.Ready)).WaitAsync(cancellationToken);
             ready();
+            await (workload?.Invoke(cancellationToken) ?? Task.CompletedTask).WaitAsync(_signals.Hurry);
         }
         catch (OperationCanceledException)
         {
-            // It stops before it was ready: there is nothing to announce.
+            // It stops before it was ready, or a second signal ends the wait for the workload.
         }
     }
 

@@ -31,4 +31,7 @@ internal static partial class ServerLog
 
     [LoggerMessage(6008, LogLevel.Warning, "Listener {Address} is open beyond loopback without {Settings}. See docs/security/README.md")]
     public static partial void ListenerIsOpen(this ILogger logger, string address, string settings);
+
+    [LoggerMessage(6020, LogLevel.Warning, "The demo workload failed and restarts: {Reason}")]
+    public static partial void DemoRestarts(this ILogger logger, string reason);
 }
