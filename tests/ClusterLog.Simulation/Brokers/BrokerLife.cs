@@ -6,6 +6,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
@@ -102,7 +103,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive() };
         _manager = new ReplicaManager(_broker.Id, Directories, this, RandomOf, loggers.CreateLogger<ReplicaManager>())
         {
-            MachineOf = info => new Partition(info, partitions),
+            MachineOf = info => info.Topic == InternalTopics.Groups ? NewCoordinator(info) : new Partition(info, partitions),
             OnLost = Repairer.OnLost,
             IsCurrent = () => Metadata.IsCurrent,
         };
@@ -309,4 +310,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             Run(() => _broker.OnStorageFailed(error));
         }
     }
+
+    private GroupCoordinator NewCoordinator(PartitionInfo info) => new(
+        info, new GroupServices { Metadata = () => Metadata.Snapshot, Options = new(), StateBytesMax = 1 << 20, CommandBytesMax = 64 << 10 });
 }

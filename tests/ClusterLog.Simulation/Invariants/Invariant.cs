@@ -108,6 +108,9 @@ internal enum Invariant
     /// <summary>Users, ACLs and quotas result from applying each change once, in order. A retry never restores a revoked right.</summary>
     AccountsMatchHistory,
 
+    /// <summary>A generation of a Kafka group has one leader and one assignment, and cannot commit after a later one has.</summary>
+    GenerationsAreFenced,
+
     /// <summary>Once faults have stopped and workers go on, they get all records, and none stays outstanding.</summary>
     QueueDrains,
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
@@ -45,6 +46,7 @@ internal sealed class ReplicaProbe(Replica replica) : IReplicaView
             ^ ((ulong)partition.SizeBytes << 20)
             ^ ((ulong)partition.StartOffset << 40),
         MetadataGroup metadata => Digest(metadata.Snapshot),
+        GroupCoordinator coordinator => FullStateDigest() ^ ((ulong)coordinator.StateBytes << 32),
         _ => 0,
     };
 

@@ -35,10 +35,15 @@ internal sealed partial class GroupService
             request.Access.ReadTopics(body.Pattern);
         }
 
+        if (!TopicName.IsValid(body.Group))
+        {
+            throw GroupTable.InvalidName(body.Group).ToException();
+        }
+
         var heartbeat = ToHeartbeat(request.Caller, body) with { WantsIds = request.Caller.WantsIds };
         while (true)
         {
-            var answer = await AskAsync(new HeartbeatWork(Find(body.Group), heartbeat with
+            var answer = await _router.AskAsync(new HeartbeatWork(_router.Find(body.Group), heartbeat with
             {
                 WaitMs = services.IsStopping ? 0 : heartbeat.WaitMs,
                 WaitedMs = (long)services.Time.GetElapsedTime(request.StartedAt).TotalMilliseconds,

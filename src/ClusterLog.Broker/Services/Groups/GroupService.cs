@@ -2,12 +2,12 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
-using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -20,17 +20,13 @@ internal sealed partial class GroupService(ClientServices services)
     private static readonly TimeSpan LeaderPollMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LeaderPollMax = TimeSpan.FromMilliseconds(320);
 
-    /// <summary>What a client is told to wait for a coordinator's leader.</summary>
-    private const int LeaderRetryMs = 50;
-
-    /// <summary>What a client is told to wait when the disk is full.</summary>
-    private const int FullRetryMs = 1000;
+    private readonly GroupRouter _router = new(services);
 
     public async Task<(int Coordinator, int Coordinators, BrokerInfo Leader, Term Term)> FindCoordinatorAsync(
         ServiceRequest request, string group, int timeoutMs)
     {
         request.Access.Group(group, AclOperation.Describe);
-        RequireName(group);
+        GroupRouter.RequireName(group);
         var timeout = services.AdminTimeout(timeoutMs);
         var coordinators = services.Metadata.Snapshot.Coordinators() ?? await MakeCoordinatorsAsync(request, timeout);
         var coordinator = coordinators.CoordinatorOf(group);
@@ -45,7 +41,7 @@ internal sealed partial class GroupService(ClientServices services)
             if (services.Time.GetElapsedTime(request.StartedAt) >= timeout)
             {
                 throw new BrokerException(
-                    ErrorCode.LeaderNotAvailable, $"{coordinator}, the coordinator of group '{group}', has no leader.", LeaderRetryMs);
+                    ErrorCode.LeaderNotAvailable, $"{coordinator}, the coordinator of group '{group}', has no leader.", GroupRouter.LeaderRetryMs);
             }
 
             await Task.Delay(pause, services.Time, request.Caller.Closed);
@@ -55,10 +51,10 @@ internal sealed partial class GroupService(ClientServices services)
     public async Task LeaveAsync(ServiceRequest request, string group, string memberId, int timeoutMs)
     {
         request.Access.Group(group, AclOperation.Read);
-        await AskAsync(new ChangeGroupWork(
-            Find(group), machine => new LeaveCommand(group, [memberId], IsExpired: false, machine.UnixNow))
+        await _router.AskAsync(new ChangeGroupWork(
+            _router.Find(group), machine => new LeaveCommand(group, [memberId], IsExpired: false, machine.UnixNow))
         {
-            DeadlineMilliseconds = Deadline(timeoutMs),
+            DeadlineMilliseconds = _router.Deadline(timeoutMs),
         });
     }
 
@@ -88,22 +84,16 @@ internal sealed partial class GroupService(ClientServices services)
             }
         }
 
-        var coordinator = Find(group);
-        if (services.Storage.HomeOf(coordinator.Group)?.State == StorageState.Full)
-        {
-            throw new BrokerException(
-                ErrorCode.StorageFull, $"The disk of broker {services.Options.BrokerId}, which holds {coordinator}, is full.", FullRetryMs);
-        }
-
-        return AskAsync(new CommitOffsetsWork(coordinator, group, memberId, offsets) { DeadlineMilliseconds = Deadline(timeoutMs) });
+        var coordinator = _router.FindWritable(group);
+        return _router.AskAsync(new CommitOffsetsWork(coordinator, group, memberId, offsets) { DeadlineMilliseconds = _router.Deadline(timeoutMs) });
     }
 
     public async Task<GroupDetails> DescribeAsync(ServiceRequest request, string group, int timeoutMs)
     {
         request.Access.Group(group, AclOperation.Describe);
-        var details = await AskAsync(new DescribeGroupWork(Find(group), group)
+        var details = await _router.AskAsync(new DescribeGroupWork(_router.Find(group), group)
         {
-            DeadlineMilliseconds = Deadline(timeoutMs),
+            DeadlineMilliseconds = _router.Deadline(timeoutMs),
             WantsIds = request.Caller.WantsIds,
         });
         return details with
@@ -120,18 +110,40 @@ internal sealed partial class GroupService(ClientServices services)
         bool CanSee(string topic) => request.Access.CanSee(AclResourceType.Topic, topic);
     }
 
+    /// <summary>Leaves out topics that the caller may not see, except inside the opaque data of classic members.</summary>
+    public async Task<KafkaGroupDetails> DescribeForKafkaAsync(ServiceRequest request, string group)
+    {
+        request.Access.Group(group, AclOperation.Describe);
+        var details = await _router.AskAsync(new DescribeKafkaGroupWork(_router.Find(group), group) { DeadlineMilliseconds = _router.Deadline(0) });
+        return details with
+        {
+            Members = [.. details.Members.Select(member => member with
+            {
+                Info = member.Info with { Subscription = Subscription.Of(member.Info.Subscription.Topics.Where(CanSee), string.Empty) },
+                Assigned = [.. member.Assigned.Where(topic => CanSee(topic.Name))],
+                Target = [.. member.Target.Where(topic => CanSee(topic.Name))],
+            })],
+        };
+
+        bool CanSee(string topic) => request.Access.CanSee(AclResourceType.Topic, topic);
+    }
+
     public async Task DeleteAsync(ServiceRequest request, string group, int timeoutMs)
     {
         request.Access.Group(group, AclOperation.Delete);
         request.AuditChange($"group:{group}");
-        await AskAsync(new ChangeGroupWork(
-            Find(group), _ => new DeleteCommand(group), whenUnknown: ErrorCode.RequestTimedOut)
+        await _router.AskAsync(new ChangeGroupWork(
+            _router.Find(group), _ => new DeleteCommand(group), whenUnknown: ErrorCode.RequestTimedOut)
         {
-            DeadlineMilliseconds = Deadline(timeoutMs),
+            DeadlineMilliseconds = _router.Deadline(timeoutMs),
         });
     }
 
-    public async Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request)
+    public Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request) =>
+        ListAsync(request, static (group, coordinator) => new ListedGroup(group.Name, group.State, group.Members.Count, group.Epoch, coordinator));
+
+    /// <param name="summarize">Called on the shard, with a group and the number of its coordinator.</param>
+    public async Task<(int Coordinators, int[] Led, T[] Groups)> ListAsync<T>(ServiceRequest request, Func<ConsumerGroup, int, T> summarize)
     {
         if (services.Metadata.Snapshot.Coordinators() is null)
         {
@@ -141,21 +153,21 @@ internal sealed partial class GroupService(ClientServices services)
         var coordinators = services.Metadata.Snapshot.Coordinators()?.Partitions ?? [];
         var held = coordinators.Where(partition => !partition.RunningOn(services.Options.BrokerId).IsNone);
         var listed = await Task.WhenAll(held.Select(partition => services.Shards.AskAsync(partition.Group, shard =>
-            (Coordinator: partition.Partition, Groups: List(shard, partition)))));
+            (Coordinator: partition.Partition, Groups: List(shard, partition, summarize)))));
         var led = listed.Where(static coordinator => coordinator.Groups is not null).ToArray();
         return (
             coordinators.Length,
             [.. led.Select(static coordinator => coordinator.Coordinator)],
             [.. led.SelectMany(static coordinator => coordinator.Groups!)
                 .Where(group => request.Access.CanSee(AclResourceType.Group, group.Group))
-                .OrderBy(static group => group.Group, StringComparer.Ordinal)]);
+                .OrderBy(static group => group.Group, StringComparer.Ordinal)
+                .Select(static group => group.Summary)]);
     }
 
     /// <summary>The groups of a coordinator; null where it is not led here.</summary>
-    private static ListedGroup[]? List(Shard shard, PartitionInfo coordinator) =>
+    private static (string Group, T Summary)[]? List<T>(Shard shard, PartitionInfo coordinator, Func<ConsumerGroup, int, T> summarize) =>
         shard.Find(coordinator.Group) is { IsReadyToServe: true, Machine: GroupCoordinator machine }
-            ? [.. machine.Groups.Values.Select(group => new ListedGroup(
-                group.Name, group.State, group.Members.Count, group.Epoch, coordinator.Partition))]
+            ? [.. machine.Groups.Values.Select(group => (group.Name, summarize(group, coordinator.Partition)))]
             : null;
 
     private async Task<TopicInfo> MakeCoordinatorsAsync(ServiceRequest request, TimeSpan timeout)
@@ -163,7 +175,7 @@ internal sealed partial class GroupService(ClientServices services)
         if (!services.Metadata.HasCaughtUp)
         {
             throw new BrokerException(
-                ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the coordinators yet.", LeaderRetryMs);
+                ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the coordinators yet.", GroupRouter.LeaderRetryMs);
         }
 
         var made = await services.MetadataService.MakeInternalTopicAsync(
@@ -171,47 +183,4 @@ internal sealed partial class GroupService(ClientServices services)
         services.Logger.CoordinatorsMade(made.Partitions.Length, made.ReplicaCount);
         return made;
     }
-
-    /// <summary>The group's coordinator, of which this broker must have a replica: only one of those can lead it.</summary>
-    private PartitionInfo Find(string group)
-    {
-        RequireName(group);
-        if (services.Metadata.Snapshot.Coordinators()?.CoordinatorOf(group) is not { } coordinator)
-        {
-            throw new BrokerException(
-                services.Metadata.HasCaughtUp ? ErrorCode.NotLeader : ErrorCode.MetadataNotAvailable,
-                $"Broker {services.Options.BrokerId} knows of no coordinators of groups: FindCoordinator makes them.",
-                LeaderRetryMs);
-        }
-
-        return coordinator.RunningOn(services.Options.BrokerId).IsNone
-            ? throw new BrokerException(
-                ErrorCode.NotLeader, $"Broker {services.Options.BrokerId} holds no replica of {coordinator}, which coordinates group '{group}'.")
-            {
-                Leader = services.Leaders.LeaderOf(coordinator.Group),
-            }
-            : coordinator;
-    }
-
-    private Task<TAnswer> AskAsync<TAnswer>(GroupWork<TAnswer> work)
-        where TAnswer : class
-    {
-        if (!services.Shards.Post(work.Coordinator.Group, work))
-        {
-            work.Abandon();
-        }
-
-        return work.Answer;
-    }
-
-    private static void RequireName(string group)
-    {
-        if (!TopicName.IsValid(group))
-        {
-            throw new BrokerException(
-                ErrorCode.InvalidArgument, $"'{group}' is not a name that a group may have: the same rules hold as for topics.");
-        }
-    }
-
-    private long Deadline(int timeoutMs) => services.Time.GetMilliseconds() + (long)services.AdminTimeout(timeoutMs).TotalMilliseconds;
 }

@@ -14,6 +14,12 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, string groupN
     public override void ServeBy(GroupCoordinator machine)
     {
         var group = machine.Find(groupName);
+        if (group is null && !TopicName.IsValid(groupName))
+        {
+            Refuse(GroupTable.InvalidName(groupName));
+            return;
+        }
+
         _outcomes = new ErrorCode[wanted.Count];
         var offsets = ImmutableArray.CreateBuilder<CommittedOffset>(_outcomes.Length);
         for (var i = 0; i < _outcomes.Length; i++)

@@ -7,5 +7,6 @@ namespace ClusterLog.Broker.State.Groups;
 /// <param name="Epoch">That of the member's grant; of no meaning from outside.</param>
 /// <param name="Offset">The first offset that is not processed.</param>
 /// <param name="Note">The client's own.</param>
+/// <param name="LeaderEpoch">The leader epoch of the last processed record, from Kafka clients.</param>
 internal readonly record struct CommittedOffset(
-    string Topic, long CreatedAt, int Partition, long Epoch, long Offset, string Note);
+    string Topic, long CreatedAt, int Partition, long Epoch, long Offset, string Note, int LeaderEpoch = GroupPartition.NoLeaderEpoch);

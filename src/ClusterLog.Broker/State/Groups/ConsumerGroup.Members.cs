@@ -119,6 +119,7 @@ internal sealed partial class ConsumerGroup
         }
 
         Epoch = ChangedAt = index;
+        Classic?.OnLeft(index);
         EndIfEmpty();
         return true;
     }

@@ -105,7 +105,7 @@ internal sealed partial class ConsumerGroup
         RemoveTopic(topic);
     }
 
-    private void DropBlankTopics()
+    public void DropBlankTopics()
     {
         foreach (var topic in _topics.Values)
         {

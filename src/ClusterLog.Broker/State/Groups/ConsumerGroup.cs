@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -16,6 +17,9 @@ internal sealed partial class ConsumerGroup(string name)
     private readonly Dictionary<string, GroupTopic> _topics = new(StringComparer.Ordinal);
 
     public string Name { get; } = name;
+
+    /// <summary>Set if its current or last members use the classic Kafka protocol. The coordinator then assigns nothing.</summary>
+    public ClassicGroup? Classic { get; set; }
 
     /// <summary>The last entry that changed members, subscriptions or who has what.</summary>
     public long Epoch { get; set; }
@@ -45,7 +49,7 @@ internal sealed partial class ConsumerGroup(string name)
     public long SizeBytes { get; private set; } = GroupSizes.Group + GroupSizes.Of(name);
 
     /// <summary>Whether the last plan counts all members as they are now.</summary>
-    public bool IsPlanned => PlannedAt >= ChangedAt;
+    public bool IsPlanned => Classic is not null || PlannedAt >= ChangedAt;
 
     /// <summary>Whether the last plan counts a member as it is now.</summary>
     public bool Counts(Member member) => PlannedAt >= member.SubscribedAt;
@@ -53,6 +57,7 @@ internal sealed partial class ConsumerGroup(string name)
     /// <summary>What goes on in it.</summary>
     public GroupState State =>
         _members.Count == 0 ? GroupState.Empty
+        : Classic is { Phase: not ClassicPhase.Stable } ? GroupState.Rebalancing
         : IsPlanned && Partitions.All(static partition => partition.IsInPlace) ? GroupState.Stable
         : GroupState.Rebalancing;
 
@@ -82,11 +87,12 @@ internal sealed partial class ConsumerGroup(string name)
     public void Grow(GroupTopic topic, int partitions) => SizeBytes += (long)topic.Grow(partitions) * GroupSizes.Partition;
 
     /// <summary>Keeps how far the group has come.</summary>
-    public void Commit(GroupPartition partition, long offset, string note, long at)
+    public void Commit(GroupPartition partition, long offset, string note, long at, int leaderEpoch = GroupPartition.NoLeaderEpoch)
     {
-        OffsetCount += partition.Offset == GroupPartition.NoOffset ? 1 : 0;
-        SizeBytes += GroupSizes.Of(note) - GroupSizes.Of(partition.Note);
-        partition.Commit(offset, note, at);
+        OffsetCount += (partition.Offset == GroupPartition.NoOffset ? 1 : 0) - (offset == GroupPartition.NoOffset ? 1 : 0);
+        SizeBytes -= GroupSizes.Of(partition.Note);
+        partition.Commit(offset, note, at, leaderEpoch);
+        SizeBytes += GroupSizes.Of(partition.Note);
     }
 
     private void RemoveTopic(GroupTopic topic)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -57,18 +58,19 @@ internal static partial class GroupCommandCodec
                 writer.Write(note.At.Value);
                 break;
             default:
-                throw new InvalidOperationException($"{command.GetType().Name} has no layout.");
+                KafkaCommandCodec.Write(ref writer, command);
+                break;
         }
     }
 
-    private static void WriteHeader(ref WireWriter writer, int kind, string group)
+    public static void WriteHeader(ref WireWriter writer, int kind, string group)
     {
         writer.WriteArrayHeader(FieldCount(kind));
         writer.Write(kind);
         writer.Write(group);
     }
 
-    private static void Write(ref WireWriter writer, GroupLimits limits)
+    public static void Write(ref WireWriter writer, GroupLimits limits)
     {
         writer.WriteArrayHeader(LimitsFieldCount);
         writer.Write(limits.GroupsMax);
@@ -77,7 +79,7 @@ internal static partial class GroupCommandCodec
         writer.Write(limits.BytesMax);
     }
 
-    private static GroupLimits ReadLimits(ref WireReader reader)
+    public static GroupLimits ReadLimits(ref WireReader reader)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, LimitsFieldCount, "limits");
@@ -107,29 +109,34 @@ internal static partial class GroupCommandCodec
         return released;
     }
 
-    private static void WriteOffsets(ref WireWriter writer, ImmutableArray<CommittedOffset> offsets)
+    public static void WriteOffsets(ref WireWriter writer, ImmutableArray<CommittedOffset> offsets)
     {
         writer.WriteArrayHeader(offsets.Length);
         foreach (var offset in offsets)
         {
-            writer.WriteArrayHeader(OffsetFieldCount);
+            writer.WriteArrayHeader(OffsetFieldCount + (offset.LeaderEpoch < 0 ? 0 : 1));
             writer.Write(offset.Topic);
             writer.Write(offset.CreatedAt);
             writer.Write(offset.Partition);
             writer.Write(offset.Epoch);
             writer.Write(offset.Offset);
             writer.Write(offset.Note);
+            if (offset.LeaderEpoch >= 0)
+            {
+                writer.Write(offset.LeaderEpoch);
+            }
         }
     }
 
-    private static CommittedOffset ReadOffset(ref WireReader reader)
+    public static CommittedOffset ReadOffset(ref WireReader reader, long offsetMin)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, OffsetFieldCount, "an offset");
         var offset = new CommittedOffset(
-            reader.ReadString(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString());
-        StateFields.SkipRest(ref reader, count, OffsetFieldCount);
-        if (reader.Ok && (offset.Partition < 0 || offset.Offset < 0))
+            reader.ReadString(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString(),
+            count > OffsetFieldCount ? reader.ReadInt32() : GroupPartition.NoLeaderEpoch);
+        StateFields.SkipRest(ref reader, count, OffsetFieldCount + 1);
+        if (reader.Ok && (offset.Partition < 0 || offset.Offset < offsetMin))
         {
             reader.Fail("a partition and an offset of at least 0", $"{offset.Partition} and {offset.Offset}");
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -16,6 +17,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// 6 Delete   [6, group]
 /// 7 Forget   [7, group, usedAt]
 /// 8 Note     [8, metadataEntry]
+/// 9 to 13    <see cref="KafkaCommandCodec"/>
 ///   limits   [groupsMax, membersMax, offsetsMax, bytesMax]
 /// </code>
 /// </summary>
@@ -70,7 +72,7 @@ internal static partial class GroupCommandCodec
         Join or Leave => 5,
         Commit => 6,
         Plan => 7,
-        _ => 0,
+        _ => KafkaCommandCodec.FieldCount(kind),
     };
 
     private static GroupCommand? Read(ref WireReader reader, int kind) => kind switch
@@ -85,7 +87,7 @@ internal static partial class GroupCommandCodec
             reader.ReadString(),
             reader.ReadInt64(),
             ReadLimits(ref reader),
-            GroupFields.ReadList(ref reader, ReadOffset)),
+            GroupFields.ReadList(ref reader, static (ref element) => ReadOffset(ref element, offsetMin: 0))),
         Plan => new PlanCommand(
             reader.ReadString(),
             reader.ReadInt64(),
@@ -95,6 +97,6 @@ internal static partial class GroupCommandCodec
             GroupFields.ReadList(ref reader, ReadDeleted)),
         Delete => new DeleteCommand(reader.ReadString()),
         Forget => new ForgetCommand(reader.ReadString(), reader.ReadInt64()),
-        _ => null,
+        _ => KafkaCommandCodec.Read(ref reader, kind),
     };
 }

@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -47,6 +49,13 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
+        // An entry beyond the decoder's limits would stop every replica. A smaller one cannot exceed them.
+        if (payload.Length > WireLimits.Default.StringBytesMax && GroupCommandCodec.Decode(payload, out var error) is null)
+        {
+            proposal.Fail(ErrorCode.InvalidArgument, $"The request for group '{GroupTable.NameOf(command)}' is too large. {error}");
+            return;
+        }
+
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, payload);
     }
 
@@ -88,6 +97,7 @@ internal sealed partial class GroupCoordinator
             Forget(nowMilliseconds);
         }
 
+        Classic.Run(nowMilliseconds);
         _planner.Run(nowMilliseconds);
         CallIfDue();
     }
@@ -100,6 +110,7 @@ internal sealed partial class GroupCoordinator
         foreach (var group in _table.Groups.Values)
         {
             _sessions.Follow(group.Name, group, now);
+            Classic.Follow(group.Name, group);
         }
 
         _planner.Begin();
@@ -112,6 +123,7 @@ internal sealed partial class GroupCoordinator
         _serves = false;
         _sessions.Clear();
         _planner.Clear();
+        Classic.Clear();
     }
 
     /// <summary>A command was applied: whoever waits for what it has changed is told.</summary>
@@ -122,9 +134,9 @@ internal sealed partial class GroupCoordinator
         var metrics = Replica.Services.Metrics;
         switch (command)
         {
-            case CommitCommand commit:
+            case CommitCommand or KafkaCommitCommand:
                 metrics.OffsetsCommitted(result.Partitions.Count(static outcome => outcome == ErrorCode.None));
-                if (commit.Member.Length > 0)
+                if (command is CommitCommand { Member.Length: > 0 } or KafkaCommitCommand { Claim.Generation: >= 0 })
                 {
                     // Nobody waits for that.
                     return;
@@ -134,7 +146,7 @@ internal sealed partial class GroupCoordinator
             case LeaveCommand { IsExpired: true } leave when result.HasChanged:
                 metrics.SessionsExpired(leave.Members.Length);
                 break;
-            case PlanCommand when result.HasChanged:
+            case PlanCommand or SyncCommand when result.HasChanged:
                 metrics.GroupRebalanced();
                 break;
             case ForgetCommand when result.HasChanged:
@@ -146,6 +158,7 @@ internal sealed partial class GroupCoordinator
 
         var now = Replica.NowMilliseconds;
         _sessions.Follow(name, group, now);
+        Classic.Follow(name, group);
         if (command is not ReleaseCommand)
         {
             _planner.Add(name);
@@ -185,7 +198,7 @@ internal sealed partial class GroupCoordinator
             Replica.CallSoon();
         }
 
-        var next = Math.Min(Math.Min(_sessions.LookAt, _forgetAt), _planner.LookAt);
+        var next = Math.Min(Math.Min(_sessions.LookAt, _forgetAt), Math.Min(_planner.LookAt, Classic.LookAt));
         if (next < long.MaxValue)
         {
             Replica.CallAt(next);

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
@@ -28,7 +29,13 @@ internal sealed partial class GroupCoordinator : IPartitionMachine
         _services = services;
         _planner = new GroupPlanner(this, services);
         _parked = new Parking<GroupWork>(Serve);
+        Classic = new ClassicCoordinator(this, _sessions, services.Options);
+        Consumers = new ConsumerHeartbeats(this, _sessions);
     }
+
+    public ClassicCoordinator Classic { get; }
+
+    public ConsumerHeartbeats Consumers { get; }
 
     /// <inheritdoc/>
     public PartitionInfo Address { get; private set; }

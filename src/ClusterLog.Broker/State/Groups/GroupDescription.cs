@@ -11,7 +11,7 @@ internal static class GroupDescription
     public static GroupDetails Of(ConsumerGroup group, MetadataSnapshot? metadata = null) => new(
         group.State,
         group.Epoch,
-        [.. group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal).Select(Describe)],
+        [.. group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal).Select(member => Describe(group, member))],
         [.. group.Topics.Values
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
             .SelectMany(static topic => topic.Partitions)
@@ -34,7 +34,7 @@ internal static class GroupDescription
             })]);
 
     /// <summary>Null if the topic is deleted; empty without metadata that is recent enough to know it.</summary>
-    private static Guid? IdOf(GroupTopic topic, MetadataSnapshot? metadata) =>
+    public static Guid? IdOf(GroupTopic topic, MetadataSnapshot? metadata) =>
         metadata is null || topic.CreatedAt > (long)metadata.Version.Value ? Guid.Empty
         : metadata.Topics.TryGetValue(topic.Name, out var known) && (long)known.CreatedAt.Value == topic.CreatedAt ? known.Id
         : null;
@@ -42,7 +42,7 @@ internal static class GroupDescription
     private static long StartOf(GroupPartition partition) =>
         partition.Offset == GroupPartition.NoOffset && partition.Number >= partition.Topic.FirstAdded ? AssignedPartition.FromStart : partition.Offset;
 
-    private static GroupMember Describe(Member member) => new(
+    private static GroupMember Describe(ConsumerGroup group, Member member) => new(
         member.Info.Id,
         member.Info.InstanceId,
         member.Info.ClientName,
@@ -52,7 +52,7 @@ internal static class GroupDescription
         member.Info.SessionMs,
         member.Info.Subscription.Topics,
         member.Info.Subscription.Pattern,
-        ByTopic(InOrder(member).Where(static partition => partition.RevokedAt == 0)),
+        group.Classic?.AssignmentOf(member).Topics ?? ByTopic(InOrder(member).Where(static partition => partition.RevokedAt == 0)),
         ByTopic(InOrder(member).Where(static partition => partition.RevokedAt > 0)));
 
     private static IEnumerable<GroupPartition> InOrder(Member member) => member.Held

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -8,7 +9,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// What commands and states of a coordinator have in common. Fields are appended at the end; a reader skips those that it does not
 /// know.
 /// <code>
-/// member  [id, instanceId, clientName, host, rack, sessionMs, [topic ...], pattern]
+/// member  [id, instanceId, clientName, host, rack, sessionMs, [topic ...], pattern, kafka?]    kafka: <see cref="KafkaFields"/>
 /// </code>
 /// </summary>
 internal static class GroupFields
@@ -20,7 +21,7 @@ internal static class GroupFields
 
     public static void Write(ref WireWriter writer, MemberInfo info)
     {
-        writer.WriteArrayHeader(MemberFieldCount);
+        writer.WriteArrayHeader(MemberFieldCount + (info.Kafka is null ? 0 : 1));
         writer.Write(info.Id);
         writer.Write(info.InstanceId);
         writer.Write(info.ClientName);
@@ -29,6 +30,10 @@ internal static class GroupFields
         writer.Write(info.SessionMs);
         WriteTexts(ref writer, info.Subscription.Topics);
         writer.Write(info.Subscription.Pattern);
+        if (info.Kafka is { } kafka)
+        {
+            KafkaFields.Write(ref writer, kafka);
+        }
     }
 
     public static MemberInfo ReadMember(ref WireReader reader)
@@ -42,8 +47,11 @@ internal static class GroupFields
             reader.ReadString(),
             reader.ReadString(),
             reader.ReadInt32(),
-            Subscription.Of(ReadTexts(ref reader), reader.ReadString()));
-        StateFields.SkipRest(ref reader, count, MemberFieldCount);
+            Subscription.Of(ReadTexts(ref reader), reader.ReadString()))
+        {
+            Kafka = count > MemberFieldCount ? KafkaFields.ReadMember(ref reader) : null,
+        };
+        StateFields.SkipRest(ref reader, count, MemberFieldCount + 1);
         return info;
     }
 

@@ -9,6 +9,8 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
     /// <summary>No offset was ever committed.</summary>
     public const long NoOffset = -1;
 
+    public const int NoLeaderEpoch = -1;
+
     public GroupTopic Topic { get; } = topic;
 
     public int Number { get; } = number;
@@ -30,6 +32,9 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
 
     /// <summary>The client's own note with that.</summary>
     public string Note { get; private set; } = string.Empty;
+
+    /// <summary>The leader epoch that a Kafka client committed with the offset.</summary>
+    public int LeaderEpoch { get; private set; } = NoLeaderEpoch;
 
     /// <summary>When it was committed, in Unix milliseconds by the clock of the coordinator's leader.</summary>
     public long CommittedAt { get; private set; }
@@ -69,7 +74,8 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
         (Owner, GrantedAt, RevokedAt) = (null, 0, 0);
     }
 
-    public void Commit(long offset, string note, long at) => (Offset, Note, CommittedAt) = (offset, note, at);
+    public void Commit(long offset, string note, long at, int leaderEpoch) => (Offset, Note, CommittedAt, LeaderEpoch) =
+        offset == NoOffset ? (NoOffset, string.Empty, 0, NoLeaderEpoch) : (offset, note, at, leaderEpoch);
 
     /// <summary>Takes over what was captured.</summary>
     public void Restore(Member? owner, Member? target, long grantedAt, long revokedAt)

@@ -23,7 +23,7 @@ internal static class GroupPlan
         // Those for which there is no room go with the next plan.
         ImmutableArray<(string Topic, long CreatedAt)> deleted =
             [.. FindDeleted(group, snapshot).TakeWhile(topic => !(room = room.After(topic.Topic, 0)).IsUsedUp)];
-        Member[] members = [.. group.Members.Values.OrderBy(static member => member.Number)];
+        Member[] members = group.Classic is not null ? [] : [.. group.Members.Values.OrderBy(static member => member.Number)];
         var consumed = Within(room, group, Subscribed(members, snapshot), out leftOut);
         var metadataAt = (long)snapshot.Version.Value;
         if (members.Length == 0 && snapshot.FeatureLevel >= FeatureLevel.Safeguards)

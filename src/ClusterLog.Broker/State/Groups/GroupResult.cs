@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -6,7 +8,8 @@ namespace ClusterLog.Broker.State.Groups;
 /// <summary>What became of an applied command, for whoever proposed it.</summary>
 /// <param name="Error">None where it was done.</param>
 /// <param name="Message">Why not, in words.</param>
-internal sealed record GroupResult(ErrorCode Error, string Message)
+/// <param name="Reason">The cause for Kafka clients, where the error does not determine it.</param>
+internal sealed record GroupResult(ErrorCode Error, string Message, GroupError? Reason = null)
 {
     public static GroupResult Done { get; } = new(ErrorCode.None, string.Empty);
 
@@ -15,4 +18,6 @@ internal sealed record GroupResult(ErrorCode Error, string Message)
 
     /// <summary>Of a plan: whether anybody gets or loses a partition by it. Of members that leave: whether they were there.</summary>
     public bool HasChanged { get; init; }
+
+    public BrokerException ToException() => new(Error, Message) { Reason = Reason };
 }

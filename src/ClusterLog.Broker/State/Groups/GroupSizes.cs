@@ -23,7 +23,7 @@ internal static class GroupSizes
     public static long Of(MemberInfo info)
     {
         var size = Member + Of(info.Id) + Of(info.InstanceId) + Of(info.ClientName) + Of(info.Host) + Of(info.Rack)
-            + Of(info.Subscription.Pattern);
+            + Of(info.Subscription.Pattern) + (info.Kafka?.SizeBytes ?? 0);
         foreach (var topic in info.Subscription.Topics)
         {
             size += Of(topic);

@@ -22,6 +22,12 @@ internal sealed partial class GroupTable
                 ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has {group.Members.Count} members: only they commit its offsets.");
         }
 
+        return Store(command, group, member);
+    }
+
+    /// <summary>Stores the offsets that the member owns, or all of them if there is no member.</summary>
+    public GroupResult Store(CommitCommand command, ConsumerGroup? group, Member? member)
+    {
         var outcomes = command.Offsets.Select(offset => Judge(group, member, offset)).ToArray();
         if (RefuseMore(command, group, outcomes) is { } refusal)
         {
@@ -99,6 +105,6 @@ internal sealed partial class GroupTable
         // A member's partition is there; from outside, one of a topic that was made anew takes the place of the earlier one.
         var topic = group.AddTopic(offset.Topic, offset.CreatedAt);
         group.Grow(topic, offset.Partition + 1);
-        group.Commit(topic.Partitions[offset.Partition], offset.Offset, offset.Note, at);
+        group.Commit(topic.Partitions[offset.Partition], offset.Offset, offset.Note, at, offset.LeaderEpoch);
     }
 }

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -15,6 +16,9 @@ internal sealed partial class GroupTable
 
     /// <summary>The last assignment of the coordinator's own replicas that was noted.</summary>
     public LogIndex NotedAssignment { get; set; }
+
+    /// <summary>The highest generation of any removed classic group. New ones continue from it, so that generations never repeat.</summary>
+    public int RetiredGeneration { get; set; }
 
     /// <summary>What all groups take of the state, at most.</summary>
     public long SizeBytes { get; private set; }
@@ -42,11 +46,17 @@ internal sealed partial class GroupTable
             PlanCommand plan => Plan(plan, index),
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
+            KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
         };
         var after = Measure(name);
         SizeBytes += after.Bytes - before.Bytes;
         MemberCount += after.Members - before.Members;
+        if (before.Classic is { } classic && classic != after.Classic)
+        {
+            RetiredGeneration = Math.Max(RetiredGeneration, classic.Generation);
+        }
+
         return result;
     }
 
@@ -60,6 +70,7 @@ internal sealed partial class GroupTable
         PlanCommand plan => plan.Group,
         DeleteCommand delete => delete.Group,
         ForgetCommand forget => forget.Group,
+        KafkaGroupCommand kafka => kafka.Group,
         _ => string.Empty,
     };
 
@@ -67,16 +78,21 @@ internal sealed partial class GroupTable
     public void Restore(ConsumerGroup group)
     {
         _groups.Add(group.Name, group);
-        SizeBytes += group.SizeBytes;
+        SizeBytes += Measure(group.Name).Bytes;
         MemberCount += group.Members.Count;
     }
 
-    private (long Bytes, int Members) Measure(string name) =>
-        _groups.TryGetValue(name, out var group) ? (group.SizeBytes, group.Members.Count) : default;
+    private (long Bytes, int Members, ClassicGroup? Classic) Measure(string name) =>
+        _groups.TryGetValue(name, out var group) ? (group.SizeBytes + (group.Classic?.SizeBytes ?? 0), group.Members.Count, group.Classic) : default;
 
     private GroupResult Join(JoinCommand command, long index)
     {
         var info = command.Member;
+        if (KafkaRules.RefuseMixing(_groups.GetValueOrDefault(command.Group), info) is { } mixing)
+        {
+            return mixing;
+        }
+
         if (_groups.TryGetValue(command.Group, out var group) && group.Members.TryGetValue(info.Id, out var known))
         {
             if (GroupSizes.Of(info) > GroupSizes.Of(known.Info) && SizeBytes + GroupSizes.Of(info) > command.Limits.BytesMax)
@@ -100,6 +116,7 @@ internal sealed partial class GroupTable
         }
 
         group ??= Add(command.Group);
+        group.Classic = null;
         group.UsedAt = command.At;
         if (earlier is not null)
         {
@@ -122,7 +139,7 @@ internal sealed partial class GroupTable
                 + $"on {later.Info.Host} now.")
             : new(ErrorCode.UnknownMember, $"Member '{memberId}' is not in its group: it has left, or its session has ended.");
 
-    private GroupResult? RefuseMore(JoinCommand command, ConsumerGroup? group) =>
+    public GroupResult? RefuseMore(JoinCommand command, ConsumerGroup? group) =>
         group is null && _groups.Count >= command.Limits.GroupsMax
             ? new(ErrorCode.TooManyGroups, $"The coordinator of group '{command.Group}' has {_groups.Count} groups, which is as many as it may.")
         : group?.Members.Count >= command.Limits.MembersMax
@@ -130,10 +147,10 @@ internal sealed partial class GroupTable
         : SizeBytes + GroupSizes.Of(command.Member) > command.Limits.BytesMax ? TooManyBytes(command.Group)
         : null;
 
-    private GroupResult TooManyBytes(string group) => new(
+    public GroupResult TooManyBytes(string group) => new(
         ErrorCode.TooManyGroups, $"The coordinator of group '{group}' holds some {SizeBytes} bytes, which is as many as it may.");
 
-    private ConsumerGroup Add(string name)
+    public ConsumerGroup Add(string name)
     {
         var group = new ConsumerGroup(name);
         _groups.Add(name, group);
@@ -178,7 +195,13 @@ internal sealed partial class GroupTable
         return GroupResult.Done;
     }
 
-    public static GroupResult Unknown(string group) => new(ErrorCode.UnknownGroup, $"There is no group '{group}'.");
+    /// <summary>Only Kafka clients create groups whose names are not valid topic names.</summary>
+    public static GroupResult Unknown(string group) => TopicName.IsValid(group)
+        ? new(ErrorCode.UnknownGroup, $"There is no group '{group}'.", GroupError.GroupNotFound)
+        : InvalidName(group) with { Reason = GroupError.GroupNotFound };
+
+    public static GroupResult InvalidName(string group) => new(
+        ErrorCode.InvalidArgument, $"'{group}' is not a name that a group may have: the same rules hold as for topics.", GroupError.InvalidGroupId);
 
     private GroupResult Forget(ForgetCommand command)
     {

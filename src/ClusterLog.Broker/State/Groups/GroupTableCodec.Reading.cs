@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -42,7 +43,8 @@ internal static partial class GroupTableCodec
             ReadTopic(ref reader, group, places);
         }
 
-        StateFields.SkipRest(ref reader, count, GroupFieldCount);
+        group.Classic = count > GroupFieldCount ? KafkaFields.ReadGroup(ref reader, group) : null;
+        StateFields.SkipRest(ref reader, count, GroupFieldCount + 1);
         return group;
     }
 
@@ -96,7 +98,8 @@ internal static partial class GroupTableCodec
         var (owner, target) = (ReadPlace(ref reader, places), ReadPlace(ref reader, places));
         var (grantedAt, revokedAt) = (reader.ReadInt64(), reader.ReadInt64());
         var (offset, note, committedAt) = (reader.ReadInt64(), reader.ReadString(), reader.ReadInt64());
-        StateFields.SkipRest(ref reader, count, PartitionFieldCount);
+        var leaderEpoch = count > PartitionFieldCount ? reader.ReadInt32() : GroupPartition.NoLeaderEpoch;
+        StateFields.SkipRest(ref reader, count, PartitionFieldCount + 1);
         if (reader.Ok && (offset < GroupPartition.NoOffset || (owner is null) != (grantedAt == 0)))
         {
             reader.Fail("an offset of at least -1, and a grant where there is an owner", $"offset {offset}, grant {grantedAt}");
@@ -107,7 +110,7 @@ internal static partial class GroupTableCodec
             partition.Restore(owner, target, grantedAt, revokedAt);
             if (offset != GroupPartition.NoOffset)
             {
-                group.Commit(partition, offset, note, committedAt);
+                group.Commit(partition, offset, note, committedAt, leaderEpoch);
             }
         }
     }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -9,12 +10,12 @@ namespace ClusterLog.Broker.State.Groups;
 /// are in the order of their names, members in that of their ids, so that equal states have equal bytes. Fields are appended at the
 /// end; a reader skips those that it does not know.
 /// <code>
-/// [assignedAt, [group ...]]
-/// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...]]
+/// [assignedAt, [group ...], retiredGeneration?]
+/// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
 /// member     [number, epoch, subscribedAt, member of <see cref="GroupFields"/>]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
-///            [owner, target, grantedAt, revokedAt, offset, note, committedAt]    members by their places, from 1; 0 = none
+///            [owner, target, grantedAt, revokedAt, offset, note, committedAt, leaderEpoch?]    members by their places, from 1; 0 = none
 /// </code>
 /// </summary>
 internal static partial class GroupTableCodec
@@ -32,12 +33,17 @@ internal static partial class GroupTableCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
+        writer.WriteArrayHeader(FieldCount + (table.RetiredGeneration == 0 ? 0 : 1));
         writer.Write(table.NotedAssignment.Value);
         writer.WriteArrayHeader(table.Groups.Count);
         foreach (var group in table.Groups.Values.OrderBy(static group => group.Name, StringComparer.Ordinal))
         {
             Write(ref writer, group);
+        }
+
+        if (table.RetiredGeneration != 0)
+        {
+            writer.Write(table.RetiredGeneration);
         }
 
         writer.Flush();
@@ -65,7 +71,8 @@ internal static partial class GroupTableCodec
             }
         }
 
-        StateFields.SkipRest(ref reader, count, FieldCount);
+        table.RetiredGeneration = count > FieldCount ? reader.ReadInt32() : 0;
+        StateFields.SkipRest(ref reader, count, FieldCount + 1);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the state", $"{reader.Remaining} more bytes");
@@ -78,7 +85,7 @@ internal static partial class GroupTableCodec
 
     private static void Write(ref WireWriter writer, ConsumerGroup group)
     {
-        writer.WriteArrayHeader(GroupFieldCount);
+        writer.WriteArrayHeader(GroupFieldCount + (group.Classic is null ? 0 : 1));
         writer.Write(group.Name);
         writer.Write(group.Epoch);
         writer.Write(group.ChangedAt);
@@ -103,6 +110,11 @@ internal static partial class GroupTableCodec
         {
             Write(ref writer, topic, places);
         }
+
+        if (group.Classic is { } classic)
+        {
+            KafkaFields.Write(ref writer, classic);
+        }
     }
 
     private static void Write(ref WireWriter writer, GroupTopic topic, Dictionary<Member, int> places)
@@ -120,7 +132,7 @@ internal static partial class GroupTableCodec
                 continue;
             }
 
-            writer.WriteArrayHeader(PartitionFieldCount);
+            writer.WriteArrayHeader(PartitionFieldCount + (partition.LeaderEpoch < 0 ? 0 : 1));
             writer.Write(partition.Owner is { } owner ? places[owner] : 0);
             writer.Write(partition.Target is { } target ? places[target] : 0);
             writer.Write(partition.GrantedAt);
@@ -128,6 +140,10 @@ internal static partial class GroupTableCodec
             writer.Write(partition.Offset);
             writer.Write(partition.Note);
             writer.Write(partition.CommittedAt);
+            if (partition.LeaderEpoch >= 0)
+            {
+                writer.Write(partition.LeaderEpoch);
+            }
         }
 
         if (topic.FirstAdded is { } firstAdded)

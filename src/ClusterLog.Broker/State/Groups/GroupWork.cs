@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -21,6 +22,14 @@ internal abstract class GroupWork(PartitionInfo coordinator) : Proposal, IShardW
     protected (ReplicaId Replica, Term Term) Leader { get; private set; }
 
     protected GroupCoordinator? Machine { get; private set; }
+
+    protected GroupError? Reason { get; set; }
+
+    public void Refuse(GroupResult refusal)
+    {
+        Reason = refusal.Reason;
+        Fail(refusal.Error, refusal.Message);
+    }
 
     public void Run(Shard shard)
     {
@@ -78,10 +87,11 @@ internal abstract class GroupWork<TAnswer>(PartitionInfo coordinator) : GroupWor
         }
         else
         {
+            Reason = result.Reason;
             OnFailed(result.Error, result.Message);
         }
     }
 
     protected override void OnFailed(ErrorCode code, string message) =>
-        _answer.TrySetException(new BrokerException(code, message) { Leader = Leader });
+        _answer.TrySetException(new BrokerException(code, message) { Leader = Leader, Reason = Reason });
 }

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Groups.Kafka;
+
 namespace ClusterLog.Broker.State.Groups;
 
 /// <summary>What a member says of itself.</summary>
@@ -11,7 +13,10 @@ namespace ClusterLog.Broker.State.Groups;
 internal sealed record MemberInfo(
     string Id, string InstanceId, string ClientName, string Host, string Rack, int SessionMs, Subscription Subscription)
 {
+    /// <summary>Null for a native member.</summary>
+    public KafkaMember? Kafka { get; init; }
+
     /// <summary>Whether a member that says this now has to be written down anew. Where it connects from may change.</summary>
     public bool DiffersFrom(MemberInfo known) =>
-        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription);
+        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription) || Kafka != known.Kafka;
 }

@@ -30,6 +30,15 @@ internal sealed class Session(string group, Member member)
     /// <summary>The member's last heartbeat, if its answer is held back.</summary>
     public HeldHeartbeat? Held { get; private set; }
 
+    /// <summary>A classic member waits for its join or sync and cannot send heartbeats, so its session does not end.</summary>
+    public bool IsWaiting { get; set; }
+
+    /// <summary>The partitions that a KIP-848 member was sent and has not reported released; null before its first heartbeat here.</summary>
+    public HashSet<GroupPartition>? Consumed { get; set; }
+
+    /// <summary>The oldest revocation that a KIP-848 member has not acknowledged, and when it was told.</summary>
+    public (long Epoch, long Since) Revoking { get; set; }
+
     /// <summary>The member lives: it has a whole session from now on.</summary>
     public void Renew(long nowMilliseconds) => (EndsAt, IsMissed) = (nowMilliseconds + Member.Info.SessionMs, false);
 

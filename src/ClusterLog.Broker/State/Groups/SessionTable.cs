@@ -81,6 +81,11 @@ internal sealed class SessionTable
                 continue;
             }
 
+            if (session.IsWaiting)
+            {
+                session.Renew(nowMilliseconds);
+            }
+
             if (session.EndsAt > nowMilliseconds)
             {
                 LookLater(session, session.EndsAt);

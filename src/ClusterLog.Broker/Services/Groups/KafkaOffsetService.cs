@@ -1,0 +1,99 @@
+using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Groups;
+
+/// <summary>
+/// Group offsets with Kafka's rules. A problem with the group throws; one with a topic or partition, including a denial, fails only that.
+/// </summary>
+internal sealed class KafkaOffsetService(ClientServices services)
+{
+    private const int NoteBytesMax = 4_096;
+
+    private readonly GroupRouter _router = new(services);
+
+    /// <summary>Returns an outcome per offset: InvalidArgument if its note is too long. A negative offset clears the stored one.</summary>
+    public async Task<ErrorCode[]> CommitAsync(ServiceRequest request, string group, MemberClaim claim, IReadOnlyList<CommittedOffset> offsets)
+    {
+        request.Access.Group(group, AclOperation.Read);
+        GroupRouter.RequireShort([claim.MemberId, claim.InstanceId]);
+        services.RequireCaughtUp();
+        _router.FindWritable(group);
+        var outcomes = new ErrorCode[offsets.Count];
+        var valid = new List<CommittedOffset>();
+        foreach (var (i, offset) in offsets.Index())
+        {
+            outcomes[i] = Check(request, offset.Topic, offset.Partition, out var createdAt);
+            if (outcomes[i] == ErrorCode.None && Encoding.UTF8.GetByteCount(offset.Note) > NoteBytesMax)
+            {
+                outcomes[i] = ErrorCode.InvalidArgument;
+            }
+            else if (outcomes[i] == ErrorCode.None)
+            {
+                valid.Add(offset with { CreatedAt = createdAt, Offset = Math.Max(offset.Offset, GroupPartition.NoOffset) });
+            }
+        }
+
+        if (valid.Count == 0)
+        {
+            return outcomes;
+        }
+
+        if (claim.Generation < 0)
+        {
+            request.AuditChange($"group:{group}", string.Join(' ', valid.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
+        }
+
+        var result = await _router.ChangeAsync(group, machine => new KafkaCommitCommand(group, claim, machine.UnixNow, machine.Limits, [.. valid]));
+        var next = 0;
+        return Array.ConvertAll(outcomes, outcome => outcome == ErrorCode.None ? result.Partitions[next++] : outcome);
+    }
+
+    /// <summary>Returns the offsets that the caller may see, and the requested topics that it may not. An unknown group has no offsets.</summary>
+    /// <param name="topics">Null for all.</param>
+    public async Task<(CommittedOffset[] Offsets, HashSet<string> Denied)> FetchAsync(
+        ServiceRequest request, string group, MemberClaim claim, IReadOnlySet<string>? topics)
+    {
+        request.Access.Group(group, AclOperation.Describe);
+        HashSet<string> denied = [.. topics?.Where(topic => request.Access.Refuse(AclResourceType.Topic, topic, AclOperation.Describe) is not null) ?? []];
+        try
+        {
+            var offsets = await _router.AskAsync(new FetchOffsetsWork(_router.Find(group), group, claim, topics) { DeadlineMilliseconds = _router.Deadline(0) });
+            return (Array.FindAll(offsets, one => topics is null ? request.Access.CanSee(AclResourceType.Topic, one.Topic) : !denied.Contains(one.Topic)), denied);
+        }
+        catch (BrokerException exception) when (exception.Reason is GroupError.GroupNotFound)
+        {
+            return ([], denied);
+        }
+    }
+
+    /// <summary>Returns an outcome per partition: GroupNotEmpty if a member subscribes to its topic.</summary>
+    public async Task<ErrorCode[]> DeleteAsync(ServiceRequest request, string group, IReadOnlyList<(string Topic, int Partition)> partitions)
+    {
+        request.Access.Group(group, AclOperation.Delete);
+        services.RequireCaughtUp();
+        ErrorCode[] outcomes = [.. partitions.Select(one => Check(request, one.Topic, one.Partition, out _))];
+        var valid = partitions.Where((_, i) => outcomes[i] == ErrorCode.None).Distinct().ToArray();
+        request.AuditChange($"group:{group}", string.Join(' ', valid.Select(static one => $"{one.Topic}/{one.Partition}")));
+        var command = new DeleteOffsetsCommand(
+            group, [.. valid.GroupBy(static one => one.Topic, static one => one.Partition, static (topic, numbers) => new TopicPartitions(topic, [.. numbers]))]);
+        var result = await _router.ChangeAsync(group, _ => command);
+        var byTopic = command.Topics.Select(static topic => topic.Topic).Zip(result.Partitions).ToDictionary();
+        return [.. outcomes.Select((outcome, i) => outcome == ErrorCode.None ? byTopic[partitions[i].Topic] : outcome)];
+    }
+
+    private ErrorCode Check(ServiceRequest request, string name, int partition, out long createdAt)
+    {
+        var topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
+        createdAt = (long)(topic?.CreatedAt.Value ?? 0);
+        return request.Access.Refuse(AclResourceType.Topic, name, AclOperation.Read) is { } refusal ? refusal.Code
+            : topic is not { IsInternal: false } ? ErrorCode.UnknownTopic
+            : (uint)partition >= (uint)topic.Partitions.Length ? ErrorCode.UnknownPartition
+            : ErrorCode.None;
+    }
+}

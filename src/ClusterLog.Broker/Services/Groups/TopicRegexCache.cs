@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.Services.Groups;
+
+/// <summary>Finds the topics whose whole names match a regex, in linear time, and caches them until topics change. Thread-safe.</summary>
+internal sealed class TopicRegexCache
+{
+    private const int LengthMax = 4_096;
+    private const int EntriesMax = 256;
+
+    private readonly ConcurrentDictionary<string, (object Topics, string[] Matches)> _entries = new(StringComparer.Ordinal);
+
+    public string[] Match(string pattern, MetadataSnapshot snapshot)
+    {
+        if (pattern.Length == 0)
+        {
+            return [];
+        }
+
+        if (_entries.TryGetValue(pattern, out var entry) && ReferenceEquals(entry.Topics, snapshot.Topics))
+        {
+            return entry.Matches;
+        }
+
+        if (_entries.Count >= EntriesMax)
+        {
+            _entries.Clear();
+        }
+
+        var regex = Parse(pattern);
+        string[] matches = [.. snapshot.Topics.Values.Where(topic => !topic.IsInternal && regex.IsMatch(topic.Name)).Select(static topic => topic.Name)];
+        _entries[pattern] = (snapshot.Topics, matches);
+        return matches;
+    }
+
+    private static Regex Parse(string pattern)
+    {
+        try
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(pattern.Length, LengthMax);
+
+            // Parsed alone first, because the enclosing group would balance "a)(b".
+            return new Regex($@"\A(?:{new Regex(pattern)})\z", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant);
+        }
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"The topic regex is invalid. {exception.Message}") { Reason = GroupError.InvalidRegex };
+        }
+    }
+}

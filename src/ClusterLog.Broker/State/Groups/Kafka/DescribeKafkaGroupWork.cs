@@ -1,0 +1,45 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Groups.Kafka;
+
+/// <summary>Describes a group of any protocol for Kafka clients.</summary>
+internal sealed class DescribeKafkaGroupWork(PartitionInfo coordinator, string name) : ReadGroupWork<KafkaGroupDetails>(coordinator, name)
+{
+    protected override void Read(ConsumerGroup group, MetadataSnapshot metadata)
+    {
+        var targets = group.Topics.Values.SelectMany(static topic => topic.Partitions).ToLookup(static partition => partition.Target);
+        Complete(new(
+            KafkaGroupSummary.Of(group),
+            group.Classic?.Protocol ?? string.Empty,
+            group.ChangedAt,
+            group.PlannedAt,
+            [.. group.Members.Values.OrderBy(static member => member.Number).Select(member => new KafkaMemberDetails(
+                member.Info,
+                member.Epoch,
+                group.Classic?.AssignmentOf(member).Bytes ?? [],
+                ByTopic(member.Held.Where(static partition => partition.RevokedAt == 0)),
+                ByTopic(targets[member])))]));
+
+        AssignedTopic[] ByTopic(IEnumerable<GroupPartition> partitions) =>
+        [
+            .. partitions.GroupBy(static partition => partition.Topic, static partition => partition.Number)
+                .Select(topic => new AssignedTopic(GroupDescription.IdOf(topic.Key, metadata).GetValueOrDefault(), topic.Key.Name, [.. topic.Order()]))
+                .OrderBy(static topic => topic.Name, StringComparer.Ordinal),
+        ];
+    }
+}
+
+/// <summary>The phase is null for a server-assigned group. One that never had members counts as classic, as in Kafka.</summary>
+internal sealed record KafkaGroupSummary(string Name, string ProtocolType, ClassicPhase? Phase, GroupState State, bool IsPlanned)
+{
+    public static KafkaGroupSummary Of(ConsumerGroup group) => group.Epoch == 0
+        ? new(group.Name, string.Empty, ClassicPhase.Empty, group.State, group.IsPlanned)
+        : new(group.Name, group.Classic?.ProtocolType ?? ClassicGroup.ConsumerType, group.Classic?.Phase, group.State, group.IsPlanned);
+}
+
+internal sealed record KafkaGroupDetails(KafkaGroupSummary Summary, string Protocol, long Epoch, long PlanEpoch, KafkaMemberDetails[] Members);
+
+internal sealed record KafkaMemberDetails(MemberInfo Info, long Epoch, byte[] ClassicAssignment, AssignedTopic[] Assigned, AssignedTopic[] Target);
+
+internal sealed record AssignedTopic(Guid Id, string Name, int[] Partitions);

@@ -1,0 +1,29 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Groups.Kafka;
+
+/// <summary>Reads a group's offsets in the given topics, or in all if null. A KIP-848 member that names itself is fenced.</summary>
+internal sealed class FetchOffsetsWork(PartitionInfo coordinator, string name, MemberClaim claim, IReadOnlySet<string>? topics)
+    : ReadGroupWork<CommittedOffset[]>(coordinator, name)
+{
+    protected override void Read(ConsumerGroup group, MetadataSnapshot metadata)
+    {
+        if (group.Classic is null && claim is { Generation: > 0, MemberId.Length: > 0 } && RefuseMember(group) is { } refusal)
+        {
+            Refuse(refusal);
+            return;
+        }
+
+        Complete([.. group.Topics.Values
+            .Where(topic => topics?.Contains(topic.Name) != false && GroupDescription.IdOf(topic, metadata) is not null)
+            .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+            .SelectMany(static topic => topic.Partitions)
+            .Where(static partition => partition.Offset != GroupPartition.NoOffset)
+            .Select(static one => new CommittedOffset(one.Topic.Name, one.Topic.CreatedAt, one.Number, Epoch: 0, one.Offset, one.Note, one.LeaderEpoch))]);
+    }
+
+    private GroupResult? RefuseMember(ConsumerGroup group) =>
+        KafkaRules.RefuseMember(group, claim.MemberId, claim.InstanceId)
+        ?? (ConsumerMember.Widen(claim.Generation, group.Members[claim.MemberId]) is null ? new(ErrorCode.StaleEpoch, "The member epoch is stale.") : null);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.State.Groups.Kafka;
+
+/// <summary>A command that needs <see cref="Foundation.Features.FeatureLevel.Kafka"/>.</summary>
+internal abstract record KafkaGroupCommand(string Group) : GroupCommand;
+
+/// <summary>A Kafka member joins or rejoins. Unless it is new, it must still be in the group.</summary>
+internal sealed record KafkaJoinCommand(string Group, MemberInfo Member, bool IsNew, long At, GroupLimits Limits) : KafkaGroupCommand(Group);
+
+/// <summary>The leader of a classic group hands in a generation's assignments.</summary>
+internal sealed record SyncCommand(
+    string Group, MemberClaim Claim, long BytesMax, ImmutableArray<(string Member, ClassicAssignment Assignment)> Assignments)
+    : KafkaGroupCommand(Group);
+
+/// <summary>The phase that began at a log index has timed out. No effect if another has begun since.</summary>
+internal sealed record PhaseTimeoutCommand(string Group, long PhaseAt, long At) : KafkaGroupCommand(Group);
+
+/// <summary>Commits offsets, fenced by generation or member epoch. <see cref="GroupPartition.NoOffset"/> clears one.</summary>
+internal sealed record KafkaCommitCommand(
+    string Group, MemberClaim Claim, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Offsets) : KafkaGroupCommand(Group);
+
+/// <summary>Deletes offsets of topics that no member subscribes to. The result has one outcome per topic.</summary>
+internal sealed record DeleteOffsetsCommand(string Group, ImmutableArray<TopicPartitions> Topics) : KafkaGroupCommand(Group);
+
+/// <summary>The sender of a request. The generation is the member epoch under KIP-848, and negative for a non-member.</summary>
+internal readonly record struct MemberClaim(string MemberId, string InstanceId, int Generation)
+{
+    /// <summary>What a syncing member takes the generation to use, if it says. Checked before a command is proposed, and not logged.</summary>
+    public string? ProtocolType { get; init; }
+
+    /// <inheritdoc cref="ProtocolType"/>
+    public string? Protocol { get; init; }
+}
+
+/// <summary>A member's assignment as its leader encoded it, and the partitions in it, which only descriptions use.</summary>
+internal sealed record ClassicAssignment(byte[] Bytes, ImmutableArray<TopicPartitions> Topics)
+{
+    public static ClassicAssignment None { get; } = new([], []);
+
+    public long SizeBytes => GroupSizes.Topic + Bytes.Length
+        + Topics.Sum(static topic => GroupSizes.Topic + GroupSizes.Of(topic.Topic) + ((1L + sizeof(int)) * topic.Partitions.Count));
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+
+namespace ClusterLog.Broker.State.Groups.Kafka;
+
+/// <summary>What a Kafka client adds to <see cref="MemberInfo"/>. The subtype is the member's group protocol.</summary>
+/// <param name="RebalanceMs">How long the member may take to rejoin, or to release partitions.</param>
+internal abstract record KafkaMember(int RebalanceMs)
+{
+    public abstract long SizeBytes { get; }
+}
+
+/// <summary>A member of a client-assigned group. Its protocols are in order of preference.</summary>
+internal sealed record ClassicMember(int RebalanceMs, string ProtocolType, ImmutableArray<ClassicProtocol> Protocols) : KafkaMember(RebalanceMs)
+{
+    public override long SizeBytes => GroupSizes.Member + GroupSizes.Of(ProtocolType)
+        + Protocols.Sum(static protocol => GroupSizes.Topic + GroupSizes.Of(protocol.Name) + protocol.Metadata.Length);
+
+    public static ClassicMember Of(Member member) => (ClassicMember)member.Info.Kafka!;
+
+    public byte[]? MetadataOf(string protocol) => Protocols.FirstOrDefault(one => one.Name == protocol)?.Metadata;
+
+    public bool HasSameProtocols(ClassicMember other) => Protocols.SequenceEqual(
+        other.Protocols, static (left, right) => left.Name == right.Name && left.Metadata.AsSpan().SequenceEqual(right.Metadata));
+}
+
+/// <summary>An assignment strategy, with input that only clients interpret.</summary>
+internal sealed record ClassicProtocol(string Name, byte[] Metadata);
+
+/// <summary>A member of a server-assigned group (KIP-848).</summary>
+/// <param name="RebalanceMs">How long the member may take to release partitions.</param>
+/// <param name="Named">The topics subscribed to by name. <see cref="MemberInfo.Subscription"/> adds those that match the regex.</param>
+/// <param name="Regex">Empty if there is none.</param>
+/// <param name="IsAway">A static member has stopped, and its partitions wait for its successor.</param>
+internal sealed record ConsumerMember(int RebalanceMs, Subscription Named, string Regex, bool IsAway) : KafkaMember(RebalanceMs)
+{
+    public override long SizeBytes => GroupSizes.Member + GroupSizes.Of(Regex) + Named.Topics.Sum(GroupSizes.Of);
+
+    /// <summary>Epochs are log indexes. Kafka's have 31 bits, so they wrap from the maximum to 1.</summary>
+    public static int Narrow(long epoch) => (int)((epoch - 1) % int.MaxValue) + 1;
+
+    /// <summary>Reverses <see cref="Narrow"/>; null if the member cannot have had that epoch.</summary>
+    public static long? Widen(int epoch, Member member)
+    {
+        var wide = member.Epoch - (((long)Narrow(member.Epoch) - epoch + int.MaxValue) % int.MaxValue);
+        return epoch > 0 && wide >= member.Number ? wide : null;
+    }
+}
