@@ -4,6 +4,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
+using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Wire;
 using Microsoft.AspNetCore.Connections;
 
@@ -22,6 +23,7 @@ internal sealed class KafkaProtocol : IClientProtocol
         [
             .. Session(),
             .. Data(new(services), new(services, offsets), offsets),
+            .. GroupApis.Of(services),
             .. Admin(new(services), new(services), new(services), new(services)),
         ];
         Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);

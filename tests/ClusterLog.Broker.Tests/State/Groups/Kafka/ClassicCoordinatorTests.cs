@@ -127,7 +127,7 @@ public sealed class ClassicCoordinatorTests : IDisposable
     {
         var work = new KafkaGroupWork<Task<ClassicView>>(_groups.Info, serve) { DeadlineMilliseconds = long.MaxValue };
         _groups.Send(work);
-        return work.Answer.Unwrap();
+        return work.Answer.IsCompletedSuccessfully ? work.Answer.Result : work.Answer.Unwrap();
     }
 
     private ClassicView Await(Task<ClassicView> answer)

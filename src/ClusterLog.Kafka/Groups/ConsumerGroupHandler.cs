@@ -1,0 +1,49 @@
+using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Wire;
+
+namespace ClusterLog.Kafka.Groups;
+
+/// <summary>ConsumerGroupHeartbeat (KIP-848).</summary>
+internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
+{
+    /// <summary>Kafka's name for a balanced, sticky assignor such as the coordinator's.</summary>
+    public const string Assignor = "uniform";
+
+    /// <summary>Moving a partition takes up to two intervals. librdkafka also uses the interval as the request's timeout.</summary>
+    private const int IntervalMs = 1_000;
+
+    public async Task<ConsumerGroupHeartbeatResponse> HeartbeatAsync(KafkaRequest request, ConsumerGroupHeartbeatRequest body)
+    {
+        // From version 1, the client chooses its id.
+        var id = request.Version == 0 && body is { MemberEpoch: 0, MemberId: "" } ? Guid.NewGuid().ToString() : body.MemberId;
+        var (error, message, assignment) = await request.CallGroupAsync(call => groups.HeartbeatAsync(call, Validate(body with { MemberId = id })));
+        if (assignment is null)
+        {
+            // This API reports a group of another protocol as not found.
+            error = error == KafkaError.InconsistentGroupProtocol ? KafkaError.GroupIdNotFound : error;
+            return new(request.ThrottleMs, error, message, id, body.MemberEpoch, IntervalMs, null);
+        }
+
+        // Every response has the assignment, so a lost one needs no recovery.
+        var topics = assignment.Assignment.GroupBy(
+            static one => one.TopicId, static one => one.Partition, static (topic, partitions) => new PartitionsById(topic, [.. partitions]));
+        return new(request.ThrottleMs, error, null, id, ConsumerMember.Narrow(assignment.MemberEpoch), IntervalMs, new([.. topics]));
+    }
+
+    private static ConsumerHeartbeat Validate(ConsumerGroupHeartbeatRequest body) => body switch
+    {
+        { Group: "" } or { MemberId: "" } or { InstanceId: "" } => throw Invalid("Group, member and instance ids must not be empty."),
+        { MemberEpoch: < ConsumerHeartbeat.Restarting } => throw Invalid($"Member epoch {body.MemberEpoch} is invalid."),
+        { MemberEpoch: 0 } and ({ RebalanceMs: < 0 } or { Topics: null, Regex: null } or { Owned.Length: > 0 }) =>
+            throw Invalid("A joining member needs a rebalance timeout and a subscription, and must own no partitions."),
+        { Assignor: not (null or Assignor) } =>
+            throw new KafkaErrorException(KafkaError.UnsupportedAssignor, $"Assignor '{body.Assignor}' is not supported. Use '{Assignor}'."),
+        _ => new(
+            body.Group, body.MemberId, body.MemberEpoch, body.InstanceId, body.Rack, body.RebalanceMs, body.Topics, body.Regex,
+            body.Owned?.SelectMany(static topic => topic.Partitions, static (topic, partition) => (topic.TopicId, partition)).ToHashSet()),
+    };
+
+    private static KafkaErrorException Invalid(string message) => new(KafkaError.InvalidRequest, message);
+}
