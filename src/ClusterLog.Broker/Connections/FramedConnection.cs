@@ -83,10 +83,10 @@ internal abstract class FramedConnection
         finally
         {
             NotePartialFrame(0);
-            Caller.Quota.Disconnect(Services);
             Replies.Complete();
             await writing;
             await Window.WhenEmptyAsync();
+            Caller.Quota.Disconnect(Services);
         }
     }
 
@@ -116,7 +116,7 @@ internal abstract class FramedConnection
         }
     }
 
-    public void Abort(string reason, string message)
+    public virtual void Abort(string reason, string message)
     {
         Services.Logger.ClientClosed(Name, message);
         Services.Metrics.ConnectionClosedByBroker(reason);
@@ -161,7 +161,7 @@ internal abstract class FramedConnection
 
             // Between frames, before the time of the next one counts.
             await (takenBytes > 0 ? Caller.ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
-            await (takenBytes > 0 && Caller.Quota.ReadPause is { Ticks: > 0 } pause ? Task.Delay(pause, Services.Time, Closed) : Task.CompletedTask);
+            await (takenBytes > 0 && Caller.Quota.ReadPause is { Ticks: > 0 } pause ? Task.Delay(pause, Services.Time, ReadCancellation) : Task.CompletedTask);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;

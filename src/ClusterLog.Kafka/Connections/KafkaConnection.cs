@@ -17,6 +17,9 @@ namespace ClusterLog.Kafka.Connections;
 internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDictionary<short, KafkaApi> apis, ClientServices services)
     : FramedConnection(transport, services, isBigEndian: true)
 {
+    /// <summary>Clients pause for the reported time once more. A quota's bucket saves one second of credit, so that costs no throughput.</summary>
+    private const int ThrottleMsMax = 1000;
+
     private readonly CancellationTokenSource _closing = new();
     private Task _started = Task.CompletedTask;
     private Task _answered = Task.CompletedTask;
@@ -24,6 +27,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     public SaslExchange Sasl { get; } = new();
 
     public SequenceGaps Gaps { get; } = new();
+
+    /// <summary>How many times larger the last fetched batches were once decompressed.</summary>
+    public int FetchExpansion { get; set; } = 1;
 
     // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
     protected override CancellationToken ReadCancellation => _closing.Token;
@@ -52,6 +58,12 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         }
 
         return base.RunAsync();
+    }
+
+    public override void Abort(string reason, string message)
+    {
+        base.Abort(reason, message);
+        _closing.Cancel();
     }
 
     protected override bool Dispatch(in ReadOnlySequence<byte> frame)
@@ -162,8 +174,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
                 return;
             }
 
-            request.ThrottleMs += call.RetryAfterMs;
-            await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), Services.Time, Closed);
+            request.ThrottleMs = Math.Min(request.ThrottleMs + call.RetryAfterMs, ThrottleMsMax);
+            await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), Services.Time, quota == QuotaClass.Produce ? ReadCancellation : Closed);
         }
     }
 

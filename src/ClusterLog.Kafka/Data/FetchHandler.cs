@@ -52,7 +52,11 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
         try
         {
             var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
-            _fetch.Fetch(call, Array.ConvertAll(slots, static slot => slot.Wanted), body.MaxWaitMs, body.MinBytes, bytesMax);
+
+            // The service counts stored bytes. What it reads beyond the response's room would be read and charged again.
+            var expansion = request.Connection.FetchExpansion;
+            var wanted = Array.ConvertAll(slots, slot => slot.Wanted with { MaxBytes = Math.Max(1, slot.Wanted.MaxBytes / expansion) });
+            _fetch.Fetch(call, wanted, body.MaxWaitMs, Math.Min(body.MinBytes, Math.Max(1, body.MinBytes / expansion)), bytesMax / expansion);
             await call.Done.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             Array.ForEach(slots, slot => slot.Error = KafkaErrors.OfPartition(call.Code));
             var bytesLeft = bytesMax;
@@ -62,6 +66,11 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
                 Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
                 bytesLeft -= slot.Records.Length;
             }
+
+            if (slots.Sum(static slot => slot.StoredBytes) is > 0 and var stored)
+            {
+                request.Connection.FetchExpansion = (int)Math.Max(1, (bytesMax - bytesLeft) / stored);
+            }
         }
         finally
         {
@@ -69,14 +78,14 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
         }
     }
 
-    // The limit applies again, because batches grow when they are decompressed. The first of a response may exceed it.
+    // The limits apply again, because batches grow when they are decompressed. A first batch may exceed them.
     private static void Export(KafkaRequest request, Slot slot, in FetchedPartition fetched, int bytesLeft, bool isFirst)
     {
         var (count, capacity) = (0, 0);
         while (count < fetched.Batches.Count && RecordBatchHeader.TryRead(fetched.Batches[count].FirstSpan, out var header))
         {
             var bytes = RecordBatchHeader.Size + header.RecordsBytes + (RecordGrowthBytes * header.RecordCount);
-            if (capacity + bytes > bytesLeft && !(isFirst && count == 0))
+            if (count == 0 ? bytes > bytesLeft && !isFirst : capacity + bytes > Math.Min(bytesLeft, slot.Wanted.MaxBytes))
             {
                 break;
             }
@@ -91,6 +100,7 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
             for (var i = 0; i < count && BatchExporter.TryExport(fetched.Batches[i].First, slot.Wanted.Offset, output); i++)
             {
                 length = output.WrittenCount;
+                slot.StoredBytes += fetched.Batches[i].Length;
             }
 
             (slot.Records, slot.Error) = (output.WrittenMemory[..length], length == 0 ? KafkaError.CorruptMessage : KafkaError.None);
@@ -111,6 +121,8 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
         public long Start { get; set; } = -1;
 
         public long End { get; set; } = -1;
+
+        public long StoredBytes { get; set; }
 
         public ReadOnlyMemory<byte> Records { get; set; }
     }

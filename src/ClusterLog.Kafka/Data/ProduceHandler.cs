@@ -110,7 +110,10 @@ internal sealed class ProduceHandler(ClientServices services)
         };
         error = batch.Sequence < 0 ? error : connection.Gaps.Explain(batch.Target, batch.Sequence, error);
         var offset = error == KafkaError.None ? call.Produced.BaseOffset : -1;
-        return new(batch.Target.Partition, error, offset, -1, -1, [], KafkaRequest.Shorten(call.Message));
+
+        // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
+        var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
+        return new(batch.Target.Partition, error, offset, -1, logStart, [], KafkaRequest.Shorten(call.Message));
     }
 
     private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);

@@ -31,6 +31,12 @@ internal static class BatchExporter
             }
         }
 
+        if (count == 0)
+        {
+            // Sarama continues one after an empty batch's first offset, and other clients after its last.
+            KafkaBatchHeader.Narrow(output.WrittenArray.AsSpan(start), header.LastOffset);
+        }
+
         KafkaBatchHeader.Seal(output.WrittenArray.AsSpan(start), count);
         return reader.Error is null;
     }

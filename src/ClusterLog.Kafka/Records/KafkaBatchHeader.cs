@@ -22,6 +22,7 @@ internal readonly record struct KafkaBatchHeader(
     private const int EpochAt = 12;
     private const int CrcAt = 17;
     private const int AttributesAt = 21;
+    private const int LastDeltaAt = 23;
     private const int CountAt = 57;
     private const int CodecBits = 0x07;
     private const int TransactionBits = 0x30;
@@ -68,6 +69,13 @@ internal readonly record struct KafkaBatchHeader(
         writer.Write((short)-1);
         writer.Write(-1);
         writer.Write(0);
+    }
+
+    /// <summary>Makes a batch cover one offset.</summary>
+    public static void Narrow(Span<byte> batch, long offset)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(batch, offset);
+        BinaryPrimitives.WriteInt32BigEndian(batch[LastDeltaAt..], 0);
     }
 
     /// <summary>Sets the length, the record count and the CRC.</summary>

@@ -51,6 +51,35 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Produce_WithoutAcksOverAQuota_LosesNothing()
+    {
+        await using var own = new SingleBroker();
+        await own.InitializeAsync();
+        var topic = await own.CreateTopicAsync();
+        await own.Native.Admin.Security.SetQuotaAsync("*", new() { ProduceBytesPerSecond = 10_000 }, Cancelled);
+        using (var client = own.Connect())
+        {
+            await client.SendAsync(RawClient.Produce(topic, RawClient.Batch(bytes: 15_000), acks: 0));
+            await client.SendAsync(RawClient.Produce(topic, RawClient.Batch(), acks: 0));
+        }
+
+        await UntilAsync(async () => (await own.ReadNativeAsync(topic)).Length == 2);
+        Assert.Empty(own.Faults);
+    }
+
+    [Fact]
+    public async Task Fetch_OfCompressedBatches_KeepsThePartitionsLimit()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var producer = cluster.Producer("compression.type=lz4", "batch.num.messages=1");
+        await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => producer.ProduceAsync(topic, new() { Value = new('x', 400_000) }, Cancelled)));
+
+        var response = await _client.AskAsync<FetchResponse>(RawClient.Fetch(topic) with { MaxBytes = int.MaxValue }, 12);
+
+        Assert.InRange(response.Topics[0].Partitions[0].Records.Length, 800_000, 1 << 20);
+    }
+
+    [Fact]
     public async Task Produce_Idempotent_StoresARetryOnceAndRejectsGapsAndOverlaps()
     {
         var topic = NewName();

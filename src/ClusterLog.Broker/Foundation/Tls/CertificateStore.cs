@@ -123,5 +123,7 @@ internal sealed class CertificateStore : IAsyncDisposable
     }
 
     private string? CheckForClients(X509Certificate2 own) =>
-        Settings.ClientMode == TlsMode.Off ? null : CertificateChecks.CheckHost(own, (_options.ClientAdvertised ?? _options.ClientListen).Host);
+        Settings.ClientMode == TlsMode.Off ? null
+        : CertificateChecks.CheckHost(own, (_options.ClientAdvertised ?? _options.ClientListen).Host)
+            ?? (_options.Kafka.Listen is { } kafka ? CertificateChecks.CheckHost(own, (_options.Kafka.Advertised ?? kafka).Host) : null);
 }
