@@ -64,7 +64,14 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
     /// <inheritdoc/>
     public override async Task SetParametersAsync(ParameterView parameters)
     {
-        await base.SetParametersAsync(parameters);
+        parameters.SetParameterProperties(this);
+        if (_polling is not null)
+        {
+            // Blazor may be enumerating the components that have query parameters, and throws if a render adds one.
+            await Task.Yield();
+        }
+
+        await base.SetParametersAsync(ParameterView.Empty);
         Refresh();
         _polling ??= PollAsync();
     }
