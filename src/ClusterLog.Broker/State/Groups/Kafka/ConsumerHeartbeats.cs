@@ -36,9 +36,12 @@ internal sealed class ConsumerHeartbeats(GroupCoordinator coordinator, SessionTa
             return;
         }
 
+        // A grant that is newer than any epoch the member has reported was in a response that it never got.
+        session.SeenEpoch = epoch > 0 ? Math.Max(session.SeenEpoch, seen.Value) : session.SeenEpoch;
         var consumed = session.Consumed ??= [.. member.Held];
-        consumed.RemoveWhere(partition => partition.Owner != member || (partition.RevokedAt > 0 && partition.RevokedAt <= seen
-            && (epoch <= 0 || owned?.Contains((GroupDescription.IdOf(partition.Topic, metadata).GetValueOrDefault(), partition.Number)) == false)));
+        consumed.RemoveWhere(partition => epoch <= 0 || partition.Owner != member || partition.GrantedAt > session.SeenEpoch
+            || (partition.RevokedAt > 0 && partition.RevokedAt <= seen
+                && owned?.Contains((GroupDescription.IdOf(partition.Topic, metadata).GetValueOrDefault(), partition.Number)) == false));
         session.Renew(coordinator.Replica.NowMilliseconds);
         Release(session, consumed);
         if (mayWait && !coordinator.Find(name)!.Counts(member))

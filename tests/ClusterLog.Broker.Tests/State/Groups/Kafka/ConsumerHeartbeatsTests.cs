@@ -33,12 +33,21 @@ public sealed class ConsumerHeartbeatsTests : IDisposable
         Assert.Equal(GroupError.FencedEpoch, Assert.Throws<BrokerException>(() => Beat("a")).Reason);
     }
 
-    [Fact]
-    public void Partitions_RevokedBeforeTheMemberWasSentThem_NeedNoReport()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Partitions_RevokedBeforeTheMemberHeardOfThem_NeedNoReport(bool isResponseLost)
     {
         Beat("a");
         Assert.Empty(Beat("b"));
         _groups.Ask(new ChangeGroupWork(_groups.Info, static _ => new LeaveCommand("g", ["a"], false, 1)) { DeadlineMilliseconds = long.MaxValue });
+        if (isResponseLost)
+        {
+            var known = _epochs["b"];
+            Assert.Equal(4, Beat("b").Length);
+            _epochs["b"] = known;
+        }
+
         Assert.Empty(Beat("c"));
         Assert.Equal((2, 2), (Beat("b").Length, Beat("c").Length));
     }
