@@ -15,7 +15,7 @@ internal sealed class TopicRecreation
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    // Longer than a storm and the recovery from it: a record that takes longer was skipped.
+    // Counts from the end of the faults, because a storm can last longer on a busy machine. A record that takes longer was skipped.
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
     // What a client may be told while it, or the broker that it asks, still knows the previous generation.
@@ -28,6 +28,8 @@ internal sealed class TopicRecreation
     private TopicRecreation(RunContext run, ClusterLogClient admin, ClusterLogClient getter) =>
         (_run, _admin, _getter) = (run, admin, getter);
 
+    private CancellationToken Finishing { get; init; }
+
     private string Topic => $"{_run.Name}.recreated";
 
     private string Table => $"{_run.Name}.recreated-table";
@@ -36,7 +38,7 @@ internal sealed class TopicRecreation
     {
         await using var admin = run.NewClient("re-creation", RequestTimeout);
         await using var getter = run.NewClient("survivor-getter", RequestTimeout);
-        var recreation = new TopicRecreation(run, admin, getter);
+        var recreation = new TopicRecreation(run, admin, getter) { Finishing = finishing };
         await using var clients = new SurvivingClients(run, recreation.Topic);
         for (var number = 1; !finishing.IsCancellationRequested; number++)
         {
@@ -132,6 +134,7 @@ internal sealed class TopicRecreation
         while (!condition() && _run.Time.GetElapsedTime(started) < CatchUpTimeout)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(200), _run.Time, cancellationToken);
+            started = Finishing.IsCancellationRequested ? started : _run.Time.GetTimestamp();
         }
     }
 }
