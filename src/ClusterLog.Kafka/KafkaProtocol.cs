@@ -5,6 +5,7 @@ using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Groups;
+using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using Microsoft.AspNetCore.Connections;
 
@@ -24,6 +25,7 @@ internal sealed class KafkaProtocol : IClientProtocol
             .. Session(),
             .. Data(new(services), new(services, offsets), offsets),
             .. GroupApis.Of(services),
+            .. Transactions(new(services)),
             .. Admin(new(services), new(services), new(services), new(services)),
         ];
         Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);
@@ -43,12 +45,20 @@ internal sealed class KafkaProtocol : IClientProtocol
 
     private static KafkaApi[] Data(ProduceHandler produce, FetchHandler fetch, OffsetHandler offsets) =>
     [
-        KafkaApi.Of<InitProducerIdRequest, InitProducerIdResponse>(produce.InitAsync),
         KafkaApi.Of<ProduceRequest, ProduceResponse?>(produce.ProduceAsync, QuotaClass.Produce),
         KafkaApi.Of<FetchRequest, FetchResponse>(fetch.FetchAsync, QuotaClass.Fetch),
         KafkaApi.Of<ListOffsetsRequest, ListOffsetsResponse>(offsets.ListAsync),
         KafkaApi.Of<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(offsets.FindEpochEndAsync),
         KafkaApi.Of<DeleteRecordsRequest, DeleteRecordsResponse>(offsets.DeleteRecordsAsync),
+    ];
+
+    private static KafkaApi[] Transactions(TransactionHandler transactions) =>
+    [
+        KafkaApi.Of<InitProducerIdRequest, InitProducerIdResponse>(transactions.InitAsync),
+        KafkaApi.Of<AddPartitionsToTxnRequest, TxnPartitionsResponse>(transactions.AddPartitionsAsync),
+        KafkaApi.Of<AddOffsetsToTxnRequest, TxnResponse>(transactions.AddOffsetsAsync),
+        KafkaApi.Of<TxnOffsetCommitRequest, TxnPartitionsResponse>(transactions.CommitOffsetsAsync),
+        KafkaApi.Of<EndTxnRequest, TxnResponse>(transactions.EndAsync, QuotaClass.Essential),
     ];
 
     private static KafkaApi[] Admin(MetadataHandler metadata, TopicHandler topics, ConfigHandler configs, AclHandler acls) =>

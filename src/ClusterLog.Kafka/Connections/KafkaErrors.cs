@@ -33,7 +33,7 @@ internal static class KafkaErrors
         ErrorCode.OffsetOutOfRange => KafkaError.OffsetOutOfRange,
         ErrorCode.OutOfOrderSequence => KafkaError.OutOfOrderSequenceNumber,
         ErrorCode.UnknownProducer => KafkaError.UnknownProducerId,
-        ErrorCode.ProducerFenced => KafkaError.InvalidProducerEpoch,
+        ErrorCode.ProducerFenced or ErrorCode.TransactionNotOpen => KafkaError.InvalidProducerEpoch,
         ErrorCode.StorageFull or ErrorCode.StorageFailed => KafkaError.KafkaStorageError,
         ErrorCode.TooManyTopics or ErrorCode.TooManySubscriptions => KafkaError.PolicyViolation,
         ErrorCode.InvalidArgument => KafkaError.InvalidRequest,

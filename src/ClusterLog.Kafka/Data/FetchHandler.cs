@@ -11,6 +11,7 @@ using DotNext.Buffers;
 namespace ClusterLog.Kafka.Data;
 
 /// <summary>Long-poll fetches. Fetch sessions are declined, so every request names all its partitions.</summary>
+/// <remarks>The broker removes aborted records for read_committed, so the list of aborted transactions is always empty.</remarks>
 internal sealed class FetchHandler(ClientServices services, OffsetHandler offsets)
 {
     /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
@@ -34,7 +35,7 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
             topic.Name,
             topic.Id,
             Array.ConvertAll(slots, slot => new FetchResponse.Partition(
-                slot.Wanted.Partition, slot.Error, slot.End, slot.End, slot.Start, body.IsolationLevel == 0 ? null : [], -1, slot.Records))))]);
+                slot.Wanted.Partition, slot.Error, slot.End, slot.Stable, slot.Start, body.IsolationLevel == 0 ? null : [], -1, slot.Records))))]);
     }
 
     private Slot[] Resolve(KafkaRequest request, FetchRequest.Topic topic)
@@ -48,7 +49,7 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
 
     private async Task ReadAsync(KafkaRequest request, FetchRequest body, Slot[] slots)
     {
-        var call = new KafkaCall(request);
+        var call = new KafkaCall(request) { ReadsUncommitted = body.IsolationLevel == 0 };
         try
         {
             var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
@@ -63,6 +64,7 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
             foreach (var (slot, fetched) in slots.Zip(call.Fetched))
             {
                 (slot.Error, slot.Start, slot.End) = (KafkaErrors.OfPartition(fetched.Error), fetched.LogStart, fetched.HighWatermark);
+                slot.Stable = fetched.Error == ErrorCode.None ? fetched.StableOffset : -1;
                 Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
                 bytesLeft -= slot.Records.Length;
             }
@@ -121,6 +123,8 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
         public long Start { get; set; } = -1;
 
         public long End { get; set; } = -1;
+
+        public long Stable { get; set; } = -1;
 
         public long StoredBytes { get; set; }
 

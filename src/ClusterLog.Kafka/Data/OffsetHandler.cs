@@ -22,7 +22,7 @@ internal sealed class OffsetHandler(ClientServices services)
     public async Task<ListOffsetsResponse> ListAsync(KafkaRequest request, ListOffsetsRequest body) => new(
         request.ThrottleMs,
         await body.Topics.MapAsync(async topic => new ListOffsetsResponse.Topic(topic.Name, await topic.Partitions.MapAsync(
-            partition => FindAsync(request, topic.Name, partition.Index, partition.Timestamp, partition.CurrentLeaderEpoch)))));
+            partition => FindAsync(request, topic.Name, partition.Index, partition.Timestamp, partition.CurrentLeaderEpoch, body.IsolationLevel == 0)))));
 
     /// <summary>Consumers ask this to detect truncation. They only read committed records, so every epoch is valid to the log's end.</summary>
     public async Task<OffsetForLeaderEpochResponse> FindEpochEndAsync(KafkaRequest request, OffsetForLeaderEpochRequest body) => new(
@@ -47,7 +47,8 @@ internal sealed class OffsetHandler(ClientServices services)
             return new DeleteRecordsResponse.Partition(partition.Index, error == KafkaError.None ? start : -1, error);
         }))));
 
-    public async Task<ListOffsetsResponse.Partition> FindAsync(KafkaRequest request, string topic, int partition, long timestamp, int leaderEpoch)
+    public async Task<ListOffsetsResponse.Partition> FindAsync(
+        KafkaRequest request, string topic, int partition, long timestamp, int leaderEpoch, bool isUncommitted = true)
     {
         if (ClusterLookup.CheckEpoch(request, topic, partition, leaderEpoch) is not KafkaError.None and var stale)
         {
@@ -58,7 +59,7 @@ internal sealed class OffsetHandler(ClientServices services)
         {
             < MaxTimestamp => throw new KafkaErrorException(KafkaError.UnsupportedVersion, $"Offset query {timestamp} is not supported."),
             MaxTimestamp => FindNewestAsync(call, new(topic, partition, 0)),
-            _ => LookUpAsync(call, new(topic, partition, timestamp)),
+            _ => LookUpAsync(call, new(topic, partition, timestamp), isUncommitted),
         });
         return new(partition, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
     }
@@ -77,8 +78,9 @@ internal sealed class OffsetHandler(ClientServices services)
         return best;
     }
 
-    private async Task<ListedOffset> LookUpAsync(KafkaCall call, ListOffsetsPartition wanted)
+    private async Task<ListedOffset> LookUpAsync(KafkaCall call, ListOffsetsPartition wanted, bool isUncommitted = true)
     {
+        call.ReadsUncommitted = isUncommitted;
         call.Caller.Closed.ThrowIfCancellationRequested();
         var found = (await _offsets.ListAsync(call, [wanted]))[0];
         return found.Error == ErrorCode.None ? found : throw new BrokerException(found.Error, $"{wanted.Topic}/{wanted.Partition} is not served here.");

@@ -7,20 +7,10 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Kafka.Data;
 
-/// <summary>Produce and InitProducerId. Every acknowledgement means a majority, also with acks=1.</summary>
+/// <summary>Produce. Every acknowledgement means a majority, also with acks=1.</summary>
 internal sealed class ProduceHandler(ClientServices services)
 {
     private readonly ProduceService _produce = new(services);
-
-    public async Task<InitProducerIdResponse> InitAsync(KafkaRequest request, InitProducerIdRequest body)
-    {
-        var (error, _, id) = await request.CallAsync(
-            static code => ErrorCodes.IsTransient(code) ? KafkaError.CoordinatorLoadInProgress : KafkaErrors.OfCluster(code),
-            call => body.TransactionalId is null
-                ? Task.FromResult(_produce.InitProducer(call, call.Caller.ClientName))
-                : throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Transactions are not supported."));
-        return error == KafkaError.None ? new(request.ThrottleMs, error, id.Value, 0) : new(request.ThrottleMs, error, -1, -1);
-    }
 
     public async Task<ProduceResponse?> ProduceAsync(KafkaRequest request, ProduceRequest body)
     {
@@ -65,7 +55,8 @@ internal sealed class ProduceHandler(ClientServices services)
                     var stored = body.Acks is -1 or 0 or 1
                         ? importer.Import(partition.Records, out var header)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
-                    batches.Enqueue(new(target, header.BaseSequence, await StartAsync(request, target, stored, body.TimeoutMs, startedAt), null));
+                    var call = await StartAsync(request, target, stored, header.IsTransactional || body.TransactionalId is { Length: > 0 }, body.TimeoutMs, startedAt);
+                    batches.Enqueue(new(target, header.BaseSequence, call, null));
                 }
                 catch (KafkaErrorException refusal)
                 {
@@ -80,13 +71,14 @@ internal sealed class ProduceHandler(ClientServices services)
     }
 
     // Backpressure waits here. As an error it would lose batches with acks=0, and let later ones overtake a retry.
-    private async ValueTask<KafkaCall> StartAsync(KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch, int timeoutMs, long startedAt)
+    private async ValueTask<KafkaCall> StartAsync(
+        KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch, bool isTransactional, int timeoutMs, long startedAt)
     {
         await request.Connection.Caller.ProduceShare.WaitForTurnAsync();
         while (true)
         {
             var call = new KafkaCall(request);
-            _produce.Produce(call, new(target.Topic, target.Partition), new(batch), Acks.All, timeoutMs, backlog: false);
+            _produce.Produce(call, new(target.Topic, target.Partition), new(batch), Acks.All, timeoutMs, backlog: false, isTransactional);
             if (!call.Done.IsCompleted || call.Code != ErrorCode.TooManyRequests
                 || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= services.CommitTimeout(timeoutMs))
             {

@@ -25,8 +25,3 @@ internal sealed record ProduceResponse(ProduceResponse.Topic[] Topics, int Throt
 
     public sealed record RecordError(int Index, string? Message);
 }
-
-[Api(22, 0, 4, Flexible = 2)]
-internal sealed record InitProducerIdRequest(string? TransactionalId, int TimeoutMs, [Since(3)] long ProducerId, [Since(3)] short Epoch);
-
-internal sealed record InitProducerIdResponse(int ThrottleMs, KafkaError Error, long ProducerId, short Epoch);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.Services.Transactions;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
@@ -18,11 +19,15 @@ internal sealed class GroupAdminHandler(GroupService groups)
     {
         var found = await (request.Version < 4 ? [body.Key] : body.Keys).MapAsync(async key =>
         {
-            var (error, message, broker) = await request.CallGroupAsync(async call => body.KeyType == 0
-                ? (await groups.FindCoordinatorAsync(call, key, FindTimeoutMs)).Leader
-                : throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Transactions and share groups are not supported."));
-            return broker is not null && ClusterLookup.AddressOf(request.Services, broker.BrokerId) is { } address
-                ? new FoundCoordinator(key, broker.BrokerId, address.Host, address.Port, error, null)
+            var (error, message, broker) = await request.CallGroupAsync(async call => body.KeyType switch
+            {
+                0 => (await groups.FindCoordinatorAsync(call, key, FindTimeoutMs)).Leader.BrokerId,
+                1 => call.Services.Leaders.LeaderOf((await new TransactionService(call.Services).FindCoordinatorAsync(call, key)).Group).Leader.Value,
+                _ => throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Share groups are not supported."),
+            });
+            error = (error, body.KeyType) is (KafkaError.GroupAuthorizationFailed, 1) ? KafkaError.TransactionalIdAuthorizationFailed : error;
+            return ClusterLookup.AddressOf(request.Services, broker) is { } address
+                ? new FoundCoordinator(key, broker, address.Host, address.Port, error, null)
                 : new FoundCoordinator(key, -1, "", -1, error is KafkaError.None or KafkaError.NotCoordinator ? KafkaError.CoordinatorNotAvailable : error, message);
         });
         return found is [var first, ..]

@@ -42,12 +42,14 @@ internal static class GroupErrors
         GroupError.UnreleasedInstance => KafkaError.UnreleasedInstanceId,
         GroupError.InvalidRegex => KafkaError.InvalidRegularExpression,
         GroupError.TopicDenied => KafkaError.TopicAuthorizationFailed,
+        GroupError.UnstableOffsets => KafkaError.UnstableOffsetCommit,
         _ => Of(code),
     };
 
     private static KafkaError Of(ErrorCode code) => code switch
     {
         ErrorCode.None => KafkaError.None,
+        ErrorCode.TransactionNotOpen => KafkaError.InvalidProducerEpoch,
         ErrorCode.UnknownMember => KafkaError.UnknownMemberId,
         ErrorCode.InstanceReplaced => KafkaError.FencedInstanceId,
         ErrorCode.StaleEpoch => KafkaError.StaleMemberEpoch,

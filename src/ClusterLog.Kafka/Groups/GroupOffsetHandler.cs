@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
@@ -9,13 +10,16 @@ namespace ClusterLog.Kafka.Groups;
 /// <summary>OffsetCommit, OffsetFetch and OffsetDelete.</summary>
 internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
 {
-    public async Task<OffsetCommitResponse> CommitAsync(KafkaRequest request, OffsetCommitRequest body)
+    public Task<OffsetCommitResponse> CommitAsync(KafkaRequest request, OffsetCommitRequest body) => CommitAsync(request, body, transaction: null);
+
+    public async Task<OffsetCommitResponse> CommitAsync(KafkaRequest request, OffsetCommitRequest body, ProducerEpoch? transaction)
     {
         CommittedOffset[] wanted = [.. body.Topics.SelectMany(
             static topic => topic.Partitions,
             static (topic, one) => new CommittedOffset(topic.Name, CreatedAt: 0, one.Partition, Epoch: 0, one.Offset, one.Metadata ?? "", one.LeaderEpoch))];
         var (error, _, outcomes) = await request.CallGroupAsync(
-            call => offsets.CommitAsync(call, body.Group, new(body.MemberId, body.InstanceId ?? "", body.Generation), wanted));
+            call => offsets.CommitAsync(call, body.Group, new(body.MemberId, body.InstanceId ?? "", body.Generation), wanted, transaction));
+        error = error == KafkaError.StaleMemberEpoch && transaction is not null ? KafkaError.IllegalGeneration : error;
         error = error is KafkaError.GroupMaxSizeReached or KafkaError.InvalidRequest ? KafkaError.InvalidCommitOffsetSize : error;
         var next = 0;
         return new(request.ThrottleMs, [.. body.Topics.Select(topic => new TopicErrors(
@@ -26,11 +30,11 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
     {
         if (request.Version < 8)
         {
-            var only = await FetchGroupAsync(request, new(body.Group, null, -1, body.Topics));
+            var only = await FetchGroupAsync(request, new(body.Group, null, -1, body.Topics), body.RequireStable);
             return new(request.ThrottleMs, only.Topics, only.Error, []);
         }
 
-        var groups = await body.Groups.DistinctBy(static query => query.Group).MapAsync(query => FetchGroupAsync(request, query));
+        var groups = await body.Groups.DistinctBy(static query => query.Group).MapAsync(query => FetchGroupAsync(request, query, body.RequireStable));
         return new(request.ThrottleMs, [], KafkaError.None, groups);
     }
 
@@ -43,10 +47,18 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
             topic.Name, [.. topic.Partitions.Select(partition => new PartitionError(partition, ErrorOf(outcomes[next++])))]))]);
     }
 
-    private async Task<GroupOffsets> FetchGroupAsync(KafkaRequest request, OffsetQuery query)
+    private async Task<GroupOffsets> FetchGroupAsync(KafkaRequest request, OffsetQuery query, bool requiresStable)
     {
+        var asked = query.Topics?.SelectMany(static topic => topic.Partitions, static (topic, partition) => (topic.Name, partition)).ToHashSet();
         var (error, _, (found, denied)) = await request.CallGroupAsync(call => offsets.FetchAsync(
-            call, query.Group, new(query.MemberId ?? "", "", query.MemberEpoch), query.Topics?.Select(static topic => topic.Name).ToHashSet()));
+            call, query.Group, new(query.MemberId ?? "", "", query.MemberEpoch), query.Topics?.Select(static topic => topic.Name).ToHashSet(),
+            offset => requiresStable && asked?.Contains((offset.Topic, offset.Partition)) != false));
+        if (error == KafkaError.UnstableOffsetCommit)
+        {
+            // This error belongs to partitions. If none were named, another one makes the client retry.
+            return new(query.Group, Answer(query.Topics ?? [], [], _ => error), asked is null ? KafkaError.CoordinatorLoadInProgress : KafkaError.None);
+        }
+
         if (error != KafkaError.None)
         {
             // Older clients retry an OffsetFetch on NOT_COORDINATOR only. Before version 2, only partitions carry errors.

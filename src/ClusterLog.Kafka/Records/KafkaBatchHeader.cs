@@ -13,7 +13,7 @@ namespace ClusterLog.Kafka.Records;
 /// </code>
 /// </remarks>
 internal readonly record struct KafkaBatchHeader(
-    CompressionType Compression, long BaseTimestamp, long ProducerId, short ProducerEpoch, int BaseSequence, int Count)
+    CompressionType Compression, bool IsTransactional, long BaseTimestamp, long ProducerId, short ProducerEpoch, int BaseSequence, int Count)
 {
     public const int Size = 61;
 
@@ -25,7 +25,8 @@ internal readonly record struct KafkaBatchHeader(
     private const int LastDeltaAt = 23;
     private const int CountAt = 57;
     private const int CodecBits = 0x07;
-    private const int TransactionBits = 0x30;
+    private const int TransactionalBit = 0x10;
+    private const int ControlBit = 0x20;
 
     public static bool IsCompressed(ReadOnlySpan<byte> batch) => batch.Length >= Size && (batch[AttributesAt + 1] & CodecBits) != 0;
 
@@ -46,8 +47,9 @@ internal readonly record struct KafkaBatchHeader(
 
         var (attributes, lastDelta, timestamp, _) = (reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
         var header = new KafkaBatchHeader(
-            (CompressionType)(attributes & CodecBits), timestamp, reader.ReadInt64(), reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt32());
-        return (attributes & TransactionBits) != 0 ? throw new InvalidDataException("transactional and control batches are not supported")
+            (CompressionType)(attributes & CodecBits), (attributes & TransactionalBit) != 0,
+            timestamp, reader.ReadInt64(), reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt32());
+        return (attributes & ControlBit) != 0 ? throw new InvalidDataException("only brokers write control batches")
             : header.Count < 1 || lastDelta != header.Count - 1 ? throw new InvalidDataException($"{header.Count} records end at delta {lastDelta}")
             : header.ProducerId < 0 ? header with { ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }
             : header;

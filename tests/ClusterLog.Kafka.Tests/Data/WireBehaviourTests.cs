@@ -1,6 +1,7 @@
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
+using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Tests.Data;

@@ -1,9 +1,11 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
@@ -59,7 +61,7 @@ internal sealed partial class GroupService(ClientServices services)
     }
 
     public Task<IReadOnlyList<OffsetOutcome>> CommitAsync(
-        ServiceRequest request, string group, string memberId, IReadOnlyList<OffsetToCommit> offsets, int timeoutMs)
+        ServiceRequest request, string group, string memberId, IReadOnlyList<OffsetToCommit> offsets, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Group(group, AclOperation.Read);
         foreach (var offset in offsets)
@@ -85,7 +87,11 @@ internal sealed partial class GroupService(ClientServices services)
         }
 
         var coordinator = _router.FindWritable(group);
-        return _router.AskAsync(new CommitOffsetsWork(coordinator, group, memberId, offsets) { DeadlineMilliseconds = _router.Deadline(timeoutMs) });
+        return _router.AskAsync(new CommitOffsetsWork(coordinator, group, memberId, offsets)
+        {
+            DeadlineMilliseconds = _router.Deadline(timeoutMs),
+            Transaction = transaction is { } producer ? ProducerOwnership.Resolve(request, producer) : null,
+        });
     }
 
     public async Task<GroupDetails> DescribeAsync(ServiceRequest request, string group, int timeoutMs)

@@ -1,7 +1,9 @@
 using System.Text;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
@@ -18,7 +20,8 @@ internal sealed class KafkaOffsetService(ClientServices services)
     private readonly GroupRouter _router = new(services);
 
     /// <summary>Returns an outcome per offset: InvalidArgument if its note is too long. A negative offset clears the stored one.</summary>
-    public async Task<ErrorCode[]> CommitAsync(ServiceRequest request, string group, MemberClaim claim, IReadOnlyList<CommittedOffset> offsets)
+    public async Task<ErrorCode[]> CommitAsync(
+        ServiceRequest request, string group, MemberClaim claim, IReadOnlyList<CommittedOffset> offsets, ProducerEpoch? transaction = null)
     {
         request.Access.Group(group, AclOperation.Read);
         GroupRouter.RequireShort([claim.MemberId, claim.InstanceId]);
@@ -49,7 +52,10 @@ internal sealed class KafkaOffsetService(ClientServices services)
             request.AuditChange($"group:{group}", string.Join(' ', valid.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
         }
 
-        var result = await _router.ChangeAsync(group, machine => new KafkaCommitCommand(group, claim, machine.UnixNow, machine.Limits, [.. valid]));
+        var result = await _router.ChangeAsync(group, machine => new KafkaCommitCommand(group, claim, machine.UnixNow, machine.Limits, [.. valid])
+        {
+            Transaction = transaction is { } producer ? ProducerOwnership.Resolve(request, producer) : null,
+        });
         var next = 0;
         return Array.ConvertAll(outcomes, outcome => outcome == ErrorCode.None ? result.Partitions[next++] : outcome);
     }
@@ -57,13 +63,17 @@ internal sealed class KafkaOffsetService(ClientServices services)
     /// <summary>Returns the offsets that the caller may see, and the requested topics that it may not. An unknown group has no offsets.</summary>
     /// <param name="topics">Null for all.</param>
     public async Task<(CommittedOffset[] Offsets, HashSet<string> Denied)> FetchAsync(
-        ServiceRequest request, string group, MemberClaim claim, IReadOnlySet<string>? topics)
+        ServiceRequest request, string group, MemberClaim claim, IReadOnlySet<string>? topics, Func<CommittedOffset, bool>? mustBeStable = null)
     {
         request.Access.Group(group, AclOperation.Describe);
         HashSet<string> denied = [.. topics?.Where(topic => request.Access.Refuse(AclResourceType.Topic, topic, AclOperation.Describe) is not null) ?? []];
         try
         {
-            var offsets = await _router.AskAsync(new FetchOffsetsWork(_router.Find(group), group, claim, topics) { DeadlineMilliseconds = _router.Deadline(0) });
+            var offsets = await _router.AskAsync(new FetchOffsetsWork(_router.Find(group), group, claim, topics)
+            {
+                DeadlineMilliseconds = _router.Deadline(0),
+                MustBeStable = mustBeStable,
+            });
             return (Array.FindAll(offsets, one => topics is null ? request.Access.CanSee(AclResourceType.Topic, one.Topic) : !denied.Contains(one.Topic)), denied);
         }
         catch (BrokerException exception) when (exception.Reason is GroupError.GroupNotFound)

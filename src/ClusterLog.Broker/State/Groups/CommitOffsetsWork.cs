@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -10,6 +11,9 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, string groupN
     : GroupWork<IReadOnlyList<OffsetOutcome>>(coordinator)
 {
     private ErrorCode[] _outcomes = [];
+
+    /// <inheritdoc cref="GroupCommand.Transaction"/>
+    public ProducerEpoch? Transaction { get; init; }
 
     public override void ServeBy(GroupCoordinator machine)
     {
@@ -34,7 +38,7 @@ internal sealed class CommitOffsetsWork(PartitionInfo coordinator, string groupN
         }
 
         machine.Propose(
-            this, new CommitCommand(groupName, memberId, machine.UnixNow, machine.Limits, offsets.ToImmutable()));
+            this, new CommitCommand(groupName, memberId, machine.UnixNow, machine.Limits, offsets.ToImmutable()) { Transaction = Transaction });
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -7,7 +8,14 @@ namespace ClusterLog.Broker.State.Groups;
 /// What an entry of a coordinator's log says. What it does is a function of the state and the command alone: times, limits and what
 /// the metadata says are put in by the leader.
 /// </summary>
-internal abstract record GroupCommand;
+internal abstract record GroupCommand
+{
+    /// <summary>Only on commits: the offsets are checked now, and stored when this producer's transaction commits.</summary>
+    public ProducerEpoch? Transaction { get; init; }
+}
+
+/// <summary>Opens or ends a transaction on this coordinator.</summary>
+internal sealed record GroupParticipantCommand(ParticipantCommand Command) : GroupCommand;
 
 /// <summary>A member joins its group, which is made where there is none, or says something else of itself. Twice changes nothing.</summary>
 /// <param name="Group">The group's name.</param>

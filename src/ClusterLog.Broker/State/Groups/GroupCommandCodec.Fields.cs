@@ -57,6 +57,9 @@ internal static partial class GroupCommandCodec
                 writer.Write(Note);
                 writer.Write(note.At.Value);
                 break;
+            case GroupParticipantCommand participant:
+                participant.Command.Write(ref writer);
+                break;
             default:
                 KafkaCommandCodec.Write(ref writer, command);
                 break;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -19,6 +20,8 @@ namespace ClusterLog.Broker.State.Groups;
 /// 8 Note     [8, metadataEntry]
 /// 9 to 13    <see cref="KafkaCommandCodec"/>
 ///   limits   [groupsMax, membersMax, offsetsMax, bytesMax]
+/// 20                 <see cref="ParticipantCommand"/>
+/// 21 Staged          [21, producerId, epoch], followed by a commit command
 /// </code>
 /// </summary>
 internal static partial class GroupCommandCodec
@@ -31,11 +34,19 @@ internal static partial class GroupCommandCodec
     private const int Delete = 6;
     private const int Forget = 7;
     private const int Note = 8;
+    private const int Staged = 21;
 
     public static ReadOnlyMemory<byte> Encode(GroupCommand command)
     {
         var output = new ArrayBufferWriter<byte>(initialCapacity: 64);
         var writer = new WireWriter(output);
+        if (command.Transaction is { } producer)
+        {
+            writer.WriteArrayHeader(3);
+            writer.Write(Staged);
+            TransactionCodec.Write(ref writer, producer);
+        }
+
         Write(ref writer, command);
         writer.Flush();
         return output.WrittenMemory;
@@ -47,6 +58,12 @@ internal static partial class GroupCommandCodec
         var reader = new WireReader(bytes);
         var count = reader.ReadArrayHeader();
         var kind = reader.ReadInt32();
+        ProducerEpoch? transaction = null;
+        if (kind == Staged)
+        {
+            (transaction, count, kind) = (TransactionCodec.ReadProducer(ref reader), reader.ReadArrayHeader(), reader.ReadInt32());
+        }
+
         var known = FieldCount(kind);
         if (reader.Ok && (known == 0 || count < known))
         {
@@ -62,14 +79,14 @@ internal static partial class GroupCommandCodec
         }
 
         error = reader.Error;
-        return reader.Ok ? command : null;
+        return !reader.Ok ? null : transaction is null ? command : command! with { Transaction = transaction };
     }
 
     private static int FieldCount(int kind) => kind switch
     {
         Delete or Note => 2,
         Release or Forget => 3,
-        Join or Leave => 5,
+        Join or Leave or ParticipantCommand.Kind => 5,
         Commit => 6,
         Plan => 7,
         _ => KafkaCommandCodec.FieldCount(kind),
@@ -97,6 +114,7 @@ internal static partial class GroupCommandCodec
             GroupFields.ReadList(ref reader, ReadDeleted)),
         Delete => new DeleteCommand(reader.ReadString()),
         Forget => new ForgetCommand(reader.ReadString(), reader.ReadInt64()),
+        ParticipantCommand.Kind => new GroupParticipantCommand(ParticipantCommand.Read(ref reader, FieldCount(kind))),
         _ => KafkaCommandCodec.Read(ref reader, kind),
     };
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -39,6 +40,13 @@ internal sealed partial class GroupCoordinator
     /// <summary>Proposes a command; the proposal hears of its end, and finds the result in <see cref="LastResult"/>.</summary>
     public void Propose(Proposal proposal, GroupCommand command)
     {
+        // Also keeps the command out of logs below its feature level.
+        if (command.Transaction is { } producer && Transactions.WorkOf(producer) is null)
+        {
+            proposal.Fail(ErrorCode.TransactionNotOpen, TransactionResult.NotOpen(producer).Message!);
+            return;
+        }
+
         var payload = GroupCommandCodec.Encode(command);
         if (payload.Length > _services.CommandBytesMax)
         {

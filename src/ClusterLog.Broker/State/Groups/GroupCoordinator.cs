@@ -3,6 +3,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 
@@ -13,7 +14,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// a <see cref="GroupTable"/>, the same on all replicas. What only the leader does, to hear members, to plan, to forget, is in the
 /// other parts. Owned by the shard of its group.
 /// </summary>
-internal sealed partial class GroupCoordinator : IPartitionMachine
+internal sealed partial class GroupCoordinator : IPartitionMachine, ITransactionLog<ParticipantCommand>
 {
     private readonly GroupServices _services;
     private readonly SessionTable _sessions = new();
@@ -54,6 +55,10 @@ internal sealed partial class GroupCoordinator : IPartitionMachine
     /// <summary>What became of the last command, for whoever proposed it: he is told right after it was applied.</summary>
     public GroupResult LastResult { get; private set; } = GroupResult.Done;
 
+    public TransactionResult LastTransactionResult => new(LastResult.Error, LastResult.Message);
+
+    public ParticipantLedger<PendingOffsets> Transactions => _table.Transactions;
+
     /// <summary>The groups by name.</summary>
     public IReadOnlyDictionary<string, ConsumerGroup> Groups => _table.Groups;
 
@@ -89,7 +94,7 @@ internal sealed partial class GroupCoordinator : IPartitionMachine
         var command = GroupCommandCodec.Decode(entry.Payload, out var error)
             ?? throw new InvalidDataException($"{Address}: entry {entry.Index} is no command that this version knows: {error}");
         LastResult = _table.Apply((long)entry.Index.Value, command);
-        if (_serves)
+        if (_serves && command is not GroupParticipantCommand)
         {
             Observe(command, LastResult);
         }
@@ -136,6 +141,11 @@ internal sealed partial class GroupCoordinator : IPartitionMachine
         ServeParked(Replica.NowMilliseconds);
         _services.Coordinators.Forget(Replica.Group);
     }
+
+    public void Propose(Proposal proposal, ParticipantCommand command) => Propose(proposal, new GroupParticipantCommand(command));
+
+    /// <inheritdoc cref="GroupTable.PendingOf"/>
+    public IEnumerable<CommittedOffset> PendingOf(string group) => _table.PendingOf(group);
 
     private void Publish()
     {

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -5,6 +6,13 @@ namespace ClusterLog.Broker.State.Groups;
 /// <content>Offsets that members, or others, commit.</content>
 internal sealed partial class GroupTable
 {
+    public ParticipantLedger<PendingOffsets> Transactions { get; } = new();
+
+    /// <summary>A group's offsets in open transactions. Nobody may start from the stored offsets of these partitions.</summary>
+    public IEnumerable<CommittedOffset> PendingOf(string group) => Transactions.Open.Count == 0
+        ? []
+        : Transactions.Open.SelectMany(static open => open.Work.Commits).Where(commit => commit.Group == group).SelectMany(static commit => commit.Offsets);
+
     private GroupResult Commit(CommitCommand command)
     {
         var group = _groups.GetValueOrDefault(command.Group);
@@ -34,17 +42,48 @@ internal sealed partial class GroupTable
             return refusal;
         }
 
+        var pending = command.Transaction is { } producer ? Transactions.WorkOf(producer) : null;
+        if (command.Transaction is { } closed && pending is null)
+        {
+            return new(ErrorCode.TransactionNotOpen, TransactionResult.NotOpen(closed).Message!);
+        }
+
+        if (pending is not null && SizeBytes + Transactions.Open.Sum(static open => open.Work.SizeBytes) + PendingOffsets.SizeOf(command) > command.Limits.BytesMax)
+        {
+            return TooManyBytes(command.Group);
+        }
+
         group ??= Add(command.Group);
         group.UsedAt = command.At;
-        for (var i = 0; i < outcomes.Length; i++)
+        var accepted = command.Offsets.Where((_, i) => outcomes[i] == ErrorCode.None);
+        pending?.Add(command with { Offsets = [.. accepted] });
+        foreach (var offset in pending is null ? accepted : [])
         {
-            if (outcomes[i] == ErrorCode.None)
-            {
-                Keep(group, command.Offsets[i], command.At);
-            }
+            Keep(group, offset, command.At);
         }
 
         return new(ErrorCode.None, string.Empty) { Partitions = [.. outcomes] };
+    }
+
+    // A commit cannot be refused any more, whoever owns the partitions now. Only offsets of a replaced topic are dropped.
+    private GroupResult Participate(ParticipantCommand command)
+    {
+        var result = Transactions.Apply(command, out var ended);
+        foreach (var commit in ended is not null && command.IsCommitted == true ? ended.Commits : [])
+        {
+            if (_groups.TryGetValue(commit.Group, out var group))
+            {
+                SizeBytes -= group.SizeBytes;
+                foreach (var offset in commit.Offsets.Where(offset => Judge(group, member: null, offset) == ErrorCode.None))
+                {
+                    Keep(group, offset, commit.At);
+                }
+
+                SizeBytes += group.SizeBytes;
+            }
+        }
+
+        return new(result.Error, result.Message ?? string.Empty);
     }
 
     private static ErrorCode Judge(ConsumerGroup? group, Member? member, CommittedOffset offset)

@@ -46,6 +46,7 @@ internal sealed partial class GroupTable
             PlanCommand plan => Plan(plan, index),
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
+            GroupParticipantCommand participant => Participate(participant.Command),
             KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
         };
@@ -191,6 +192,11 @@ internal sealed partial class GroupTable
             return new(ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has {group.Members.Count} members.");
         }
 
+        if (PendingOf(command.Group).Any())
+        {
+            return new(ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has offsets in an open transaction.");
+        }
+
         _groups.Remove(command.Group);
         return GroupResult.Done;
     }
@@ -205,7 +211,8 @@ internal sealed partial class GroupTable
 
     private GroupResult Forget(ForgetCommand command)
     {
-        if (_groups.TryGetValue(command.Group, out var group) && group.Members.Count == 0 && group.UsedAt == command.UsedAt)
+        if (_groups.TryGetValue(command.Group, out var group) && group.Members.Count == 0 && group.UsedAt == command.UsedAt
+            && !PendingOf(command.Group).Any())
         {
             _groups.Remove(command.Group);
             return new(ErrorCode.None, string.Empty) { HasChanged = true };

@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// are in the order of their names, members in that of their ids, so that equal states have equal bytes. Fields are appended at the
 /// end; a reader skips those that it does not know.
 /// <code>
-/// [assignedAt, [group ...], retiredGeneration?]
+/// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
 /// member     [number, epoch, subscribedAt, member of <see cref="GroupFields"/>]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
@@ -33,7 +33,8 @@ internal static partial class GroupTableCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount + (table.RetiredGeneration == 0 ? 0 : 1));
+        var optional = !table.Transactions.IsEmpty ? 2 : table.RetiredGeneration != 0 ? 1 : 0;
+        writer.WriteArrayHeader(FieldCount + optional);
         writer.Write(table.NotedAssignment.Value);
         writer.WriteArrayHeader(table.Groups.Count);
         foreach (var group in table.Groups.Values.OrderBy(static group => group.Name, StringComparer.Ordinal))
@@ -41,9 +42,14 @@ internal static partial class GroupTableCodec
             Write(ref writer, group);
         }
 
-        if (table.RetiredGeneration != 0)
+        if (optional > 0)
         {
             writer.Write(table.RetiredGeneration);
+        }
+
+        if (optional > 1)
+        {
+            table.Transactions.Write(ref writer);
         }
 
         writer.Flush();
@@ -72,7 +78,12 @@ internal static partial class GroupTableCodec
         }
 
         table.RetiredGeneration = count > FieldCount ? reader.ReadInt32() : 0;
-        StateFields.SkipRest(ref reader, count, FieldCount + 1);
+        if (count > FieldCount + 1)
+        {
+            table.Transactions.Read(ref reader);
+        }
+
+        StateFields.SkipRest(ref reader, count, FieldCount + 2);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the state", $"{reader.Remaining} more bytes");

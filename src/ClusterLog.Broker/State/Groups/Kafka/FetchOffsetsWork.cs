@@ -7,11 +7,20 @@ namespace ClusterLog.Broker.State.Groups.Kafka;
 internal sealed class FetchOffsetsWork(PartitionInfo coordinator, string name, MemberClaim claim, IReadOnlySet<string>? topics)
     : ReadGroupWork<CommittedOffset[]>(coordinator, name)
 {
+    /// <summary>Selects the partitions for which an open transaction fails the read.</summary>
+    public Func<CommittedOffset, bool>? MustBeStable { get; init; }
+
     protected override void Read(ConsumerGroup group, MetadataSnapshot metadata)
     {
         if (group.Classic is null && claim is { Generation: > 0, MemberId.Length: > 0 } && RefuseMember(group) is { } refusal)
         {
             Refuse(refusal);
+            return;
+        }
+
+        if (MustBeStable is not null && Machine!.PendingOf(group.Name).Any(MustBeStable))
+        {
+            Refuse(new(ErrorCode.TooManyRequests, $"An open transaction has offsets of group '{group.Name}'.", GroupError.UnstableOffsets));
             return;
         }
 

@@ -13,4 +13,5 @@ internal enum GroupError
     UnreleasedInstance,
     InvalidRegex,
     TopicDenied,
+    UnstableOffsets,
 }

@@ -17,7 +17,7 @@ internal static class KafkaCommands
                 return KafkaRules.RefuseSync(group, sync.Claim) ?? group!.Classic!.Sync(sync, table.SizeBytes, index);
             case KafkaCommitCommand commit:
                 return KafkaRules.RefuseCommit(group, commit)
-                    ?? table.Store(new CommitCommand(commit.Group, string.Empty, commit.At, commit.Limits, commit.Offsets), group, member: null);
+                    ?? table.Store(new(commit.Group, string.Empty, commit.At, commit.Limits, commit.Offsets) { Transaction = commit.Transaction }, group, member: null);
             case DeleteOffsetsCommand delete:
                 return group is null ? GroupTable.Unknown(delete.Group) : DeleteOffsets(group, delete);
             case PhaseTimeoutCommand timeout when group?.Classic?.PhaseAt == timeout.PhaseAt:

@@ -57,7 +57,9 @@ internal static class KafkaRules
     public static GroupResult? RefuseCommit(ConsumerGroup? group, KafkaCommitCommand command)
     {
         var claim = command.Claim;
-        if (claim.Generation < 0 && group is not { Members.Count: > 0 })
+
+        // Older transactional producers name no member, and are fenced by their transactional id alone.
+        if (claim.Generation < 0 && (group is not { Members.Count: > 0 } || command is { Transaction: not null, Claim.MemberId: "" }))
         {
             return null;
         }
@@ -69,7 +71,7 @@ internal static class KafkaRules
 
         // Members commit while the group waits for them to rejoin, but not before they have their new assignments.
         return group.Classic is { } classic
-            ? RefuseGeneration(group, claim) ?? (classic.Phase == ClassicPhase.Syncing ? RebalanceInProgress : null)
+            ? RefuseGeneration(group, claim) ?? (classic.Phase == ClassicPhase.Syncing && command.Transaction is null ? RebalanceInProgress : null)
             : RefuseMember(group, claim.MemberId, claim.InstanceId) ?? RefuseEpoch(group, command);
     }
 
