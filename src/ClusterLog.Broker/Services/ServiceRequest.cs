@@ -32,6 +32,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Whether fetches and the latest offset include open and aborted transactions.</summary>
     public bool ReadsUncommitted { get; set; }
 
+    /// <summary>Whether fetches return transaction markers, for the protocol to translate, instead of holes.</summary>
+    public virtual bool ReadsMarkers => false;
+
     /// <summary>The time stamp at which its frame was complete.</summary>
     public long StartedAt { get; protected set; }
 

@@ -16,6 +16,8 @@ internal sealed class KafkaCall : ServiceRequest
 
     public override string ApiName => _request.Api.Name;
 
+    public override bool ReadsMarkers => true;
+
     /// <summary>Completes when the call has succeeded or failed. It never throws.</summary>
     public Task Done => _done.Task;
 

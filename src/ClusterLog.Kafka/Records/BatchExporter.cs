@@ -31,7 +31,14 @@ internal static class BatchExporter
             }
         }
 
-        if (count == 0)
+        if (header.Attributes.IsControl)
+        {
+            // Clients commit past a control record, but not past an empty batch. Key: version, type. Value: version, coordinator epoch.
+            byte[] key = [0, 0, 0, (byte)(TransactionMarker.IsCommit(header) ? 1 : 0)];
+            Write(writer, new(header.BaseOffset, header.BaseTimestamp, key, new byte[6], []), timestampDelta: 0, offsetDelta: 0);
+            count++;
+        }
+        else if (count == 0)
         {
             // Sarama continues one after an empty batch's first offset, and other clients after its last.
             KafkaBatchHeader.Narrow(output.WrittenArray.AsSpan(start), header.LastOffset);

@@ -55,20 +55,21 @@ internal readonly record struct KafkaBatchHeader(
             : header;
     }
 
-    /// <summary>Writes the header for a stored batch, uncompressed and without its producer. <see cref="Seal"/> completes it.</summary>
+    /// <summary>Writes the header for a stored batch, uncompressed. Only a marker names its producer. <see cref="Seal"/> completes it.</summary>
     public static void Write(KafkaWriter writer, in RecordBatchHeader stored)
     {
+        var isMarker = stored.Attributes.IsControl;
         writer.Write(stored.BaseOffset);
         writer.Write(0);
         writer.Write(int.CreateSaturating(stored.Term));
         writer.Write(Magic);
         writer.Write(0);
-        writer.Write((short)0);
+        writer.Write((short)(isMarker ? TransactionalBit | ControlBit : 0));
         writer.Write(stored.LastOffsetDelta);
         writer.Write(stored.BaseTimestamp);
         writer.Write(stored.MaxTimestamp);
-        writer.Write(-1L);
-        writer.Write((short)-1);
+        writer.Write(isMarker ? stored.ProducerId : -1);
+        writer.Write(short.CreateSaturating(isMarker ? stored.ProducerEpoch : -1));
         writer.Write(-1);
         writer.Write(0);
     }

@@ -4,7 +4,7 @@ namespace ClusterLog.Protocol.Batches;
 
 /// <summary>
 /// The batch that ends a transaction in a partition and takes one offset. It is an empty <see cref="CompactedBatch"/> with the control bit,
-/// the producer's id and epoch, and base sequence 1 for a commit or 0 for an abort. Clients never see it.
+/// the producer's id and epoch, and base sequence 1 for a commit or 0 for an abort. Native clients get a hole instead.
 /// </summary>
 internal static class TransactionMarker
 {

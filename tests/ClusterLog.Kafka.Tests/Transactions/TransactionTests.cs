@@ -44,6 +44,10 @@ public sealed class TransactionTests(KafkaCluster cluster, SingleBroker single)
         producer.CommitTransaction(Patience);
         Assert.Equal(7, consumer.Committed([new(topic, 0)], Patience)[0].Offset.Value);
         Assert.Equal("new", cluster.Read(topic, 1)[0].Message.Value);
+
+        // The position passes the last marker, so that the lag reaches zero.
+        consumer.Assign(new TopicPartitionOffset(topic, 0, 3));
+        await UntilAsync(() => consumer.Consume(50) is null && consumer.Position(new(topic, 0)) == 4);
     }
 
     [Fact]

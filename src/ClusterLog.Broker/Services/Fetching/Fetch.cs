@@ -171,7 +171,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
                 continue;
             }
 
-            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait, _request.ReadsUncommitted);
+            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait, _request);
         }
 
         Answered();

@@ -6,6 +6,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
@@ -34,6 +35,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private PartitionQuestion _question;
     private PartitionRead _read;
     private Exception? _failure;
+    private bool _keepsMarkers;
 
     /// <summary>Whether its records are on disk only, and not read yet.</summary>
     public bool IsCold => _read.Cold is not null;
@@ -43,9 +45,9 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
     /// <summary>Posts the question to the partition's shard.</summary>
     /// <param name="partition">Null where there is no such partition.</param>
-    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, bool isUncommitted)
+    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ServiceRequest request)
     {
-        (_wanted, _partition) = (wanted, partition);
+        (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
         if (partition is null)
         {
             var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
@@ -54,7 +56,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
             return;
         }
 
-        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait) { IsUncommitted = isUncommitted };
+        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait) { IsUncommitted = request.ReadsUncommitted };
         if (!services.Shards.Post(partition.Group, this))
         {
             throw new BrokerException(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
@@ -139,7 +141,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 break;
             }
 
-            _batches.Add(new ReadOnlySequence<byte>(_read.Aborted.Hide(entry)));
+            _batches.Add(new ReadOnlySequence<byte>(_keepsMarkers && TransactionMarker.Is(entry.Payload.Span) ? entry.Payload : _read.Aborted.Hide(entry)));
         }
 
         return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
