@@ -1,0 +1,96 @@
+using System.Text.Json.Nodes;
+using ClusterLog.Client;
+using ClusterLog.Web.Api;
+using ClusterLog.Web.Tests.Clusters;
+
+namespace ClusterLog.Web.Tests.Api;
+
+public sealed class RouteTests(SecureCluster secure)
+{
+    private static readonly string Receipts =
+        $"'receipts':['{Receipt.Of("vault", new(new ConsumedRecord(new("vault", 0), default, default, null, null, []), 1, 0, 0))}']";
+
+    [Fact]
+    public async Task EveryDescribedRoute_WithoutLoginOrRights_IsRefused()
+    {
+        await secure.CreateUserAsync("vault");
+        await secure.Admin.OkAsync("POST subscriptions", "{'name':'vault','topic':'vault'}");
+        var (anonymous, nobody) = (secure.Cluster.Connect(), await secure.CreateUserAsync("nobody"));
+        var paths = JsonNode.Parse((await anonymous.OkAsync("GET /openapi/v1.json")).Text)!["paths"]!.AsObject();
+        Assert.Contains("/api/v1/topics", paths.Select(static path => path.Key));
+        var failures = await Task.WhenAll(paths.SelectMany(path => path.Value!.AsObject().Select(operation => Record.ExceptionAsync(async () =>
+        {
+            var id = $"{operation.Value!["operationId"]}";
+            var target = path.Key.Split('/').Select(static part => part switch { "{partition}" or "{offset}" => "0", "{broker}" => "1", ['{', ..] => "vault", _ => part });
+            var request = $"{operation.Key.ToUpperInvariant()} {string.Join('/', target)}{(id == "getByKey" ? "?key=k" : "")}";
+            Assert.NotEmpty((await anonymous.SendAsync(request, BodyOf(id))).IsProblem(401, "AuthenticationRequired").Headers.WwwAuthenticate);
+            var reply = await nobody.SendAsync(request, BodyOf(id));
+            _ = id switch
+            {
+                "listTopics" or "listGroups" or "listSubscriptions" or "countDeadLetters" => reply.Has("items", ""),
+                "describeCaller" => reply.Has("user", "nobody"),
+                _ => reply.IsProblem(403, "AccessDenied"),
+            };
+        }).AsTask())));
+        Assert.All(failures, static failure => Assert.True(failure is null, failure?.Message));
+    }
+
+    [Theory]
+    [InlineData("POST topics", null, "needs a JSON body")]
+    [InlineData("POST topics", "{'name':", "Invalid JSON")]
+    [InlineData("POST topics", "null", "body")]
+    [InlineData("POST topics", "{'name':null}", "$.name")]
+    [InlineData("POST topics", "{'name':'x','partitons':2}", "partitons")]
+    [InlineData("POST topics", "{'name':'x','name':'y'}", "Duplicate")]
+    [InlineData("POST topics", "{'name':'x','config':{'cleanup':null}}", "cleanup")]
+    [InlineData("POST topics/x/records", "{'records':[]}", "1 to 1000")]
+    [InlineData("POST topics/x/records", "{'records':[null]}", "records[0]")]
+    [InlineData("POST topics/x/records", "{'records':[{'value':1},{'key':'k'}]}", "records[1] needs value")]
+    [InlineData("POST topics/x/records", "{'records':[{'value':'a','valueBase64':''}]}", "only one")]
+    [InlineData("POST topics/x/records", "{'records':[{'valueBase64':'!'}]}", "valueBase64")]
+    [InlineData("POST topics/x/records", @"{'records':[{'value':'\ud800'}]}", "surrogate")]
+    [InlineData("POST topics/x/records", @"{'records':[{'value':{'\ud800':1}}]}", "value")]
+    [InlineData("POST topics/x/records", "{'records':[{'value':1,'timestamp':'01/02/2024'}]}", "ISO 8601")]
+    [InlineData("POST subscriptions/x/ack", "{'receipts':['é']}", "receipts[0]")]
+    [InlineData("POST subscriptions/x/nack", "{'receipts':[],'action':'release,reject'}", "one of")]
+    [InlineData("POST subscriptions/x/receive", "{'waitMs':-1}", "waitMs")]
+    [InlineData("POST acls", "{'acls':[{'principal':'User:x','resourceType':'topic','resourceName':'x','operation':'read,write'}]}", "one of")]
+    [InlineData("PUT users/x/password", "{}", "password")]
+    [InlineData("GET topics?limit=0", null, "limit")]
+    [InlineData("GET topics?limit=many", null, "limit")]
+    [InlineData("GET topics?cursor=abcd", null, "cursor")]
+    [InlineData("GET topics/x/tail?cursor=5", null, "cursor")]
+    [InlineData("GET topics/x/records?from=soon", null, "earliest")]
+    [InlineData("GET topics/x/latest", null, "keyBase64")]
+    [InlineData("DELETE topics/x?dryRun=true", null, "dryRun")]
+    [InlineData("DELETE subscriptions/x/dead-letters", "{'offsets':[1]}", "no body")]
+    [InlineData("DELETE users/x/roles/..", null, "'..'")]
+    public async Task Request_BadInput_Gets400WithTheCause(string request, string? body, string cause) =>
+        Assert.Contains(cause, (await secure.Admin.SendAsync(request, body)).IsProblem(400, "InvalidArgument")["detail"]);
+
+    [Theory]
+    [InlineData("GET nothing", 404, "NotFound")]
+    [InlineData("PUT topics", 405, "MethodNotAllowed")]
+    public async Task Request_NoRoute_GetsProblemDetails(string request, int status, string code) => (await secure.Admin.SendAsync(request)).IsProblem(status, code);
+
+    private static string? BodyOf(string operationId) => operationId switch
+    {
+        "createTopic" => "{'name':'x'}",
+        "configureTopic" or "configureSubscription" => "{'overflow':'hold'}",
+        "resizeTopic" => "{'partitions':2}",
+        "trimTopic" => "{'before':'latest'}",
+        "movePartition" => "{'brokers':[1]}",
+        "produce" => "{'records':[{'value':1}]}",
+        "createSubscription" => "{'name':'x','topic':'vault'}",
+        "seekSubscription" or "resetGroup" => "{'to':0}",
+        "ack" or "nack" => $"{{{Receipts}}}",
+        "extend" => $"{{{Receipts},'leaseMs':1}}",
+        "redrive" => "{}",
+        "rebalance" => "{'dryRun':false}",
+        "createUser" => "{'name':'x','password':null}",
+        "setPassword" => "{'password':null}",
+        "addAcls" or "removeAcls" => "{'acls':[{'principal':'User:nobody','resourceType':'cluster','resourceName':'*','operation':'all'}]}",
+        "setQuota" => "{'connections':1}",
+        _ => null,
+    };
+}
