@@ -169,7 +169,13 @@ internal sealed partial class PartitionSender
             return true;
         }
 
-        wakeAt = PauseAfter(ErrorOf(done), now);
+        var error = ErrorOf(done);
+        if (error.Code == ErrorCode.AccessDenied && _outstanding == 0)
+        {
+            FailAll(wasSent => new ClusterLogException(error.Code, error.Message, error) { IsOutcomeUnknown = wasSent });
+        }
+
+        wakeAt = PauseAfter(error, now);
         return false;
     }
 
