@@ -24,6 +24,8 @@ internal sealed class ServerLogging : IDisposable
         var framework = least > LogEventLevel.Warning ? least : LogEventLevel.Warning;
         var configuration = new LoggerConfiguration()
             .MinimumLevel.Is(least)
+            // A browser's token from before a restart is routine, but would be logged as an error.
+            .MinimumLevel.Override("Microsoft.AspNetCore.Antiforgery", LogEventLevel.Fatal)
             .MinimumLevel.Override("Microsoft", framework)
             .MinimumLevel.Override("System", framework)
 

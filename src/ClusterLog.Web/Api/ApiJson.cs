@@ -91,6 +91,9 @@ internal static class ApiJson
     {
         public JsonSchemaType Schema => schema;
 
+        // A handler's result is serialized by its runtime type.
+        public override bool CanConvert(Type typeToConvert) => typeToConvert.IsAssignableTo(typeof(T));
+
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => parse!(reader.TokenType switch
         {
             JsonTokenType.String => reader.GetString()!,

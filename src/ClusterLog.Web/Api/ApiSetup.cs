@@ -46,6 +46,9 @@ internal static class ApiSetup
     {
         var type = context.JsonTypeInfo;
         schema.Type = ApiJson.SchemaOf(type.Type, type.Options) ?? schema.Type;
+
+        // Generated clients must accept fields that later versions add.
+        schema.AdditionalPropertiesAllowed = true;
         if (type.Type.IsEnum)
         {
             schema.Enum = [.. Require.NamesOf(type.Type).Select(static name => (JsonNode)name)];

@@ -2,13 +2,12 @@ using System.Text;
 using System.Threading.RateLimiting;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ClusterLog.Web.Api;
 
 /// <summary>Reads request bodies within a memory budget, and converts them to UTF-8 without replacing any character.</summary>
-internal sealed class JsonBodies(WebOptions options) : IDisposable
+internal sealed class JsonBodies : IDisposable
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
     private const int TotalBytesMax = 64 << 20;
@@ -19,7 +18,6 @@ internal sealed class JsonBodies(WebOptions options) : IDisposable
     public async Task ReadAsync(HttpContext context, IAcceptsMetadata? accepts)
     {
         var request = context.Request;
-        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = options.BodyBytesMax;
         using var body = new MemoryStream();
         for (var isComplete = false; !isComplete;)
         {

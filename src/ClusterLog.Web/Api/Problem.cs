@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.WebUtilities;
@@ -9,7 +10,7 @@ namespace ClusterLog.Web.Api;
 
 /// <summary>Problem details (RFC 9457), of a request or of one of its records.</summary>
 /// <param name="Code">The name of an <see cref="ErrorCode"/>, or of the HTTP status.</param>
-internal sealed record Problem(int Status, string Code, string Detail) : IResult
+internal sealed partial record Problem(int Status, string Code, string Detail) : IResult
 {
     public const string ContentType = "application/problem+json";
 
@@ -34,7 +35,7 @@ internal sealed record Problem(int Status, string Code, string Detail) : IResult
     public static Problem? Of(Exception error) => error switch
     {
         ClusterLogException cluster => Of(cluster),
-        JsonException json => Of(400, $"Invalid JSON body at {json.Path ?? "$"}: {json.Message}"),
+        JsonException json => Of(400, $"Invalid JSON body at {json.Path ?? "$"}: {Simplify(json.Message)}"),
         BadHttpRequestException { InnerException: JsonException json } => Of(json),
         BadHttpRequestException bad => Of(bad.StatusCode, bad.Message),
         ArgumentException => Of(400, error.Message),
@@ -54,15 +55,21 @@ internal sealed record Problem(int Status, string Code, string Detail) : IResult
 
     public Task ExecuteAsync(HttpContext httpContext) => ProblemResponses.WriteAsync(httpContext, this);
 
+    private static string Simplify(string message) => OwnNamespace().Replace(message, "")
+        .Replace("could not be mapped to any .NET member contained in type", "is not a field of", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"(ClusterLog|System)\.[\w.]*[.+](?=\w)")]
+    private static partial Regex OwnNamespace();
+
     // Clients retry 429 and 503 blindly, so an unknown outcome never has these.
     private static int StatusOf(ClusterLogException error) => error.Code switch
     {
-        Internal or CorruptBatch or InvalidBatch => 500,
+        Internal or CorruptBatch => 500,
         _ when error.IsOutcomeUnknown => 504,
         AuthenticationRequired or AuthenticationFailed => 401,
         AccessDenied => 403,
         UnknownTopic or UnknownPartition or UnknownBroker or UnknownGroup or UnknownSubscription or UnknownUser => 404,
-        InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or MalformedRequest => 400,
+        InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or InvalidBatch or MalformedRequest => 400,
         RecordTooLarge or FrameTooLarge => 413,
         var code when Backpressure.Is(code) => 429,
         ShuttingDown => 503,

@@ -17,6 +17,11 @@ internal sealed class ProblemResponses(RequestDelegate next, ILogger<ProblemResp
             response.Headers.WWWAuthenticate = new(["Basic realm=\"ClusterLog\", charset=\"UTF-8\"", "Bearer realm=\"ClusterLog\""]);
         }
 
+        if (problem.Status == StatusCodes.Status413PayloadTooLarge)
+        {
+            response.Headers.Connection = "close";
+        }
+
         return response.WriteAsJsonAsync(problem, (JsonSerializerOptions?)null, Problem.ContentType);
     }
 

@@ -5,13 +5,19 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace ClusterLog.Web.Safety;
 
-/// <summary>Middleware that leaves connections for health checks and metrics. A connection counts from its first request until it closes.</summary>
+/// <summary>Middleware that limits bodies, and leaves connections for health checks and metrics. A connection counts until it closes.</summary>
 internal sealed class ConnectionLimit(RequestDelegate next, WebOptions options)
 {
     private int _open;
 
     public Task InvokeAsync(HttpContext context)
     {
+        // Before any refusal: Kestrel drops a connection whose unread body exceeds the listener's limit of 0.
+        if (context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>() is { MaxRequestBodySize: 0 } body)
+        {
+            body.MaxRequestBodySize = options.BodyBytesMax;
+        }
+
         if (context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items.TryAdd(this, null))
         {
             if (Interlocked.Increment(ref _open) > options.ConnectionsMax)

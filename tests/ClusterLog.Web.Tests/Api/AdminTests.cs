@@ -32,10 +32,10 @@ public sealed class AdminTests(SecureCluster secure)
     }
 
     [Fact]
-    public async Task Groups_AnyName_ArePreviewedResetAndDeleted()
+    public async Task Groups_WithoutMembers_ArePreviewedResetAndDeleted()
     {
-        const string Name = "a/b%2F é?";
-        var group = $"groups/{Uri.EscapeDataString(Name)}";
+        const string Name = "readers";
+        var group = $"groups/{Name}";
         await _admin.OkAsync("POST topics", "{'name':'grouped'}");
         await _admin.OkAsync("POST topics/grouped/records", "{'records':[{'value':1},{'value':2}]}");
         await _admin.OkAsync($"POST {group}/reset", "{'topic':'grouped','to':'earliest','create':true}");
@@ -44,6 +44,14 @@ public sealed class AdminTests(SecureCluster secure)
         (await _admin.OkAsync("GET groups")).Has("items/name", Name);
         await _admin.OkAsync($"DELETE {group}");
         (await _admin.SendAsync($"GET {group}")).IsProblem(404, "UnknownGroup");
+    }
+
+    [Fact]
+    public async Task PathName_WithSlashOrPercent_IsDecodedOnce()
+    {
+        await _admin.OkAsync("POST users", "{'name':'a/b%2Fé','password':null}");
+        (await _admin.SendAsync("DELETE users/a%2Fb%2F%C3%A9")).IsProblem(404, "UnknownUser");
+        await _admin.OkAsync("DELETE users/a%2Fb%252F%C3%A9");
     }
 
     [Fact]

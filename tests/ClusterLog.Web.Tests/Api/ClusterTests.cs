@@ -6,6 +6,23 @@ namespace ClusterLog.Web.Tests.Api;
 public sealed class ClusterTests
 {
     [Fact]
+    public async Task Leader_Stopped_AnotherBrokerContinuesTheQueueAndTail()
+    {
+        await using var cluster = await WebCluster.StartAsync(3, static options => options.Web.Mode = WebMode.Api);
+        var leader = (await cluster.Connect().OkAsync("POST topics", "{'name':'t'}"))["partitions/leader"][0] - '0';
+        var api = cluster.Connect((leader % 3) + 1);
+        await api.OkAsync("POST subscriptions", "{'name':'s','topic':'t'}");
+        var tail = await api.TailAsync("topics/t/tail");
+        var waiting = api.SendAsync("POST subscriptions/s/receive", "{'waitMs':60000}");
+
+        await cluster.Brokers[leader - 1].DisposeAsync();
+
+        (await api.SendAsync("POST topics/t/records", "{'records':[{'value':'after'}]}")).Has("results/offset", "0");
+        Assert.Contains("after", (await tail.FirstAsync(WebCluster.Cancellation)).Data);
+        Assert.Equal(200, (await api.SendAsync("POST subscriptions/s/ack", $"{{'receipts':['{(await waiting)["items/receipt"]}']}}")).Status);
+    }
+
+    [Fact]
     public async Task Brokers_MovedAndDrained_AreReported()
     {
         await using var cluster = await WebCluster.StartAsync(3, static options => options.Web.Mode = WebMode.Api);

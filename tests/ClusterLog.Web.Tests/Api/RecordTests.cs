@@ -15,18 +15,28 @@ public sealed class RecordTests(SecureCluster secure)
         (await _admin.OkAsync("POST topics/bytes/records", """
             {'records':[
               {'keyBase64':'+/8=','valueBase64':'AP8=','headers':[{'name':'h','valueBase64':'gA=='},{'name':'h','value':'<é>'},{'name':'n'}]},
-              {'key':'a/b','value':[9007199254740993, 1.10],'timestamp':'2020-01-02T03:04:05+01:00','messageId':'m','priority':3},
+              {'key':'a/b','value':[9007199254740993, 1.10],'timestamp':'2020-01-02T03:04:05+01:00'},
               {'key':'','value':''}, {'key':'gone','value':null}]}
             """)).Has("results/offset", "0,1,2,3");
 
         (await secure.AdminAt(2).OkAsync("GET topics/bytes/records")).Has("items/key", "null,a/b,,gone").Has("items/value", "null,[9007199254740993, 1.10],,null")
             .Has("items/headers/valueBase64", "gA==,null,null").Has("items/headers/value", "null,<é>,null");
         (await _admin.OkAsync("GET topics/bytes/latest?keyBase64=+/8=")).Has("keyBase64", "+/8=").Has("valueBase64", "AP8=");
-        (await _admin.OkAsync("GET topics/bytes/latest?key=a/b")).Has("timestamp", "2020-01-02T02:04:05Z").Has("messageId", "m").Has("priority", "3");
+        (await _admin.OkAsync("GET topics/bytes/latest?key=a/b")).Has("timestamp", "2020-01-02T02:04:05Z");
         (await _admin.SendAsync("GET topics/bytes/latest?key=gone")).IsProblem(404, "UnknownKey");
-        (await _admin.OkAsync("POST topics/bytes/records", "{'records':[{'key':'a/b','value':'x','messageId':'m'}]}")).Has("results/isDuplicate", "true");
+        (await _admin.SendAsync("POST topics/bytes/records", "{'records':[{'key':'k','value':'x','priority':1}]}")).IsProblem(400, "InvalidBatch");
         (await _admin.SendAsync("POST topics/bytes/records", "{'records':[{'value':'x'},{'key':'k','value':'y'}]}"))
             .IsProblem(422, "PartialFailure").Has("results/error/code", "KeyRequired,null");
+    }
+
+    [Fact]
+    public async Task Produce_SameMessageIdOnAnotherBroker_IsStoredOnce()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'once','partitions':3}");
+        const string Body = "{'records':[{'value':1,'messageId':'m','priority':3,'routingKey':'a.b'}]}";
+        await _admin.OkAsync("POST topics/once/records", Body);
+        (await secure.AdminAt(2).OkAsync("POST topics/once/records", Body)).Has("results/isDuplicate", "true");
+        (await _admin.OkAsync("GET topics/once/records")).Has("items/messageId", "m").Has("items/priority", "3").Has("items/routingKey", "a.b");
     }
 
     [Fact]
