@@ -6,7 +6,7 @@ using MessagePack;
 
 namespace ClusterLog.Web.Records;
 
-/// <summary>Shows one MessagePack value as JSON. Unlike the library's converter, it never decompresses an extension.</summary>
+/// <summary>Converts between MessagePack and JSON. Unlike the library's converter, it never decompresses an extension.</summary>
 internal static class MessagePackText
 {
     /// <summary>Null unless the bytes are exactly one value within the limits of <see cref="PayloadView"/>.</summary>
@@ -28,6 +28,55 @@ internal static class MessagePackText
             is MessagePackSerializationException or EndOfStreamException or InvalidOperationException or OverflowException or ArgumentException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Encodes JSON in the shortest form. A number with a fraction or an exponent becomes a 64-bit float.</summary>
+    public static byte[] Pack(JsonElement json)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        var writer = new MessagePackWriter(buffer);
+        Pack(json, ref writer);
+        writer.Flush();
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static void Pack(JsonElement json, ref MessagePackWriter writer)
+    {
+        switch (json.ValueKind)
+        {
+            case JsonValueKind.Object:
+                writer.WriteMapHeader(json.GetPropertyCount());
+                foreach (var property in json.EnumerateObject())
+                {
+                    writer.Write(property.Name);
+                    Pack(property.Value, ref writer);
+                }
+
+                break;
+            case JsonValueKind.Array:
+                writer.WriteArrayHeader(json.GetArrayLength());
+                foreach (var item in json.EnumerateArray())
+                {
+                    Pack(item, ref writer);
+                }
+
+                break;
+            case JsonValueKind.Number when json.TryGetInt64(out var signed):
+                writer.Write(signed);
+                break;
+            case JsonValueKind.Number when json.TryGetUInt64(out var unsigned):
+                writer.Write(unsigned);
+                break;
+            case JsonValueKind.Number:
+                writer.Write(json.GetDouble());
+                break;
+            case JsonValueKind.True or JsonValueKind.False:
+                writer.Write(json.GetBoolean());
+                break;
+            default:
+                writer.Write(json.GetString());
+                break;
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using MessagePack;
 
 namespace ClusterLog.Web.Records;
 
@@ -27,8 +26,7 @@ internal sealed class PayloadDraft
         { Length: > BytesMax } => new() { Name = name, _tooLarge = payload },
 
         // A browser's text area drops carriage returns.
-        { } bytes when !PayloadView.IsText(bytes.Span) || bytes.Span.Contains((byte)'\r') =>
-            new() { Name = name, Format = PayloadFormat.Hex, Text = Convert.ToHexStringLower(bytes.Span) },
+        { } bytes when !PayloadView.IsText(bytes.Span) || bytes.Span.Contains((byte)'\r') => OfBinary(bytes, name),
         { } bytes => new() { Name = name, Format = PayloadView.Of(bytes).Format, Text = Encoding.UTF8.GetString(bytes.Span) },
     };
 
@@ -45,23 +43,30 @@ internal sealed class PayloadDraft
             var bytes = Text.Length <= CharsMax ? Encode() : null;
             return bytes?.Length <= BytesMax ? bytes : throw new ArgumentException($"{label} is over {BytesMax >> 10} KiB. Use the CLI or the HTTP API.");
         }
-        catch (Exception error) when (error is FormatException or JsonException or OverflowException or MessagePackSerializationException)
+        catch (Exception error) when (error is FormatException or JsonException or InvalidOperationException)
         {
             throw new ArgumentException($"{label} is not valid {(Format == PayloadFormat.Hex ? "hex" : "JSON")}: {error.Message}", error);
         }
     }
 
+    // MessagePack is edited as JSON only if that loses nothing, such as a binary field or the width of a number.
+    private static PayloadDraft OfBinary(ReadOnlyMemory<byte> bytes, string name)
+    {
+        var packed = new PayloadDraft { Name = name, Format = PayloadFormat.MessagePack, Text = MessagePackText.TryRead(bytes, isIndented: true) ?? "" };
+        return packed.Text is ['{' or '[', ..] and { Length: < PayloadView.CharsMax } && bytes.Span.SequenceEqual(packed.Encode())
+            ? packed
+            : new() { Name = name, Format = PayloadFormat.Hex, Text = Convert.ToHexStringLower(bytes.Span) };
+    }
+
     private byte[] Encode()
     {
-        if (Format is PayloadFormat.Json or PayloadFormat.MessagePack)
-        {
-            JsonDocument.Parse(Text, new() { MaxDepth = PayloadView.DepthMax }).Dispose();
-        }
-
+        using var json = Format is PayloadFormat.Json or PayloadFormat.MessagePack
+            ? JsonDocument.Parse(Text, new() { MaxDepth = PayloadView.DepthMax })
+            : null;
         return Format switch
         {
             PayloadFormat.Hex => Convert.FromHexString(string.Concat(Text.Where(static c => !char.IsWhiteSpace(c)))),
-            PayloadFormat.MessagePack => MessagePackSerializer.ConvertFromJson(Text),
+            PayloadFormat.MessagePack => MessagePackText.Pack(json!.RootElement),
             _ => Encoding.UTF8.GetBytes(Text),
         };
     }
