@@ -1,0 +1,78 @@
+import { post } from '../support/api.js';
+import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+
+const numbered = (count) => ({
+  records: Array.from({ length: count }, (_, i) => ({ key: `key-${i}.`, value: `value-${i}.`, headers: [{ name: 'n', value: `h${i}.` }] })),
+});
+
+test('create, produce to, search, tail, configure and delete a topic', async ({ page, cluster, logIn }) => {
+  const dialog = page.getByRole('dialog');
+  const values = page.locator('td.value');
+  await logIn('/topics');
+  await submit(page, {}, 'Create topic');
+  await submit(dialog, { Name: 'shop.json', Partitions: '1' }, 'Create');
+  await expect(page.getByText('No records found')).toBeVisible();
+
+  await submit(page, {}, 'Produce record');
+  await dialog.getByLabel('Value format').selectOption('MessagePack');
+  await submit(dialog, { Key: 'first', Value: '{"a":' }, 'Produce');
+  await expect(dialog.getByRole('alert')).toContainText('The value is not valid JSON');
+  await submit(dialog, { Value: '{"a":1}' }, 'Produce');
+  await row(page, 'first').getByRole('button').press('Enter');
+  const value = page.getByRole('group', { name: 'Value' });
+  await expect(value.locator('pre')).toHaveText('{ "a": 1 }');
+  await page.reload();
+  await submit(value, {}, 'Hex');
+  await expect(value).toContainText('81 A1 61 01');
+
+  await post(cluster, 'topics/shop.json/records', numbered(60));
+  await submit(page, { From: '10' }, 'Search');
+  await expect(values.first()).toHaveText('value-9.');
+  await submit(page, {}, 'Next page');
+  await expect(values).toHaveText(['value-59.']);
+  await submit(page, { From: 'yesterday' }, 'Search');
+  await expect(page.getByText('From must be')).toBeVisible();
+  await submit(page, { From: '-1h', 'Key contains': 'KEY-7.' }, 'Search');
+  await expect(values).toHaveText(['value-7.']);
+  await submit(page, { From: '', 'Key contains': '', 'Has header': 'n=h3.' }, 'Search');
+  await expect(values).toHaveText(['value-3.']);
+  await page.goBack();
+  await expect(values).toHaveText(['value-7.']);
+
+  await submit(page, { 'Key contains': '', 'Contains text': 'value-1' }, 'Live tail');
+  await expect(page.getByText('Waiting for new records')).toBeVisible();
+  await post(cluster, 'topics/shop.json/records', numbered(11));
+  await expect(values).toHaveText(['value-10.', 'value-1.']);
+
+  await page.getByRole('main').getByRole('link', { name: 'partitions' }).click();
+  await expect(row(page, 'Broker')).toContainText('72');
+  await page.getByRole('link', { name: 'settings' }).click();
+  await submit(page, {}, 'Edit settings');
+  await submit(dialog, { 'retention.time': '3d' }, 'Save');
+  await confirmByName(page, 'Change retention', 'shop.json');
+  await expect(page.getByRole('group', { name: 'Retention' })).toContainText('3d');
+  await submit(page, {}, 'Delete topic');
+  await confirmByName(page, 'Delete topic', 'shop.json');
+  await expect(page).toHaveURL('/topics');
+  await expect(() => expect(cluster.cli('topic list')).resolves.not.toContain('shop.json')).toPass();
+});
+
+test('an offset reset applies what its preview showed', async ({ page, cluster, logIn }) => {
+  const group = 'clicks.v2.css';
+  const lag = page.getByRole('group', { name: 'Lag', exact: true }).locator('strong');
+  await post(cluster, 'topics', { name: 'clicks', partitions: 1 });
+  await post(cluster, 'topics/clicks/records', numbered(10));
+  await cluster.cli(['consume', 'clicks', '--group', group, '--max', '3']);
+  await logIn('/groups');
+  await page.getByRole('link', { name: group }).click();
+  await expect(lag).toHaveText('7');
+
+  await submit(page, {}, 'Reset offsets');
+  await submit(page.getByRole('dialog'), { To: 'latest' }, 'Preview');
+  await expect(page.getByText('Skips 7 records')).toBeVisible();
+  await post(cluster, 'topics/clicks/records', numbered(2));
+  await expect(lag).toHaveText('9');
+  await submit(page, {}, 'Apply');
+  await confirmByName(page, 'Reset offsets', group);
+  await expect(lag).toHaveText('2');
+});
