@@ -38,13 +38,13 @@ internal sealed class RawClient : IDisposable
 
     public static byte[] Frame(byte[] request) => [.. BitConverter.GetBytes(IPAddress.HostToNetworkOrder(request.Length)), .. request];
 
-    public static byte[] Batch(int count = 1, int bytes = 10, long producer = -1, int sequence = -1)
+    public static byte[] Batch(int count = 1, int bytes = 10, long producer = -1, int sequence = -1, int keyless = -1)
     {
         using var builder = new RecordBatchBuilder();
         using var output = new PoolingArrayBufferWriter<byte>();
         for (var i = 0; i < count; i++)
         {
-            builder.Append(1000 + i, new[] { (byte)i }, new byte[bytes], [new("h", null)]);
+            builder.Append(1000 + i, i == keyless ? default(ReadOnlyMemory<byte>?) : new[] { (byte)i }, new byte[bytes], [new("h", null)]);
         }
 
         Assert.True(BatchExporter.TryExport(builder.Build(), 0, output));

@@ -27,6 +27,9 @@ internal sealed class KafkaCall : ServiceRequest
 
     public ProduceResult Produced { get; private set; }
 
+    /// <summary>The records for which a batch was refused, by index, if they are known.</summary>
+    public IReadOnlyList<int> InvalidRecords { get; set; } = [];
+
     /// <summary>Valid until the call is released.</summary>
     public IReadOnlyList<FetchedPartition> Fetched { get; private set; } = [];
 

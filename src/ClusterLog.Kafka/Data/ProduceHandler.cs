@@ -4,12 +4,16 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Kafka.Data;
 
 /// <summary>Produce and InitProducerId. Every acknowledgement means a majority, also with acks=1.</summary>
 internal sealed class ProduceHandler(ClientServices services)
 {
+    /// <summary>Maximum invalid records that a response names per batch.</summary>
+    private const int RecordErrorsMax = 100;
+
     private readonly ProduceService _produce = new(services);
 
     public async Task<InitProducerIdResponse> InitAsync(KafkaRequest request, InitProducerIdRequest body)
@@ -87,6 +91,11 @@ internal sealed class ProduceHandler(ClientServices services)
         {
             var call = new KafkaCall(request);
             _produce.Produce(call, new(target.Topic, target.Partition), new(batch), Acks.All, timeoutMs, backlog: false);
+            if (call.Done.IsCompleted && call.Code == ErrorCode.KeyRequired)
+            {
+                call.InvalidRecords = FindKeyless(batch);
+            }
+
             if (!call.Done.IsCompleted || call.Code != ErrorCode.TooManyRequests
                 || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= services.CommitTimeout(timeoutMs))
             {
@@ -95,6 +104,21 @@ internal sealed class ProduceHandler(ClientServices services)
 
             await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), services.Time);
         }
+    }
+
+    private static List<int> FindKeyless(ReadOnlyMemory<byte> batch)
+    {
+        using var memory = new RecordMemory();
+        var (indexes, isOpen) = (new List<int>(), RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid);
+        while (isOpen && indexes.Count < RecordErrorsMax && reader.TryRead(out var record))
+        {
+            if (record.Key is null)
+            {
+                indexes.Add((int)record.Offset);
+            }
+        }
+
+        return indexes;
     }
 
     private static ProduceResponse.Partition Finish(KafkaConnection connection, StartedBatch batch)
@@ -113,7 +137,8 @@ internal sealed class ProduceHandler(ClientServices services)
 
         // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
         var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
-        return new(batch.Target.Partition, error, offset, -1, logStart, [], KafkaRequest.Shorten(call.Message));
+        ProduceResponse.RecordError[] records = [.. call.InvalidRecords.Select(static index => new ProduceResponse.RecordError(index, null))];
+        return new(batch.Target.Partition, error, offset, -1, logStart, records, KafkaRequest.Shorten(call.Message));
     }
 
     private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);

@@ -111,6 +111,17 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Produce_WithoutAKeyToACompactedTopic_NamesTheRecord()
+    {
+        var topic = NewName();
+        await _client.AskAsync<CreateTopicsResponse>(new CreateTopicsRequest([new(topic, 1, 1, [], [new("cleanup.policy", "compact")])], 60_000, false));
+
+        var refused = (await _client.AskAsync<ProduceResponse>(RawClient.Produce(topic, RawClient.Batch(3, keyless: 1)))).Topics[0].Partitions[0];
+
+        Assert.Equal((KafkaError.InvalidRecord, 1), (refused.Error, Assert.Single(refused.RecordErrors).Index));
+    }
+
+    [Fact]
     public async Task Fetch_ChecksEpochsIdsAndOffsets_AndReturnsAnOversizedFirstBatch()
     {
         var topic = await cluster.CreateTopicAsync();
