@@ -43,6 +43,9 @@ public static class TopicSetting
     /// </summary>
     public const string MaxRecordBytes = "max.record.bytes";
 
+    /// <summary>Size at which a segment file is closed at the latest, but not below the broker's <c>Storage.SegmentFlushBytes</c>. Listed only when set.</summary>
+    public const string SegmentBytes = "segment.bytes";
+
     /// <summary>
     /// How long message ids are remembered, from <c>0</c> (off) to <c>7d</c>. A longer window applies only to new
     /// records.
@@ -70,6 +73,6 @@ public static class TopicSetting
     public static IReadOnlyList<string> All { get; } =
     [
         Cleanup, RetentionBytes, RetentionTime, Durability, TombstoneGrace, MaxRecordBytes, DepthRecords, DepthBytes, DepthAge, Overflow,
-        DeduplicationWindow,
+        DeduplicationWindow, SegmentBytes,
     ];
 }

@@ -62,6 +62,7 @@ internal static class TopicConfigs
         new(CleanupPolicy, CleanupOf(config)),
         new("retention.ms", Text(config.RetentionMs)),
         new("retention.bytes", Text(config.RetentionBytes)),
+        new("segment.bytes", Text(config.SegmentBytes)),
         new("delete.retention.ms", Text(config.TombstoneGraceMs)),
         new("max.message.bytes", Text(config.MaxRecordBytes == TopicConfig.Unlimited ? recordBytesMax : config.MaxRecordBytes)),
     ];

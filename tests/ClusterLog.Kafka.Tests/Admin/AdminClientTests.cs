@@ -28,7 +28,7 @@ public sealed class AdminClientTests(SingleBroker cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("segment.bytes", "1000000")]
+    [InlineData("segment.index.bytes", "1000000")]
     [InlineData("min.insync.replicas", "2")]
     [InlineData("message.timestamp.type", "LogAppendTime")]
     [InlineData("retention.bytes", "many")]
@@ -45,11 +45,11 @@ public sealed class AdminClientTests(SingleBroker cluster) : IDisposable
     public async Task Configs_AreChangedAndReplacedUnderKafkasNames()
     {
         var resource = new ConfigResource { Type = ResourceType.Topic, Name = _topic };
-        await _admin.CreateTopicsAsync([new() { Name = _topic, Configs = new() { ["retention.ms"] = "86400000", ["min.insync.replicas"] = "1" } }]);
+        await _admin.CreateTopicsAsync([new() { Name = _topic, Configs = new() { ["retention.ms"] = "86400000", ["min.insync.replicas"] = "1", ["segment.bytes"] = "52428800" } }]);
 
         await _admin.IncrementalAlterConfigsAsync(
             new() { [resource] = [new() { Name = "cleanup.policy", Value = "compact", IncrementalOperation = AlterConfigOpType.Append }] });
-        Assert.Equal(["cleanup.policy=compact,delete", "retention.ms=86400000"], await ChangedAsync());
+        Assert.Equal(["cleanup.policy=compact,delete", "retention.ms=86400000", "segment.bytes=52428800"], await ChangedAsync());
 
         await _admin.AlterConfigsAsync(new() { [resource] = [new() { Name = "cleanup.policy", Value = "compact" }] });
         Assert.Equal(["cleanup.policy=compact"], await ChangedAsync());

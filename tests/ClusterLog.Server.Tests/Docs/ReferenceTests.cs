@@ -27,7 +27,7 @@ public sealed class ReferenceTests
     public void TopicSettings_Page_IsCurrent()
     {
         var page = new ReferencePage("topic-settings.md");
-        Add("Topics", new XmlDocs(typeof(TopicSetting)), TopicSetting.All, TopicConfigText.Format(TopicConfig.Default).ToDictionary());
+        Add("Topics", new XmlDocs(typeof(TopicSetting)), TopicSetting.All, TopicSetting.All.ToDictionary(name => name, TopicConfigText.DefaultOf));
         Add(
             "Subscriptions",
             new XmlDocs(typeof(SubscriptionSetting)),

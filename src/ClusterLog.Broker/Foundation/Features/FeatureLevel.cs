@@ -26,7 +26,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        commands 11 and 12); isolated leases; added partitions in group plans; partition probes between peers
 /// 15     users, ACLs and quotas (metadata commands 70 to 79, and their state); the audit topic
 /// 16     Kafka clients: classic groups, deleted offsets and leader epochs of offsets (coordinator commands 9 to 13, and their state);
-///        brokers' Kafka addresses
+///        brokers' Kafka addresses; segment.bytes
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.

@@ -30,7 +30,7 @@ internal sealed class TopicPreviewService(ClientServices services)
         Find(request, name, AclOperation.AlterConfigs);
         var change = TopicConfigText.ParseChange(settings);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
-        services.MetadataService.Preview(new AlterTopicCommand(name, change));
+        services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
         return ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
     }
 

@@ -63,6 +63,8 @@ internal static class FeatureGate
         SetMetadataVotersCommand => (FeatureLevel.Joining, "choosing who votes on the metadata"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
+        CreateTopicCommand { Config.SegmentBytes: not TopicConfig.Unlimited } or AlterTopicCommand { Change.SegmentBytes: not null } =>
+            (FeatureLevel.Kafka, "segment.bytes"),
         CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
             (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),
         CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>

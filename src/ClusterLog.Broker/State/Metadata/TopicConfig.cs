@@ -45,6 +45,9 @@ internal sealed record TopicConfig
     /// </summary>
     public long MaxRecordBytes { get; init; } = Unlimited;
 
+    /// <summary>The size at which a segment is closed at the latest.</summary>
+    public long SegmentBytes { get; init; } = Unlimited;
+
     /// <summary>
     /// Milliseconds for which a message id is remembered; default five minutes, at most seven days. 0 for not at all.
     /// </summary>

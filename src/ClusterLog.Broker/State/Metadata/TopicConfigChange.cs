@@ -18,6 +18,8 @@ internal sealed record TopicConfigChange
 
     public long? MaxRecordBytes { get; init; }
 
+    public long? SegmentBytes { get; init; }
+
     public DepthLimitsChange? Depth { get; init; }
 
     public long? DeduplicationMs { get; init; }
@@ -38,6 +40,7 @@ internal sealed record TopicConfigChange
         Durability = Durability ?? config.Durability,
         TombstoneGraceMs = TombstoneGraceMs ?? config.TombstoneGraceMs,
         MaxRecordBytes = MaxRecordBytes ?? config.MaxRecordBytes,
+        SegmentBytes = SegmentBytes ?? config.SegmentBytes,
         Depth = Depth?.ApplyTo(config.Depth) ?? config.Depth,
         DeduplicationMs = DeduplicationMs ?? config.DeduplicationMs,
     };

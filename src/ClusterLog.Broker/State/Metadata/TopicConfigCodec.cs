@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// A topic's settings in metadata commands and in captured metadata. Fields are appended at the end, with a default for
 /// those who do not have them; a reader skips those that it does not know.
 /// <code>
-/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?, wasAcked?]
+/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?, wasAcked?, segmentBytes?]
 /// change: the same without wasAcked, with nil for what stays. What is optional is absent where it is the default, or stays, unless more follows
 /// </code>
 /// </summary>
@@ -17,13 +17,17 @@ internal static class TopicConfigCodec
     private const int FieldCountWithDepth = 7;
     private const int FieldCountWithDeduplication = 8;
     private const int FieldCountWithWasAcked = 9;
+    private const int FieldCountWithSegments = 10;
+    private const int ChangeFieldCountWithSegments = 9;
 
     public static void Write(ref WireWriter writer, TopicConfig config)
     {
-        var hasDeduplication = config.WasAcked || config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
+        var hasSegments = config.SegmentBytes != TopicConfig.Unlimited;
+        var hasDeduplication = hasSegments || config.WasAcked || config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
         var hasDepth = hasDeduplication || config.Depth.IsSet;
         var hasRecordBytes = hasDepth || config.MaxRecordBytes != TopicConfig.Unlimited;
-        writer.WriteArrayHeader(config.WasAcked ? FieldCountWithWasAcked : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
+        writer.WriteArrayHeader(hasSegments ? FieldCountWithSegments
+            : config.WasAcked ? FieldCountWithWasAcked : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
         writer.Write((int)config.Cleanup);
         writer.Write(config.RetentionBytes);
         writer.Write(config.RetentionMs);
@@ -44,9 +48,14 @@ internal static class TopicConfigCodec
             writer.Write(config.DeduplicationMs);
         }
 
-        if (config.WasAcked)
+        if (config.WasAcked || hasSegments)
         {
-            writer.Write(true);
+            writer.Write(config.WasAcked);
+        }
+
+        if (hasSegments)
+        {
+            writer.Write(config.SegmentBytes);
         }
     }
 
@@ -86,16 +95,17 @@ internal static class TopicConfigCodec
             config = config with { WasAcked = reader.ReadBoolean() };
         }
 
-        SkipFrom(FieldCountWithWasAcked, count, ref reader);
+        config = count >= FieldCountWithSegments ? config with { SegmentBytes = reader.ReadInt64() } : config;
+        SkipFrom(FieldCountWithSegments, count, ref reader);
         return config;
     }
 
     public static void Write(ref WireWriter writer, TopicConfigChange change)
     {
-        var hasDeduplication = change.DeduplicationMs is not null;
+        var hasDeduplication = (change.DeduplicationMs ?? change.SegmentBytes) is not null;
         var hasDepth = hasDeduplication || change.Depth is not null;
         var hasRecordBytes = hasDepth || change.MaxRecordBytes is not null;
-        writer.WriteArrayHeader(FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
+        writer.WriteArrayHeader(change.SegmentBytes is not null ? ChangeFieldCountWithSegments : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
         OptionalField.Write(ref writer, (long?)change.Cleanup);
         OptionalField.Write(ref writer, change.RetentionBytes);
         OptionalField.Write(ref writer, change.RetentionMs);
@@ -118,6 +128,11 @@ internal static class TopicConfigCodec
         if (hasDeduplication)
         {
             OptionalField.Write(ref writer, change.DeduplicationMs);
+        }
+
+        if (change.SegmentBytes is { } segmentBytes)
+        {
+            writer.Write(segmentBytes);
         }
     }
 
@@ -152,7 +167,8 @@ internal static class TopicConfigCodec
             change = change with { DeduplicationMs = OptionalField.ReadInt64(ref reader) };
         }
 
-        SkipFrom(FieldCountWithDeduplication, count, ref reader);
+        change = count >= ChangeFieldCountWithSegments ? change with { SegmentBytes = OptionalField.ReadInt64(ref reader) } : change;
+        SkipFrom(ChangeFieldCountWithSegments, count, ref reader);
         return change;
     }
 

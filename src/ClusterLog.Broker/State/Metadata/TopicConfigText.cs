@@ -53,6 +53,7 @@ internal static class TopicConfigText
         new(TopicSetting.MaxRecordBytes, FormatOrUnlimited(config.MaxRecordBytes, SettingText.FormatBytes)),
         .. DepthLimitsText.Format(config.Depth),
         new(TopicSetting.DeduplicationWindow, SettingText.FormatTime(config.DeduplicationMs)),
+        .. config.SegmentBytes == TopicConfig.Unlimited ? [] : new[] { KeyValuePair.Create(TopicSetting.SegmentBytes, SettingText.FormatBytes(config.SegmentBytes)) },
     ];
 
     /// <summary>Refuses what a broker would never take anyway: to set it would promise what does not hold.</summary>
@@ -80,15 +81,16 @@ internal static class TopicConfigText
         TopicSetting.Durability => change with { Durability = ParseDurability(value) },
         TopicSetting.TombstoneGrace => change with { TombstoneGraceMs = ParseTime(name, value, min: 0, "") },
         TopicSetting.MaxRecordBytes => change with { MaxRecordBytes = ParseBytes(name, value) },
+        TopicSetting.SegmentBytes => change with { SegmentBytes = ParseBytes(name, value) },
         TopicSetting.DeduplicationWindow => change with { DeduplicationMs = ParseTime(name, value, min: 0, "") },
         _ => DepthLimitsText.With(change.Depth, name, value, expected => Refused(name, expected, value)) is { } depth
             ? change with { Depth = depth }
             : throw Refusal($"A topic has the settings {string.Join(", ", TopicSetting.All)}; found '{name}'."),
     };
 
-    // Of a name that is unknown nothing: it is refused as that.
-    private static string DefaultOf(string name) =>
-        Format(TopicConfig.Default).FirstOrDefault(setting => setting.Key == name).Value ?? "";
+    // An unknown name is refused whatever its value.
+    public static string DefaultOf(string name) =>
+        Format(TopicConfig.Default).FirstOrDefault(setting => setting.Key == name).Value ?? UnlimitedText;
 
     private static CleanupPolicy ParseCleanup(string value)
     {

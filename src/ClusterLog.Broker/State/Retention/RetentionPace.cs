@@ -40,6 +40,15 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
     /// </param>
     public static RetentionPace Of(TopicConfig config, StorageOptions storage)
     {
+        var pace = OfRetention(config, storage);
+        var largest = pace.Log.SegmentBytesMax > 0 ? pace.Log.SegmentBytesMax : storage.SegmentBytesMax;
+        return config.SegmentBytes == TopicConfig.Unlimited
+            ? pace
+            : pace with { Log = pace.Log with { SegmentBytesMax = Math.Min(largest, Math.Max(config.SegmentBytes, storage.SegmentFlushBytes)) } };
+    }
+
+    private static RetentionPace OfRetention(TopicConfig config, StorageOptions storage)
+    {
         if (!config.HasRetention)
         {
             return None;

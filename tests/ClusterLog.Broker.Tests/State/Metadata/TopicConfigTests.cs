@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -11,6 +12,18 @@ namespace ClusterLog.Broker.Tests.State.Metadata;
 public sealed class TopicConfigTests
 {
     private const string Unlimited = " depth.records=none depth.bytes=none depth.age=none overflow=reject deduplication.window=5m";
+
+    [Theory]
+    [InlineData("20MiB", "-1", 20 << 20)]
+    [InlineData("20MiB", "100MiB", 10 << 20)]
+    [InlineData("1", "-1", 1 << 20)]
+    [InlineData("2GiB", "-1", 256 << 20)]
+    public void SegmentBytes_OnlyMakesSegmentsSmaller(string segment, string retention, long expected)
+    {
+        var config = TopicConfigText.Parse([new("segment.bytes", segment), new("retention.bytes", retention)]);
+
+        Assert.Equal(expected, RetentionPace.Of(config, new() { SegmentFlushBytes = 1 << 20, SegmentBytesMax = 256 << 20 }).Log.SegmentBytesMax);
+    }
 
     [Fact]
     public void Parse_OfNothing_GivesTheDefaultWhichKeepsEverything()
