@@ -12,13 +12,13 @@ using ClusterLog.Simulation.Worlds;
 namespace ClusterLog.Simulation.Workload;
 
 /// <summary>
-/// Members of a classic Kafka group join, sync, commit and restart. Each commits its generation as the offset, so a stale commit would
-/// move the offset back. Checks <see cref="Invariant.GenerationsAreFenced"/>.
+/// Members of a classic Kafka group join, sync, commit, stall and restart. Each commits its generation as the offset, so a stale commit
+/// would move the offset back. Checks <see cref="Invariant.GenerationsAreFenced"/>.
 /// </summary>
 internal sealed class ClassicGroupWorkload(World world) : IWorkload
 {
     private const string Group = "g";
-    private const int TimeoutMs = 2_000;
+    private const int TimeoutMs = 1_000;
 
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
     private readonly Client[] _clients = [new(""), new(""), new("static")];
@@ -38,7 +38,7 @@ internal sealed class ClassicGroupWorkload(World world) : IWorkload
         ? null
         : $"members are in generations {string.Join(',', _clients.Select(static client => client.View?.Generation))}; {_committed} has committed";
 
-    private void Next(Client client) => world.After(_random.Next(20, 200) * WorldSettings.Millisecond, () =>
+    private void Next(Client client) => world.After(DrawPauseMs(client) * WorldSettings.Millisecond, () =>
     {
         if (client.Id.Length == 0 || (!world.IsHealed && _random.Chance(30)))
         {
@@ -48,6 +48,10 @@ internal sealed class ClassicGroupWorkload(World world) : IWorkload
         var asked = client with { };
         world.Clients.Call(_leader, (broker, call) => Serve(broker.Life!, call, asked, client), () => Retry(client));
     });
+
+    // One member sometimes stalls beyond its session, and then commits in a generation that has ended.
+    private int DrawPauseMs(Client client) =>
+        !world.IsHealed && client.IsSynced && ReferenceEquals(client, _clients[0]) && _random.Chance(300) ? 3 * TimeoutMs : _random.Next(20, 200);
 
     private void Retry(Client client)
     {
