@@ -65,6 +65,8 @@ internal static class FeatureGate
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Transactions } => (FeatureLevel.Transactions, "a transaction"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
+        CreateTopicCommand { Config.SegmentBytes: not TopicConfig.Unlimited } or AlterTopicCommand { Change.SegmentBytes: not null } =>
+            (FeatureLevel.Kafka, "segment.bytes"),
         CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
             (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),
         CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
