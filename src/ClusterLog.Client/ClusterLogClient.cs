@@ -41,6 +41,17 @@ public sealed partial class ClusterLogClient : IClusterLogClient
         return new Producer(_access, options.Copy());
     }
 
+    /// <summary>Makes a producer of transactions, which the caller disposes before the client.</summary>
+    /// <param name="transactionalId">1 to 255 bytes. Keep it across restarts, and give each running instance its own.</param>
+    /// <param name="options">The settings.</param>
+    public TransactionalProducer CreateTransactionalProducer(string transactionalId, TransactionalProducerOptions? options = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(transactionalId);
+        options ??= new TransactionalProducerOptions();
+        options.Validate();
+        return new TransactionalProducer(this, transactionalId, options with { Producer = options.Producer.Copy() });
+    }
+
     /// <summary>
     /// Reads records of a topic's partitions: of each in the order of offsets, every record once. Goes on through
     /// changes of leaders and restarts of brokers. Begins when it is enumerated; each enumeration reads on its own.

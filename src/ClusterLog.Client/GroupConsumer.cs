@@ -38,7 +38,7 @@ public sealed partial class GroupConsumer : IGroupConsumer
         _fetching = new FetchLoop(access, options.ToSettings(), () => _member!.Stop());
         _calls = new RebalanceCalls(this, options, access.Stopping);
         _assignment = new GroupAssignment(access, options, _fetching, _calls);
-        var coordinator = new CoordinatorLookup(access, options.Group);
+        var coordinator = Coordinator = new CoordinatorLookup(access, options.Group);
         _committer = new OffsetCommitter(access, options, coordinator, _assignment);
         _commitAhead = new CommitAhead(access, options, _assignment, _committer);
         _reader = new GroupReader(_fetching, _assignment, _commitAhead, Options.Group);
@@ -65,6 +65,14 @@ public sealed partial class GroupConsumer : IGroupConsumer
         .. _assignment.GetAll().Where(static partition => partition.IsStarted).OrderBy(static partition => partition.Id)
             .Select(static partition => partition.Describe()),
     ];
+
+    internal CoordinatorLookup Coordinator { get; }
+
+    internal GroupAssignment Partitions => _assignment;
+
+    internal GroupReader Reader => _reader;
+
+    internal RebalanceCalls Calls => _calls;
 
     /// <summary>
     /// Reads no more of a partition until it is resumed, and keeps it. What was fetched ahead is fetched again then, so this is for
@@ -112,6 +120,9 @@ public sealed partial class GroupConsumer : IGroupConsumer
         _committer.Dispose();
         _stopping.Dispose();
     }
+
+    /// <summary>Monitors a reader's processing time like an enumeration's, until the consumer is disposed.</summary>
+    internal ProcessingSlot AddSlot() => _monitor.Add(ResignAsync);
 
     /// <summary>An enumeration is stuck in a record: commits what came before it, and hands all partitions to other members.</summary>
     private async Task ResignAsync(ClusterLogException error)

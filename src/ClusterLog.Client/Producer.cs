@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Telemetry;
+using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
@@ -108,7 +109,7 @@ public sealed partial class Producer : IProducer
         }
 
         using (var limit = new CancellationTokenSource(_access.Options.RequestTimeout, _access.Time))
-        using (var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _access.Stopping))
+        using (var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _access.Stopping, _identities.Transaction?.Failed ?? default))
         {
             try
             {
@@ -128,6 +129,9 @@ public sealed partial class Producer : IProducer
         ClientMeter.Remove(_budget);
         _stopping.Dispose();
     }
+
+    /// <summary>Sends all later records in this transaction. All earlier ones must have been delivered.</summary>
+    internal void Join(Enlistment transaction) => _identities.Transaction = transaction;
 
     private async Task SettleAsync(CancellationToken cancellationToken)
     {

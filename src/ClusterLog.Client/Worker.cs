@@ -172,9 +172,18 @@ public sealed class Worker : IWorker
 
         _leases.BeginSettling(records);
         await _sender.SendAsync(call).ConfigureAwait(false);
+        Forget(records);
+        return call;
+    }
+
+    /// <summary>A transaction is about to hold these records' leases.</summary>
+    internal void StopExtending(IReadOnlyList<LeasedRecord> records) => _leases.BeginSettling(records);
+
+    /// <summary>These records are settled, which makes room for more.</summary>
+    internal void Forget(IReadOnlyList<LeasedRecord> records)
+    {
         _leases.Remove(records);
         _poller.Look(hasDeadline: false);
-        return call;
     }
 
     // The round trip replaces unpaired surrogates, which cannot be sent.

@@ -13,7 +13,7 @@ internal static class ApiQuotas
         ApiKey.Produce => QuotaClass.Produce,
         ApiKey.Fetch or ApiKey.Receive or ApiKey.Peek or ApiKey.Get => QuotaClass.Fetch,
         ApiKey.FindCoordinator or ApiKey.GroupHeartbeat or ApiKey.CommitOffsets or ApiKey.LeaveGroup
-            or ApiKey.Settle or ApiKey.WatchMetadata or ApiKey.AlterSecurity => QuotaClass.Essential,
+            or ApiKey.Settle or ApiKey.WatchMetadata or ApiKey.AlterSecurity or ApiKey.EndTransaction => QuotaClass.Essential,
         _ => QuotaClass.Request,
     };
 }

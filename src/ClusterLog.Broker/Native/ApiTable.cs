@@ -34,6 +34,7 @@ internal sealed class ApiTable
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
+            .. TransactionRoutes.Of(new(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);
         if (ApiRegistry.All.FirstOrDefault(api => !Routes.ContainsKey(api.Key)) is { } missing)
@@ -69,7 +70,8 @@ internal sealed class ApiTable
         ApiRoute.Pooled<InitProducerRequest>((request, body) => request.Succeed(new InitProducerResponse(
             produce.InitProducer(request, body.ProducerName).Value, ProducerEpoch: 0))),
         ApiRoute.Inline<ProduceRequest>((request, body) =>
-            produce.Produce(request, new(body.Topic, body.Partition, body.TopicId), body.Batch, body.Acks, body.TimeoutMs, body.Backlog)),
+            produce.Produce(
+                request, new(body.Topic, body.Partition, body.TopicId), body.Batch, body.Acks, body.TimeoutMs, body.Backlog, body.IsTransactional)),
         new(ApiKey.Fetch, (ref reader, request) =>
         {
             FetchScratch.Clear();
@@ -108,7 +110,7 @@ internal sealed class ApiTable
         ApiRoute.Command<LeaveGroupRequest, LeaveGroupResponse>((request, body) =>
             groups.LeaveAsync(request, body.Group, body.MemberId, body.TimeoutMs)),
         ApiRoute.Async<CommitOffsetsRequest>(async (request, body) => request.Succeed(new CommitOffsetsResponse(
-            await groups.CommitAsync(request, body.Group, body.MemberId, body.Offsets, body.TimeoutMs)))),
+            await groups.CommitAsync(request, body.Group, body.MemberId, body.Offsets, body.TimeoutMs, transaction: body.Transaction.ToProducer())))),
         ApiRoute.Async<DescribeGroupRequest>(async (request, body) =>
         {
             var (state, epoch, members, offsets) = await groups.DescribeAsync(request, body.Group, body.TimeoutMs);
@@ -147,7 +149,8 @@ internal sealed class ApiTable
             });
         }),
         ApiRoute.Async<SettleRequest>(async (request, body) => request.Succeed(new SettleResponse(
-            await settle.SettleAsync(request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs)))),
+            await settle.SettleAsync(
+                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs, body.Transaction.ToProducer())))),
         ApiRoute.Async<SeekRequest>(async (request, body) => request.Succeed(new SeekResponse(
             await seek.SeekAsync(
                 request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.SkipsEarlier, body.TimeoutMs)))),

@@ -9,6 +9,9 @@ internal sealed partial class GroupPartition
     private long _committed;
     private volatile bool _isCommitting;
 
+    // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
+    private long _firstUncommitted = long.MaxValue;
+
     /// <summary>The last offset that is known to be committed, or <see cref="NoOffset"/>.</summary>
     public long Committed => Volatile.Read(ref _committed);
 
@@ -50,6 +53,38 @@ internal sealed partial class GroupPartition
     {
         Volatile.Write(ref _committed, offset);
         _isCommitting = false;
+        lock (_gate)
+        {
+            _firstUncommitted = Math.Max(_firstUncommitted, offset);
+        }
+    }
+
+    /// <summary>Whether this grant has handed out the record since its last seek, and has not committed it.</summary>
+    public bool IsUncommitted(long offset)
+    {
+        lock (_gate)
+        {
+            return _firstUncommitted <= offset && offset < _position;
+        }
+    }
+
+    /// <summary>Takes the offset that a transaction has committed, or rewinds after an abort.</summary>
+    public void EndTransaction(long? committed)
+    {
+        if (committed is { } offset)
+        {
+            FinishBefore(offset);
+            EndCommit(offset);
+        }
+        else if (Volatile.Read(ref _firstUncommitted) is not long.MaxValue and var first)
+        {
+            Seek(StartPosition.AtOffset(first));
+        }
+
+        if (IsEnding)
+        {
+            _onIdle();
+        }
     }
 
     /// <summary>
@@ -76,6 +111,7 @@ internal sealed partial class GroupPartition
             }
 
             _records.Add(offset);
+            _firstUncommitted = Math.Min(_firstUncommitted, offset);
             if (isStarted)
             {
                 _records.TryStart(offset, isEnding: false);

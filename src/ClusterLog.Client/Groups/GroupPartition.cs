@@ -94,7 +94,7 @@ internal sealed partial class GroupPartition
     /// <summary>Goes on elsewhere. What is being processed has no effect on what is committed any more.</summary>
     public void Seek(StartPosition position) => Change(() =>
     {
-        (_records, _start) = (new OpenRecords(), position);
+        (_records, _start, _firstUncommitted) = (new OpenRecords(), position, long.MaxValue);
         _position = position.Kind == StartPositionKind.Offset ? position.Value : NoOffset;
     });
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Producing;
@@ -17,6 +18,7 @@ internal sealed partial class PartitionSender
     private StallMonitor? _stall;
     private Task<BrokerConnection>? _connecting;
     private Task<ProducerIdentity>? _identifying;
+    private Enlistment? _transaction;
     private BrokerConnection? _lastConnection;
     private PartitionLeader? _lastLeader;
     private PartitionLeader? _staleLeader;
@@ -33,6 +35,9 @@ internal sealed partial class PartitionSender
     private Guid? _topicId;
 
     private PartitionLeader? Leader => TopicId is null ? null : _route.LeaderIn(_observed!);
+
+    /// <summary>Valid once a batch is due: the transaction cannot change while it has one.</summary>
+    private bool IsInEarlierTransaction => _transaction != _identities.Transaction;
 
     /// <summary>Null once the topic has been replaced.</summary>
     private Guid? TopicId
@@ -143,6 +148,11 @@ internal sealed partial class PartitionSender
     private bool TryGetIdentity(long now, out long wakeAt)
     {
         wakeAt = long.MaxValue;
+        if (IsInEarlierTransaction)
+        {
+            (_transaction, _identity, _nextSequence) = (_identities.Transaction, null, 0);
+        }
+
         if (_identity is not null)
         {
             return true;
@@ -154,7 +164,7 @@ internal sealed partial class PartitionSender
             return false;
         }
 
-        _identifying ??= _identities.GetAsync(_spentIdentity);
+        _identifying ??= _transaction?.AddWrittenAsync(_partition) ?? _identities.GetAsync(_spentIdentity);
         if (!_identifying.IsCompleted)
         {
             WakeAfter(_identifying);
@@ -167,6 +177,12 @@ internal sealed partial class PartitionSender
         {
             _identity = done.Result;
             return true;
+        }
+
+        if (_transaction is not null)
+        {
+            FailAll(TransactionFailed);
+            return false;
         }
 
         var error = ErrorOf(done);
@@ -249,6 +265,12 @@ internal sealed partial class PartitionSender
         { } other => new ClusterLogException(ErrorCode.ShuttingDown, other.Message, other),
         null => new ClusterLogException(ErrorCode.ShuttingDown, "The client was disposed."),
     };
+
+    private ClusterLogException TransactionFailed(bool wasSent)
+    {
+        var failure = _identities.Transaction!.Failure!;
+        return new(failure.Code, $"The transaction cannot commit. {failure.Message}", failure) { IsOutcomeUnknown = false };
+    }
 
     private ClusterLogException TopicRecreated(bool wasSent) => new(
         ErrorCode.TopicRecreated,

@@ -195,7 +195,12 @@ internal sealed partial class PartitionSender
 
         var sendTime = batch.SentAt is { } sentAt ? _access.Time.GetElapsedTime(sentAt) : default(TimeSpan?);
         _counters.CountRecords(_partition.Topic, batch.Count, sendTime, error?.Code);
-        if (error is not null && batch.CountUnheard() is > 0 and var unheard)
+        if (error is not null && _identities.Transaction is { } transaction)
+        {
+            // Nothing is sent after this, so sequences never restart within a transaction.
+            transaction.Fail(error);
+        }
+        else if (error is not null && batch.CountUnheard() is > 0 and var unheard)
         {
             // Before the batch counts as settled, so that whoever flushes finds it.
             _unheard.Add(_partition, unheard, error);

@@ -102,9 +102,9 @@ internal sealed partial class PartitionSender
             Settle(exchange, now);
         }
 
-        if (TopicId is null)
+        if (TopicId is null || _identities.Transaction?.Failure is not null)
         {
-            FailAll(TopicRecreated);
+            FailAll(TopicId is null ? TopicRecreated : TransactionFailed);
             return long.MaxValue;
         }
 
@@ -120,7 +120,7 @@ internal sealed partial class PartitionSender
     public bool TrySendAlone(long now)
     {
         if (_inFlight.Count > 0 || _isRecovering || _isSequenceBroken || _identity is null
-            || !Accumulator.IsDue(now, isIdle: true, out _) || !TryGetOpenConnection(now, out var connection))
+            || !Accumulator.IsDue(now, isIdle: true, out _) || IsInEarlierTransaction || !TryGetOpenConnection(now, out var connection))
         {
             return false;
         }
@@ -269,6 +269,7 @@ internal sealed partial class PartitionSender
         {
             Backlog = _options.ReportBacklog,
             TopicId = _topicId!.Value,
+            IsTransactional = _transaction is not null,
         };
         var frameBytesMax = connection.Handshake.FrameBytesMax;
         if (batch.Bytes.Length > frameBytesMax)

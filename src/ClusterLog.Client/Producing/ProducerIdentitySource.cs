@@ -1,3 +1,4 @@
+using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Producing;
@@ -10,11 +11,19 @@ internal sealed class ProducerIdentitySource
     private readonly string _name;
     private Task<ProducerIdentity>? _current;
     private bool _isRetired;
+    private volatile Enlistment? _transaction;
 
     public ProducerIdentitySource(ClusterAccess access, string name)
     {
         _access = access;
         _name = name;
+    }
+
+    /// <summary>A transactional producer's current transaction, which is then the only source of identities.</summary>
+    public Enlistment? Transaction
+    {
+        get => _transaction;
+        set => _transaction = value;
     }
 
     /// <summary>The newest identity that is not <paramref name="spent"/>. All who ask at the same time share a request.</summary>

@@ -21,4 +21,10 @@ internal static partial class ProducingLog
     [LoggerMessage(
         1104, LogLevel.Warning, "{Count} records for {Partition} have failed that were enqueued without a callback: {Reason}")]
     public static partial void FailedUnheard(ILogger logger, int count, TopicPartition partition, string reason);
+
+    [LoggerMessage(1150, LogLevel.Debug, "The transaction of '{TransactionalId}' was aborted: {Reason}")]
+    public static partial void TransactionAborted(ILogger logger, string transactionalId, string reason);
+
+    [LoggerMessage(1151, LogLevel.Warning, "Retrying a transaction: {Reason}")]
+    public static partial void TransactionRetried(ILogger logger, string reason);
 }

@@ -123,6 +123,21 @@ internal enum ApiKey : short
     /// <summary>Lists users, ACLs or quotas; see <see cref="DescribeSecurityRequest"/>.</summary>
     DescribeSecurity = 41,
 
+    /// <summary>Takes over a transactional id; see <see cref="InitTransactionRequest"/>.</summary>
+    InitTransaction = 50,
+
+    /// <summary>Adds participants to a transaction; see <see cref="AddToTransactionRequest"/>.</summary>
+    AddToTransaction = 51,
+
+    /// <summary>Commits or aborts a transaction; see <see cref="EndTransactionRequest"/>.</summary>
+    EndTransaction = 52,
+
+    /// <summary>Lists transactional ids; see <see cref="ListTransactionsRequest"/>.</summary>
+    ListTransactions = 53,
+
+    /// <summary>Aborts a transaction for an operator; see <see cref="AbortTransactionRequest"/>.</summary>
+    AbortTransaction = 54,
+
     /// <summary>
     /// No request of its own: it says which trace the request within it belongs to; see <see cref="Frames.RequestFrame"/>.
     /// </summary>

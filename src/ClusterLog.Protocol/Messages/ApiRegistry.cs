@@ -51,6 +51,11 @@ internal static class ApiRegistry
         new(ApiKey.Authenticate, "Authenticate", 1, 1),
         new(ApiKey.AlterSecurity, "AlterSecurity", 1, 1),
         new(ApiKey.DescribeSecurity, "DescribeSecurity", 1, 1),
+        new(ApiKey.InitTransaction, "InitTransaction", 1, 1),
+        new(ApiKey.AddToTransaction, "AddToTransaction", 1, 1),
+        new(ApiKey.EndTransaction, "EndTransaction", 1, 1),
+        new(ApiKey.ListTransactions, "ListTransactions", 1, 1),
+        new(ApiKey.AbortTransaction, "AbortTransaction", 1, 1),
     ];
 
     /// <summary>The one version of <see cref="ApiKey.Traced"/>, the form of a request that names its trace.</summary>

@@ -10,6 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// memberId   str                      who commits; empty for somebody outside, which works while the group has no members
 /// timeoutMs  int                      how long to wait for the commit
 /// offsets    array of OffsetToCommit  each partition once
+/// producerId, epoch  i64, int  appended; only in a transaction
 /// </code>
 /// </remarks>
 internal sealed record CommitOffsetsRequest(
@@ -25,9 +26,18 @@ internal sealed record CommitOffsetsRequest(
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
+    public TransactionRef? Transaction { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Transaction is null ? 0 : TransactionRef.FieldCount;
+
     /// <inheritdoc/>
     public static CommitOffsetsRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), WireList.Read<OffsetToCommit>(ref reader));
+
+    /// <inheritdoc/>
+    public static CommitOffsetsRequest ReadAppended(CommitOffsetsRequest fields, ref WireReader reader, ref int left) =>
+        fields with { Transaction = TransactionRef.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
@@ -36,5 +46,6 @@ internal sealed record CommitOffsetsRequest(
         writer.Write(MemberId);
         writer.Write(TimeoutMs);
         WireList.Write(ref writer, frame, Offsets);
+        Transaction?.Write(ref writer);
     }
 }

@@ -16,6 +16,7 @@ namespace ClusterLog.Protocol.Messages;
 /// batch      bin  one record batch, see RecordBatchHeader
 /// backlog    bool appended; whether the response is to tell what waits in the partition
 /// topicId    bin  appended
+/// transactional  bool appended; the batch belongs to its producer's open transaction
 /// </code>
 /// </remarks>
 internal readonly record struct ProduceRequest(
@@ -37,8 +38,10 @@ internal readonly record struct ProduceRequest(
     /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
     public Guid TopicId { get; init; }
 
+    public bool IsTransactional { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => TopicId != Guid.Empty ? 2 : Backlog ? 1 : 0;
+    public int AppendedFieldCount => IsTransactional ? 3 : TopicId != Guid.Empty ? 2 : Backlog ? 1 : 0;
 
     /// <inheritdoc/>
     public static ProduceRequest Read(ref WireReader reader) => new(
@@ -57,7 +60,14 @@ internal readonly record struct ProduceRequest(
         }
 
         left--;
-        return fields with { Backlog = reader.ReadBoolean(), TopicId = WireId.ReadAppended(ref reader, ref left) };
+        fields = fields with { Backlog = reader.ReadBoolean(), TopicId = WireId.ReadAppended(ref reader, ref left) };
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { IsTransactional = reader.ReadBoolean() };
     }
 
     /// <inheritdoc/>
@@ -73,6 +83,14 @@ internal readonly record struct ProduceRequest(
             writer.Write(Backlog);
         }
 
-        WireId.WriteAppended(ref writer, TopicId);
+        if (IsTransactional)
+        {
+            WireId.Write(ref writer, TopicId);
+            writer.Write(true);
+        }
+        else
+        {
+            WireId.WriteAppended(ref writer, TopicId);
+        }
     }
 }

@@ -12,6 +12,7 @@ namespace ClusterLog.Protocol.Messages;
 /// timeoutMs     int                   how long to wait for the commit
 /// items         array of SettledItem  judged in this order
 /// topicId       bin  appended
+/// producerId, epoch  i64, int  appended; only in a transaction
 /// </code>
 /// </remarks>
 internal sealed record SettleRequest(
@@ -30,8 +31,10 @@ internal sealed record SettleRequest(
     /// <summary>The id that the topic must have; empty for any topic of that name.</summary>
     public Guid TopicId { get; init; }
 
+    public TransactionRef? Transaction { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => TopicId == Guid.Empty ? 0 : 1;
+    public int AppendedFieldCount => Transaction is not null ? 1 + TransactionRef.FieldCount : TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
     public static SettleRequest Read(ref WireReader reader) => new(
@@ -43,7 +46,7 @@ internal sealed record SettleRequest(
 
     /// <inheritdoc/>
     public static SettleRequest ReadAppended(SettleRequest fields, ref WireReader reader, ref int left) =>
-        fields with { TopicId = WireId.ReadAppended(ref reader, ref left) };
+        fields with { TopicId = WireId.ReadAppended(ref reader, ref left), Transaction = TransactionRef.ReadAppended(ref reader, ref left) };
 
     /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
@@ -53,6 +56,14 @@ internal sealed record SettleRequest(
         writer.Write(Partition);
         writer.Write(TimeoutMs);
         WireList.Write(ref writer, frame, Items);
-        WireId.WriteAppended(ref writer, TopicId);
+        if (Transaction is { } transaction)
+        {
+            WireId.Write(ref writer, TopicId);
+            transaction.Write(ref writer);
+        }
+        else
+        {
+            WireId.WriteAppended(ref writer, TopicId);
+        }
     }
 }

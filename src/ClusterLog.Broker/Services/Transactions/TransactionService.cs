@@ -77,12 +77,16 @@ internal sealed class TransactionService(ClientServices services)
     /// Returns whether the transaction is committed, which is final. If it was decided before, that outcome is returned whatever is asked for.
     /// Waits a few seconds at most for the participants, so that the caller normally sees the effects at once.
     /// </summary>
-    public async Task<bool> EndAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits)
+    public async Task<bool> EndAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits) =>
+        (await DecideAsync(request, id, producer, commits)).Last.IsCommitted;
+
+    /// <summary>As <see cref="EndAsync"/>, but returns the id's whole state.</summary>
+    public async Task<TransactionState> DecideAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits)
     {
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
         var state = await ChangeAsync(coordinator, new(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer));
         await services.Transactions.FinishAsync(coordinator.Group, state);
-        return state.Last.IsCommitted;
+        return state;
     }
 
     /// <summary>An operator's abort of the transaction with this number. Does nothing if it is decided. Returns the state afterwards.</summary>
