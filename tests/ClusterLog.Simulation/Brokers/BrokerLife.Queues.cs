@@ -52,7 +52,7 @@ internal sealed partial class BrokerLife
         ? null
         : new BrokerException(ErrorCode.StorageFailed, $"The disk takes no writes of group {group}.");
 
-    private Task<IReadOnlyList<LogEntry>> ReadColdAsync(PartitionInfo partition, Func<IReadOnlyList<LogEntry>> read)
+    public Task<IReadOnlyList<LogEntry>> ReadColdAsync(PartitionInfo partition, Func<IReadOnlyList<LogEntry>> read)
     {
         var source = new TaskCompletionSource<IReadOnlyList<LogEntry>>(TaskCreationOptions.RunContinuationsAsynchronously);
         Enqueue(() =>

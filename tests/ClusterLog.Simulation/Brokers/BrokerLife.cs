@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
@@ -9,6 +10,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Network;
@@ -94,7 +96,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Time));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
-        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters);
+        Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
+        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link);
         _rounds =
         [
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
@@ -103,7 +106,9 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive() };
         _manager = new ReplicaManager(_broker.Id, Directories, this, RandomOf, loggers.CreateLogger<ReplicaManager>())
         {
-            MachineOf = info => info.Topic == InternalTopics.Groups ? NewCoordinator(info) : new Partition(info, partitions),
+            MachineOf = info => info.Topic == InternalTopics.Groups ? NewCoordinator(info)
+                : info.Topic == InternalTopics.Transactions ? new TransactionCoordinator(info, (group, state) => Transactions.FinishAsync(group, state))
+                : new Partition(info, partitions),
             OnLost = Repairer.OnLost,
             IsCurrent = () => Metadata.IsCurrent,
         };
@@ -142,6 +147,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
     public ReplicaRepairer Repairer { get; }
 
     public AssignmentReports Reports { get; }
+
+    public TransactionDriver Transactions { get; }
 
     /// <summary>What peers ask this broker.</summary>
     public PeerQuestions Questions { get; }

@@ -1,5 +1,6 @@
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Shrinking;
+using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 
@@ -8,12 +9,28 @@ namespace ClusterLog.Simulation.CommandLine;
 /// <summary>Every simulation that this program runs: its faults, its clients, and those who watch.</summary>
 internal static class Cluster
 {
-    /// <summary>Runs all that a seed draws.</summary>
+    /// <summary>Runs a seed's main world and, if that passes, its transaction world.</summary>
     public static SimulationResult Run(ulong seed, TextWriter? text)
     {
         var scenario = Scenario.Of(seed);
-        return Run(scenario, scenario.All, text);
+        var main = Run(scenario, scenario.All, text);
+        if (main.Violation is not null)
+        {
+            return main;
+        }
+
+        var second = TransactionWorkload.Run(seed, text);
+        second.Statistics.Add(main.Statistics);
+        return second with { Hash = main.Hash ^ second.Hash };
     }
+
+    /// <summary>The single world that <c>--world</c> selects; null without the option.</summary>
+    public static Func<ulong, TextWriter?, SimulationResult>? SelectWorld(Arguments arguments) => arguments.Option("--world") switch
+    {
+        null => null,
+        TransactionWorkload.Name => TransactionWorkload.Run,
+        var other => throw new UsageException($"Option --world takes {TransactionWorkload.Name}, found {other}."),
+    };
 
     /// <summary>Runs a part of what a seed draws.</summary>
     public static SimulationResult Run(Scenario scenario, IReadOnlyList<ScenarioPart> kept, TextWriter? text)

@@ -20,7 +20,8 @@ internal static class Report
             $"seed {result.Seed}: {violation.Invariant} at step {violation.Step}, {time} s: {violation.Message}");
         Console.WriteLine(
             "  dotnet run -c Release --project tests/ClusterLog.Simulation -- "
-            + $"replay {result.Seed} --trace seed-{result.Seed}.txt{(kept is null ? "" : $" --keep {kept}")}");
+            + $"replay {result.Seed} --trace seed-{result.Seed}.txt{(kept is null ? "" : $" --keep {kept}")}"
+            + (result.World is null ? "" : $" --world {result.World}"));
         return true;
     }
 
@@ -32,7 +33,7 @@ internal static class Report
         Console.WriteLine(
             $"seeds={seeds} violations={violations} committed={total.Committed} elections={total.Elections} "
             + $"crashes={total.Crashes} corruptions_repaired={total.CorruptionsRepaired} "
-            + $"work_done={total.WorkDone} dead_letters={total.DeadLetters} "
+            + $"work_done={total.WorkDone} dead_letters={total.DeadLetters} transactions={total.Transactions} "
             + $"simulated_hours={hours} seconds={seconds}");
     }
 }

@@ -8,11 +8,12 @@ internal sealed class RunVerb : IVerb
 {
     public string Name => "run";
 
-    public string Usage => "--seeds A..B [--jobs N]: runs each seed, prints each that breaks a promise, and the totals";
+    public string Usage => "--seeds A..B [--jobs N] [--world transactions]: runs each seed, prints each that breaks a promise, and the totals";
 
     public int Run(IReadOnlyList<string> arguments)
     {
-        var parsed = new Arguments(arguments, "--seeds", "--jobs");
+        var parsed = new Arguments(arguments, "--seeds", "--jobs", "--world");
+        var run = Cluster.SelectWorld(parsed) ?? Cluster.Run;
         var (first, last) = parsed.Seeds("--seeds");
         var jobs = parsed.Number("--jobs", Environment.ProcessorCount);
         var watch = Stopwatch.StartNew();
@@ -22,7 +23,7 @@ internal sealed class RunVerb : IVerb
             first,
             last,
             jobs,
-            static seed => Cluster.Run(seed, null),
+            seed => run(seed, null),
             result =>
             {
                 total.Add(result.Statistics);

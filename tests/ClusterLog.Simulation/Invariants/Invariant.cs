@@ -111,6 +111,15 @@ internal enum Invariant
     /// <summary>A generation of a Kafka group has one leader and one assignment, and cannot commit after a later one has.</summary>
     GenerationsAreFenced,
 
+    /// <summary>A transaction's records, message ids, acks and group offsets all take effect once, or none does.</summary>
+    TransactionsAreAtomic,
+
+    /// <summary>No record of an open or aborted transaction is read or leased.</summary>
+    ReadCommitted,
+
+    /// <summary>A producer cannot commit once a newer one has its transactional id.</summary>
+    ZombiesAreFenced,
+
     /// <summary>Once faults have stopped and workers go on, they get all records, and none stays outstanding.</summary>
     QueueDrains,
 

@@ -7,4 +7,8 @@ namespace ClusterLog.Simulation.Worlds;
 /// <param name="Violation">Null when every promise was kept.</param>
 /// <param name="Plan">The faults that were planned.</param>
 internal sealed record SimulationResult(
-    ulong Seed, ulong Hash, Violation? Violation, Statistics Statistics, FaultPlan Plan);
+    ulong Seed, ulong Hash, Violation? Violation, Statistics Statistics, FaultPlan Plan)
+{
+    /// <summary>The value of <c>--world</c> that replays it; null for the main world.</summary>
+    public string? World { get; init; }
+}

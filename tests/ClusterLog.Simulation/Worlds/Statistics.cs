@@ -21,6 +21,9 @@ internal sealed class Statistics
     /// <summary>Records that they have given up, as far as the partitions still have them in the end.</summary>
     public long DeadLetters { get; set; }
 
+    /// <summary>Committed transactions.</summary>
+    public long Transactions { get; set; }
+
     public long MessagesSent { get; set; }
 
     public long MessagesLost { get; set; }
@@ -38,6 +41,7 @@ internal sealed class Statistics
         CorruptionsRepaired += other.CorruptionsRepaired;
         WorkDone += other.WorkDone;
         DeadLetters += other.DeadLetters;
+        Transactions += other.Transactions;
         MessagesSent += other.MessagesSent;
         MessagesLost += other.MessagesLost;
         Microseconds += other.Microseconds;

@@ -25,7 +25,7 @@ internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command)
 
     public override ErrorCode CodeWhenOutcomeUnknown => ErrorCode.NotLeader;
 
-    public Task<TransactionResult> PostAsync(IShards shards, long deadlineMilliseconds)
+    public async Task<TransactionResult> PostAsync(IShards shards, long deadlineMilliseconds)
     {
         DeadlineMilliseconds = deadlineMilliseconds;
         if (!shards.Post(group, this))
@@ -33,7 +33,8 @@ internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command)
             Abandon();
         }
 
-        return Answer;
+        // Awaited, so that a caller's WaitAsync stays on the simulator's thread.
+        return await Answer;
     }
 
     public void Run(Shard shard)

@@ -1,0 +1,145 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Worlds;
+using static ClusterLog.Simulation.Transactions.TransactionHistory;
+using static ClusterLog.Simulation.Transactions.TransactionWorkload;
+
+namespace ClusterLog.Simulation.Transactions;
+
+/// <summary>The producers of one transactional id. They commit, abort, stall beyond the timeout, and carry on after they are replaced.</summary>
+internal sealed class TransactionClient(int id, World world, SimulatedRandom random, TransactionCalls calls, TransactionHistory history)
+{
+    private const int TimeoutMs = 4_000;
+
+    private readonly string _name = $"id{id}";
+    private readonly RecordBatchBuilder _builder = new();
+    private int _generation;
+
+    /// <summary>The producers that are still running, zombies included.</summary>
+    public int Running { get; private set; }
+
+    /// <summary>Runs one producer until it is replaced or the work is done.</summary>
+    public async void Start(Func<bool> isDone)
+    {
+        Running++;
+        var isReplaced = false;
+        try
+        {
+            var nonce = random.NextInt64();
+            var producer = await calls.CallAsync(InternalTopics.Transactions, at => at.InitAsync(_name, nonce, TimeoutMs));
+            for (var generation = ++_generation; !isDone(); producer = producer with { Epoch = producer.Epoch + 1 })
+            {
+                await calls.PauseAsync(random.Chance(500) ? 1 : 1_000);
+                if (!isReplaced && calls.Misbehaves(100))
+                {
+                    isReplaced = true;
+                    world.After(random.Between(0, 200) * WorldSettings.Millisecond, () => Start(isDone));
+                }
+
+                await RunAsync(producer, generation, isDone);
+            }
+        }
+        catch (BrokerException)
+        {
+            if (!isReplaced && !isDone())
+            {
+                Start(isDone);
+            }
+        }
+
+        Running--;
+    }
+
+    private async Task RunAsync(ProducerEpoch producer, int generation, Func<bool> isDone)
+    {
+        var transaction = new Transaction(id, $"{_name} {producer}");
+        history.Transactions.Add(transaction);
+        var commits = await TryWorkAsync(transaction, producer) && !calls.Misbehaves(200);
+        await calls.PauseAsync(calls.Misbehaves(60) ? 3 * TimeoutMs / 2 : random.Chance(300) ? 400 : 1);
+        if (isDone())
+        {
+            // Only the timeout can end it.
+            return;
+        }
+
+        if (!commits && random.Chance(500))
+        {
+            // A record that races with the abort marker, or arrives during the next transaction.
+            var (_, batch) = Build(transaction, producer, Journal);
+            calls.SendLate(Journal, at => at.ProduceAsync(batch));
+        }
+
+        (transaction.WantsCommit, transaction.IsFenced) = (commits, generation < _generation);
+        var isCommitted = await calls.CallAsync(InternalTopics.Transactions, at => at.EndAsync(_name, producer, commits));
+        Observe(transaction, isCommitted, $"the coordinator answered committed={isCommitted}");
+    }
+
+    private async Task<bool> TryWorkAsync(Transaction transaction, ProducerEpoch producer)
+    {
+        try
+        {
+            // The first record has no message id and is never deleted, so it reveals the outcome.
+            string[] topics = [Journal, .. new[] { Journal, Cleaned, Cleaned, Queue }.Where(_ => !world.IsHealed && random.Chance(550))];
+            await AddAsync(producer, [.. topics.Distinct()]);
+            foreach (var topic in topics)
+            {
+                var (write, batch) = Build(transaction, producer, topic);
+                write.Offset = await calls.CallAsync(topic, at => at.ProduceAsync(batch));
+            }
+
+            await AckAsync(transaction, producer);
+            if (random.Chance(400))
+            {
+                var next = 1 + await calls.CallAsync(InternalTopics.Groups, at => at.ReadGroupOffsetAsync(id));
+                await AddAsync(producer, InternalTopics.Groups);
+                await calls.CallAsync(InternalTopics.Groups, at => at.CommitGroupOffsetAsync(producer, id, next));
+                transaction.GroupOffset = next;
+            }
+
+            return true;
+        }
+        catch (BrokerException)
+        {
+            return false;
+        }
+    }
+
+    private async Task AckAsync(Transaction transaction, ProducerEpoch producer)
+    {
+        var acks = await calls.CallAsync(Queue, static at => at.LeaseAsync());
+        foreach (var offset in acks.SelectMany(static ack => Enumerable.Range((int)ack.First, ack.Count)))
+        {
+            var value = history.Writes.FindIndex(write => write.Topic == Queue && write.Offset == offset);
+            Require(value >= 0, Invariant.ReadCommitted, $"offset {offset} was leased, and is no acknowledged record");
+            history.Delivered(offset, value);
+            transaction.Acked.Add(offset);
+        }
+
+        if (acks.Length > 0)
+        {
+            // Sometimes the lease expires before the acks are sent, and sometimes after.
+            await calls.PauseAsync(calls.Misbehaves(100) ? TimeoutMs : 1);
+            await AddAsync(producer, Queue);
+            await calls.CallAsync(Queue, at => at.ProposeAsync(new HoldAcksCommand(producer, acks)));
+            await calls.PauseAsync(calls.Misbehaves(100) ? TimeoutMs : 1);
+        }
+    }
+
+    private Task<bool> AddAsync(ProducerEpoch producer, params string[] topics) =>
+        calls.CallAsync(InternalTopics.Transactions, at => at.AddAsync(_name, producer, topics));
+
+    private (Write Write, byte[] Batch) Build(Transaction transaction, ProducerEpoch producer, string topic)
+    {
+        var sequence = history.Writes.Count(write => write.Transaction == transaction && write.Topic == topic);
+        var messageId = topic == Journal && sequence == 1 ? $"m{random.Next(12)}" : "";
+        var write = new Write(transaction, topic, (byte)random.Next(6), messageId);
+        _builder.Clear();
+        _builder.Append(0, new[] { write.Key }, BitConverter.GetBytes((long)history.Writes.Count), delivery: new() { MessageId = messageId });
+        history.Writes.Add(write);
+        return (write, _builder.Build(producer.Id, producer.Epoch, sequence).ToArray());
+    }
+}
