@@ -17,7 +17,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-t
 import cluster as harness
 from process import resident_mib
 
-LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=4s"
+LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=3s"
 PAGES = ["/", "/brokers", "/partitions", "/partitions?page=200", "/topics", "/topics/view?name=topic-0", "/groups", "/queues",
          "/dead-letters", "/users", "/acls", "/quotas", "/audit"]
 
@@ -81,6 +81,7 @@ def main():
             cluster.cli(*LOAD.split())
         baseline_mib = extra_mib(cluster)
         harness.say(f"12 partitions; the first page after the broker's start took {visit(browser, '/'):.0f} ms")
+        cluster.cli(*LOAD.split())  # not counted: the broker is still compiling the console
         met = [cost(cluster, browser, options.rounds, baseline_mib)]
         visit(browser, None)
         with concurrent.futures.ThreadPoolExecutor(12) as pool:

@@ -14,6 +14,9 @@ public class VisibilityTests
         "Only ClusterLog.Client, its Testing and ClusterLog.Protocol promise anything to other people's code:",
         from file in SourceFile.All
         where !PublicProjects.Contains(file.Project) && Path.GetFileName(file.Path) != "Program.cs"
+
+        // Razor components are always public, and so must be their base classes and parameter types.
+        where !file.Path.StartsWith("src/ClusterLog.Web/Ui/", StringComparison.Ordinal)
         from type in file.Nodes<BaseTypeDeclarationSyntax>()
         where type.Parent is not BaseTypeDeclarationSyntax && type.Modifiers.Any(SyntaxKind.PublicKeyword)
         select $"{file.At(type)}: {type.Identifier.Text}");
