@@ -10,7 +10,7 @@ internal static class GroupDeleteCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var group = GroupArgument.Create(host);
+        var (group, anyName) = GroupArgument.Create(host);
         var yes = Confirmation.Option();
         var ifExists = Existence.IfExists("group");
         var command = new CliCommand(
@@ -19,7 +19,7 @@ internal static class GroupDeleteCommand
             new("Ask for confirmation", "clusterlog group delete billing"),
             new("In a script", "clusterlog group delete billing --yes --if-exists"))
         {
-            group, yes, ifExists,
+            group, yes, ifExists, anyName,
         };
         command.Details =
             "Fails while the group has members. Topics and their records are kept. An unused group expires after 7 days by default.";

@@ -9,14 +9,14 @@ internal static class GroupDescribeCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var group = GroupArgument.Create(host);
+        var (group, anyName) = GroupArgument.Create(host);
         var command = new CliCommand(
             "describe",
             "Show a group's members, offsets and lag",
             new("Print a table", "clusterlog group describe billing"),
             new("Print the total lag", "clusterlog group describe billing -o json | jq .lag"))
         {
-            group,
+            group, anyName,
         };
         command.Details =
             "COMMITTED is the first unprocessed offset, and LATEST the end of the partition. LAG counts "

@@ -10,7 +10,7 @@ internal static class GroupExportCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var group = GroupArgument.Create(host);
+        var (group, anyName) = GroupArgument.Create(host);
         var file = Options.Text("--file", "FILE", "Write to this file. Default: standard output ('-')");
         var command = new CliCommand(
             "export",
@@ -20,7 +20,7 @@ internal static class GroupExportCommand
                 "Copy offsets to another group",
                 "clusterlog group export billing | clusterlog group import billing-test"))
         {
-            group, file,
+            group, file, anyName,
         };
         command.Details =
             "Writes one JSON object per partition, regardless of --output: topic, topicId, partition, offset (the "

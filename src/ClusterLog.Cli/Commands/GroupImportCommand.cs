@@ -9,7 +9,7 @@ internal static class GroupImportCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var group = GroupArgument.Create(host);
+        var (group, anyName) = GroupArgument.Create(host);
         var file = Options.Text("--file", "FILE", "Read from this file. Default: standard input ('-')");
         var byTime = new Option<bool>("--by-time")
         {
@@ -27,7 +27,7 @@ internal static class GroupImportCommand
             new("Move a group to another cluster", "clusterlog group import billing --file billing.jsonl --by-time --bootstrap new:9400"),
             new("Check the file without changing anything", "clusterlog group import billing --file billing.jsonl --dry-run"))
         {
-            group, file, byTime, ignoreIds, dryRun,
+            group, file, byTime, ignoreIds, dryRun, anyName,
         };
         command.Details =
             "Reads JSON objects with topic, partition and offset: one per line, pretty-printed or in an array, in UTF-8 or UTF-16.\n\n"

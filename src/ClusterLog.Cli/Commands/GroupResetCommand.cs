@@ -19,7 +19,7 @@ internal static class GroupResetCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var group = GroupArgument.Create(host);
+        var (group, anyName) = GroupArgument.Create(host);
         var topic = TopicArgument.Option(host, isRequired: false);
         var all = new Option<bool>("--all-topics")
         {
@@ -35,7 +35,7 @@ internal static class GroupResetCommand
         var dryRun = DryRun();
         var command = new CliCommand("reset", "Reset a group's offsets", Examples)
         {
-            group, topic, all, partitions, to, shift, create, dryRun,
+            group, topic, all, partitions, to, shift, create, dryRun, anyName,
         };
         command.Details =
             "The group must have no members: stop its consumers first. Prints each partition's old and new offset. "

@@ -27,6 +27,15 @@ public sealed class GroupTests
     ];
 
     [Fact]
+    public async Task Describe_AKafkaOnlyName_NeedsAnyName()
+    {
+        using var runner = new CommandRunner { Cluster = NewCluster(hasMembers: false).WithGroup("app:billing") };
+        Assert.Equal(2, await runner.RunAsync("group", "describe", "app:billing"));
+        Assert.Equal(0, await runner.RunAsync("group", "describe", "app:billing", "--any-name"));
+        Assert.Contains("app:billing", runner.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task List_Groups_AreShownWithTheirMembers()
     {
         using var runner = new CommandRunner { Cluster = NewCluster(hasMembers: true).WithGroup("audit") };
