@@ -18,6 +18,9 @@ internal static class Links
 
     public static string DeadLetter(string queue, int partition, long offset) => $"{Of("dead-letters/letter", queue)}&record={partition}-{offset}";
 
+    /// <exception cref="FormatException">The <c>name</c> parameter is missing.</exception>
+    public static string RequireName(string? name) => name is { Length: > 0 } ? name : throw new FormatException("The address has no name.");
+
     /// <summary>Reads the <c>record</c> parameter.</summary>
     /// <exception cref="FormatException">It is malformed.</exception>
     public static (int Partition, long Offset) ParseRecord(string? text) =>

@@ -135,15 +135,10 @@ public sealed partial class RecordBrowser
         Refresh();
     }
 
-    private void CancelOrContinue()
+    private void NextPage()
     {
-        if (_running is not null)
-        {
-            _running.Cancel();
-            return;
-        }
-
-        _wantsPage = true;
+        // A second click would replace a page before it is seen.
+        _wantsPage |= _running is null;
         Refresh();
     }
 
