@@ -35,6 +35,7 @@ ENV PATH=/opt/clusterlog:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin
     CLUSTERLOG__PeerListen=0.0.0.0:9401 \
     CLUSTERLOG__HttpListen=0.0.0.0:9402 \
     CLUSTERLOG__DataDirectory=/var/lib/clusterlog
+# For Kafka clients, set CLUSTERLOG__Kafka__Listen=0.0.0.0:9403 and CLUSTERLOG__Kafka__Advertised, and publish that port.
 EXPOSE 9400 9401 9402
 VOLUME /var/lib/clusterlog
 STOPSIGNAL SIGTERM

@@ -14,8 +14,8 @@ public sealed partial class DeploymentTests
     public void Variables_ThatDeploymentsSet_AreSettings()
     {
         var known = SettingTable.All.Select(setting => setting.Variable).ToHashSet();
-        var used = Files("docker/Dockerfile", "docker/compose.yaml", "kubernetes/base/settings.env",
-                "kubernetes/base/statefulset.yaml", "kubernetes/development/kustomization.yaml")
+        var used = Files("docker/Dockerfile", "docker/compose.yaml", "docker/compose.kafka.yaml", "kubernetes/base/settings.env",
+                "kubernetes/base/statefulset.yaml", "kubernetes/development/kustomization.yaml", "kubernetes/kafka/kustomization.yaml")
             .SelectMany(text => Variable().Matches(text).Select(match => match.Value))
             .ToHashSet();
 
@@ -30,6 +30,7 @@ public sealed partial class DeploymentTests
 
         Assert.Empty(loaded.Errors);
         Assert.Equal(3, loaded.Options.Broker.Cluster.Count);
+        Assert.Equal("log-1.example:9403", $"{loaded.Options.Broker.Kafka.Advertised}");
         AssertSecure(loaded);
     }
 
