@@ -89,13 +89,13 @@ internal sealed class SessionStore(WebOptions options, ILocalBroker broker, Time
                 return concurrent;
             }
 
-            Trim([.. _sessions.Where(pair => pair.Value.User == session.User)], SessionsPerUserMax);
+            Trim(_sessions.Where(pair => pair.Value.User == session.User).ToDictionary(), SessionsPerUserMax);
             Trim(_sessions, SessionsMax);
             return _sessions[key] = session;
         }
     }
 
-    private void Trim(ICollection<KeyValuePair<(IPAddress?, string), Session>> candidates, int limit)
+    private void Trim(Dictionary<(IPAddress?, string), Session> candidates, int limit)
     {
         if (candidates.Count >= limit && _sessions.Remove(candidates.MinBy(static pair => pair.Value.UsedAt).Key, out var oldest))
         {
