@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;

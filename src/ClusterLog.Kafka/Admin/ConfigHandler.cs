@@ -3,7 +3,6 @@ using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Kafka.Admin;
