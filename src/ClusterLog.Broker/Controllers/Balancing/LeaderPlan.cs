@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
@@ -30,8 +31,11 @@ internal sealed class LeaderPlan
     /// <param name="able">The brokers that can lead.</param>
     public static LeaderPlan Of(MetadataSnapshot snapshot, IReadOnlySet<int> able)
     {
+        // Levelling moves the first seats. Coordinators go last, because a move costs each Kafka consumer a heartbeat.
+        // The feature level keeps the plan equal on all brokers during an upgrade.
         var seats = snapshot.ByGroup.Values
-            .OrderBy(static partition => partition.Group)
+            .OrderBy(partition => snapshot.FeatureLevel >= FeatureLevel.Kafka && partition.Topic == InternalTopics.Groups)
+            .ThenBy(static partition => partition.Group)
             .Select(partition => new Seat(partition, able))
             .Where(static seat => seat.Candidates.Length > 0)
             .ToArray();

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
@@ -89,6 +90,20 @@ public sealed class LeaderPlanTests
         var counts = LeaderPlan.Of(snapshot, able).Counts.Values.ToArray();
         Assert.True(counts.Max() - counts.Min() <= 1, $"seed {seed}: {string.Join(", ", counts)}");
         Assert.Equal(500, counts.Sum());
+    }
+
+    [Theory]
+    [InlineData(FeatureLevel.Security, 2)]
+    [InlineData(FeatureLevel.Kafka, 1)]
+    public void Of_FromTheKafkaLevel_MovesOtherPartitionsBeforeCoordinators(int level, int leader)
+    {
+        var (partitions, first) = (Snapshot([[1, 2], [1, 2]]).ByGroup, new GroupId(1));
+        var snapshot = new MetadataSnapshot
+        {
+            FeatureLevel = level,
+            ByGroup = partitions.SetItem(first, partitions[first] with { Topic = InternalTopics.Groups }),
+        };
+        Assert.Equal(leader, LeaderPlan.Of(snapshot, new HashSet<int> { 1, 2 }).LeaderOf(first).Leader.Value);
     }
 
     private static MetadataSnapshot Spread(int brokers, int partitions, int replicas) => Snapshot(
