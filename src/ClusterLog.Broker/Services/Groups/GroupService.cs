@@ -133,10 +133,16 @@ internal sealed partial class GroupService(ClientServices services)
         request.Access.Group(group, AclOperation.Delete);
         request.AuditChange($"group:{group}");
         await _router.AskAsync(new ChangeGroupWork(
-            _router.Find(group), _ => new DeleteCommand(group), whenUnknown: ErrorCode.RequestTimedOut)
+            _router.Find(group), Delete, whenUnknown: ErrorCode.RequestTimedOut)
         {
             DeadlineMilliseconds = _router.Deadline(timeoutMs),
         });
+
+        DeleteCommand Delete(GroupCoordinator machine)
+        {
+            machine.Classic.ExpireIfAbandoned(group);
+            return new(group);
+        }
     }
 
     public Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request) =>

@@ -70,6 +70,19 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
         return group!.Classic!.IsJoining ? KafkaRules.RebalanceInProgress : GroupResult.Done;
     }
 
+    /// <summary>
+    /// Empties a group whose sessions have all ended, without the grace period of <see cref="SessionTable"/>. Static members never leave,
+    /// so Kafka tools wait for exactly one session timeout before they delete a group.
+    /// </summary>
+    public void ExpireIfAbandoned(string name)
+    {
+        if (coordinator.Find(name) is { Classic: not null, Members: { Count: > 0 } members }
+            && members.Keys.All(id => sessions.Find(name, id) is { IsWaiting: false } session && session.EndsAt <= Now))
+        {
+            coordinator.Propose(new LeaveCommand(name, [.. members.Keys], IsExpired: true, coordinator.UnixNow));
+        }
+    }
+
     /// <summary>A group has changed: answers the waits that are over, and times the new phase.</summary>
     public void Follow(string name, ConsumerGroup? group)
     {

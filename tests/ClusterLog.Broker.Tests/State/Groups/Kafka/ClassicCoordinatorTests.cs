@@ -109,6 +109,18 @@ public sealed class ClassicCoordinatorTests : IDisposable
         Assert.Equal(ErrorCode.NotLeader, Refusal(waiting));
     }
 
+    [Theory]
+    [InlineData(29, 2)]
+    [InlineData(31, 0)]
+    public void ExpireIfAbandoned_RemovesMembersOnlyAfterTheirSessions(int ticks, int remaining)
+    {
+        Stabilize();
+        _groups.Cluster.Tick(ticks);
+        _groups.Machine.Classic.ExpireIfAbandoned("g");
+        _groups.Cluster.Tick();
+        Assert.Equal(remaining, _groups.Describe().Members.Count);
+    }
+
     private void Stabilize(string instance = "")
     {
         Array.ForEach([Join("a", instance: instance), Join("b")], join => Await(join));
