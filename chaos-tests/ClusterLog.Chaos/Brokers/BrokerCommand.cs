@@ -53,6 +53,7 @@ internal static class BrokerCommand
             $"HttpListen={place.Http}",
             $"DataDirectory={place.Data}",
             wayIn,
+            .. cluster.HasKafka ? [$"Kafka.Listen={place.Kafka}", $"Kafka.Advertised={place.KafkaProxy}"] : Array.Empty<string>(),
             .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];

@@ -21,6 +21,10 @@ internal sealed record BrokerPlace(int Id, int PortBase, string Folder)
 
     public IPEndPoint PeerDoor => At(4);
 
+    public IPEndPoint Kafka => At(5);
+
+    public IPEndPoint KafkaProxy => At(6);
+
     public string Data => Path.Combine(Folder, $"broker-{Id}");
 
     public string Log => Path.Combine(Folder, $"broker-{Id}.log");

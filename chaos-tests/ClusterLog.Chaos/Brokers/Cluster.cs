@@ -57,6 +57,8 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Where clients begin: the founders' doors.</summary>
     public IReadOnlyList<string> Bootstrap => [.. Enumerable.Range(1, _settings.BrokersMax).Select(id => PlaceOf(id).ClientDoor.ToString())];
 
+    public string KafkaBootstrap => string.Join(',', Enumerable.Range(1, _settings.BrokersMax).Select(id => PlaceOf(id).KafkaProxy));
+
     /// <summary>Changes to the cluster, by the way that clients take.</summary>
     public Admin Admin => _client.Admin;
 
@@ -182,11 +184,12 @@ internal sealed class Cluster : IAsyncDisposable
     private async Task AddAsync(int id, string wayIn)
     {
         var place = PlaceOf(id);
-        ThrowIfTaken([place.Client, place.Peer, place.Http]);
+        ThrowIfTaken([place.Client, place.Peer, place.Http, place.Kafka]);
         if (_doors.TrueForAll(door => !door.Address.Equals(place.ClientDoor)))
         {
             _doors.Add(Open(place.ClientDoor, place.Client, id, isForBrokers: false));
             _doors.Add(Open(place.PeerDoor, place.Peer, id, isForBrokers: true));
+            _doors.Add(Open(place.KafkaProxy, place.Kafka, id, isForBrokers: false));
         }
 
         var broker = new Broker(place, wayIn, _settings, _clock, _time, _onExit);

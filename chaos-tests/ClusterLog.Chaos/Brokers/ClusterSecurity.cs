@@ -50,6 +50,15 @@ internal sealed class ClusterSecurity(string folder)
         return options;
     }
 
+    public Confluent.Kafka.ClientConfig KafkaLogin() => new()
+    {
+        SecurityProtocol = Confluent.Kafka.SecurityProtocol.SaslSsl,
+        SslCaLocation = PathOf("ca.crt"),
+        SaslMechanism = Confluent.Kafka.SaslMechanism.ScramSha256,
+        SaslUsername = Workload,
+        SaslPassword = File.ReadAllText(PathOf(Workload)),
+    };
+
     public SslClientAuthenticationOptions Trust() => new()
     {
         TargetHost = "127.0.0.1",

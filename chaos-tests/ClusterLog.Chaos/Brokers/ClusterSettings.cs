@@ -13,5 +13,7 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
     /// <summary>Runs the real server with default settings; disk faults then have no effect.</summary>
     public bool IsReal { get; init; }
 
+    public bool HasKafka { get; init; }
+
     public ClusterSecurity Security { get; } = new(Folder);
 }

@@ -77,7 +77,7 @@ internal sealed class ChaosRun
 
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
-        var verb = _settings.IsSecure ? "run --secure" : "run";
+        var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
             : _settings.Scenario is { } scenario ? $"FAILED. To repeat: {verb} --scenario {scenario.Name} --seed {schedule.Seed}"
@@ -93,6 +93,7 @@ internal sealed class ChaosRun
             new ClusterSettings(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
             {
                 BrokersMax = scenario?.BrokersMax ?? schedule.Brokers,
+                HasKafka = _settings.HasKafka,
                 IsReal = scenario is { IsTimed: true },
             },
             _clock,
@@ -141,10 +142,13 @@ internal sealed class ChaosRun
     private Task<Load> StartLoadAsync(Cluster cluster, AckWindow acks, RunFolder folder, CancellationToken cancellationToken)
     {
         var usesTls = cluster.UsesTls;
+        var kafka = usesTls ? cluster.Security.KafkaLogin() : new();
+        kafka.BootstrapServers = cluster.KafkaBootstrap;
         var settings = new LoadSettings(cluster.Bootstrap, (ulong)_settings.Schedule.Seed, _settings.Rate, Partitions)
         {
             Acks = _settings.Scenario is null ? null : acks,
             HasQueue = _settings.Scenario?.HasQueue ?? true,
+            Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
             Prefix = usesTls ? "chaos.secure." : "chaos.",
             LogIn = options => usesTls ? cluster.Security.LogIn(options, ClusterSecurity.Workload) : options,
         };

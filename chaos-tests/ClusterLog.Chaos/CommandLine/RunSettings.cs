@@ -15,5 +15,7 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
 
     public int Rounds { get; init; }
 
+    public bool HasKafka { get; init; }
+
     public bool IsSecure { get; init; }
 }

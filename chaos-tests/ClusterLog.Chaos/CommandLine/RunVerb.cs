@@ -54,6 +54,8 @@ internal static class RunVerb
 
     private static readonly Option<bool> Secure = new("--secure") { Description = "Turn on TLS, SCRAM, ACLs, audit and encryption at rest" };
 
+    private static readonly Option<bool> Kafka = new("--kafka") { Description = "Add Confluent.Kafka producers and consumer groups" };
+
     public static Command Create()
     {
         Brokers.Validators.Add(static result => Check(result, result.GetValueOrDefault<int>() is 3 or 5, "expected 3 or 5"));
@@ -69,7 +71,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
-            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure,
+            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -94,6 +96,7 @@ internal static class RunVerb
             {
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
+                HasKafka = parsed.GetValue(Kafka),
                 IsSecure = parsed.GetValue(Secure) && scenario is not { TurnsSecure: true },
             },
             TimeProvider.System,

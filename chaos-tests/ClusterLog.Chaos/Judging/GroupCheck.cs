@@ -5,37 +5,51 @@ namespace ClusterLog.Chaos.Judging;
 /// <summary>What the consumer group promises while its members come and go.</summary>
 internal static class GroupCheck
 {
-    public static IReadOnlyList<CheckResult> Run(RunHistory history)
+    public static IEnumerable<CheckResult> Run(RunHistory history) => history.Partitions.Values
+        .SelectMany(static partition => partition.Handled).Select(static run => run.KafkaGroup).Append(null)
+        .Distinct().Order(StringComparer.Ordinal).SelectMany(group => Run(history, group));
+
+    private static CheckResult[] Run(RunHistory history, string? kafkaGroup)
     {
+        var title = kafkaGroup is null ? "Group" : $"Kafka {kafkaGroup}";
+        var partitions = history.Partitions.ToDictionary(static one => one.Key, one => new GroupPartition(
+            one.Value.Handled.FindAll(run => run.KafkaGroup == kafkaGroup),
+            one.Value.Commits.FindAll(commit => commit.KafkaGroup == kafkaGroup),
+            one.Value.End));
         var (missed, shared, forgotten) = (new Findings(), new Findings(), new Findings());
-        foreach (var (name, partition) in history.Partitions)
+        foreach (var (name, partition) in partitions)
         {
             FindMissed(name, partition, missed);
             FindShared(name, partition, shared);
             FindForgotten(name, partition, forgotten);
         }
 
-        GroupRun[] runs = [.. history.Partitions.Values.SelectMany(static partition => partition.Handled)];
+        GroupRun[] runs = [.. partitions.Values.SelectMany(static partition => partition.Handled)];
         var members = runs.Select(static run => run.Member).Distinct().Count();
-        var grants = history.Partitions.Values.Sum(static partition => partition.Handled.DistinctBy(static run => run.Epoch).Count());
-        var commits = history.Partitions.Values.Sum(static partition => partition.Commits.Count);
+        var grants = partitions.Values.Sum(static partition => partition.Handled.DistinctBy(static run => run.Epoch).Count());
+        var commits = partitions.Values.Sum(static partition => partition.Commits.Count);
+
+        // Kafka clients do not expose epochs.
+        CheckResult[] ownership = kafkaGroup is null
+            ? [shared.Conclude("Group: one owner", "No two members have a partition under one epoch.", $"{grants:N0} grants", grants)]
+            : [];
         return
         [
             missed.Conclude(
-                "Group: at least once",
+                $"{title}: at least once",
                 "Every record is processed by a member of the group.",
                 $"{runs.Sum(static run => run.Next - run.From):N0} records, {members:N0} members",
                 runs.Length),
-            shared.Conclude("Group: one owner", "No two members have a partition under one epoch.", $"{grants:N0} grants", grants),
+            .. ownership,
             forgotten.Conclude(
-                "Group: commits",
+                $"{title}: commits",
                 "Whoever gets a partition begins no earlier than what was committed before.",
                 $"{commits:N0} commits",
                 commits),
         ];
     }
 
-    private static void FindMissed(string name, PartitionHistory partition, Findings findings)
+    private static void FindMissed(string name, GroupPartition partition, Findings findings)
     {
         long next = 0;
         foreach (var run in partition.Handled.OrderBy(static run => run.From).Append(new GroupRun(0, 0, partition.End, partition.End)))
@@ -49,7 +63,7 @@ internal static class GroupCheck
         }
     }
 
-    private static void FindShared(string name, PartitionHistory partition, Findings findings)
+    private static void FindShared(string name, GroupPartition partition, Findings findings)
     {
         foreach (var grant in partition.Handled.GroupBy(static run => run.Epoch))
         {
@@ -61,7 +75,7 @@ internal static class GroupCheck
         }
     }
 
-    private static void FindForgotten(string name, PartitionHistory partition, Findings findings)
+    private static void FindForgotten(string name, GroupPartition partition, Findings findings)
     {
         GroupCommit[] commits = [.. partition.Commits.Where(static commit => commit.Outcome == Outcome.Ok)];
         foreach (var grant in partition.Handled.GroupBy(static run => run.Epoch))
@@ -75,4 +89,6 @@ internal static class GroupCheck
             }
         }
     }
+
+    private sealed record GroupPartition(List<GroupRun> Handled, List<GroupCommit> Commits, long End);
 }

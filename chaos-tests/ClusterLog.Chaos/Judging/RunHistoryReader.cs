@@ -59,12 +59,12 @@ internal sealed class RunHistoryReader
                 break;
             case RunFunctions.Handle:
                 var run = Value<HandledRun>(operation);
-                Partition(operation).Handled.Add(new GroupRun(operation.Process, run.Epoch, run.From, run.Next));
+                Partition(operation).Handled.Add(new GroupRun(operation.Process, run.Epoch, run.From, run.Next, run.KafkaGroup));
                 break;
             case RunFunctions.Commit:
                 Count(operation);
                 var offset = Value<CommittedOffset>(operation);
-                Partition(operation).Commits.Add(new GroupCommit(operation.Process, offset.Epoch, offset.Next, operation.Outcome));
+                Partition(operation).Commits.Add(new GroupCommit(operation.Process, offset.Epoch, offset.Next, operation.Outcome, offset.KafkaGroup));
                 break;
             case RunFunctions.Lease or RunFunctions.Ack or RunFunctions.Release or RunFunctions.Retry or RunFunctions.Reject
                 or RunFunctions.Extend:

@@ -2,7 +2,7 @@ using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.Workloads;
 
-/// <summary>Runs a sequence of administrative changes that must be completed, not abandoned, when the load ends.</summary>
+/// <summary>Runs work, such as administrative changes, that must be completed, not abandoned, when the load ends.</summary>
 internal sealed class AdminWork : IWorkload
 {
     private readonly CancellationTokenSource _finishing = new();

@@ -13,23 +13,29 @@ internal sealed class GroupWork : IWorkload
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly RunContext _run;
+    private readonly string _name;
+    private readonly Member _member;
     private readonly PartitionProgress _progress;
     private readonly Task[] _places;
     private int _members;
     private volatile bool _isSettled;
 
-    public GroupWork(RunContext run)
+    /// <param name="member">Default: the native client.</param>
+    public GroupWork(RunContext run, string name = "group", Member? member = null)
     {
-        _run = run;
+        (_run, _name, _member) = (run, name, member ?? RunNativeMemberAsync);
         _progress = new PartitionProgress(run.Settings.Partitions);
         _places = [.. Enumerable.Range(0, Places).Select(place => Task.Run(() => RunAsync(run.NewRandom(1000 + place))))];
     }
+
+    /// <summary>Runs one member until it is cancelled. It then leaves the group, or goes silent.</summary>
+    public delegate Task Member(int number, PartitionProgress progress, bool leaves, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
     public async Task FinishAsync(CancellationToken cancellationToken)
     {
         _isSettled = true;
-        await _progress.WaitForEndAsync(_run, "group", cancellationToken);
+        await _progress.WaitForEndAsync(_run, _name, cancellationToken);
         await _stopping.CancelAsync();
         await Task.WhenAll(_places).WaitAsync(cancellationToken);
     }
@@ -48,16 +54,20 @@ internal sealed class GroupWork : IWorkload
             var life = TimeSpan.FromSeconds(random.Next(5, 45));
             using var ending = new CancellationTokenSource(_isSettled ? Timeout.InfiniteTimeSpan : life, _run.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(ending.Token, _stopping.Token);
-            var member = Interlocked.Increment(ref _members);
-            using var one = new MemberLife(_run, member, _progress);
-            try
-            {
-                await one.RunAsync(leavesInOrder: random.Next(3) > 0, either.Token);
-            }
-            catch (ClusterLogException error)
-            {
-                await _run.OnEndedAsync($"member {member}", error, one.HasBegun, _stopping.Token);
-            }
+            await _member(Interlocked.Increment(ref _members), _progress, leaves: random.Next(3) > 0, either.Token);
+        }
+    }
+
+    private async Task RunNativeMemberAsync(int number, PartitionProgress progress, bool leaves, CancellationToken cancellationToken)
+    {
+        using var one = new MemberLife(_run, number, progress);
+        try
+        {
+            await one.RunAsync(leaves, cancellationToken);
+        }
+        catch (ClusterLogException error)
+        {
+            await _run.OnEndedAsync($"member {number}", error, one.HasBegun, _stopping.Token);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Chaos.Runs;
+using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Client;
@@ -128,5 +129,10 @@ internal sealed class Load : IAsyncDisposable
         _reading.Add(new GroupWork(_run));
         _reading.AddRange(_run.Settings.HasQueue ? [new QueueWork(_run)] : []);
         _reading.Add(new LeaderWatch(_run));
+        if (_run.Settings.Kafka is { } kafka)
+        {
+            _writing.AddRange(KafkaProducerWork.Start(_run, kafka));
+            _reading.AddRange(KafkaMember.StartGroups(_run, kafka));
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.Workloads;
@@ -16,6 +17,10 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
 
     [JsonIgnore]
     public bool HasQueue { get; init; } = true;
+
+    /// <summary>Adds Kafka groups, and Kafka producers that send as many records as the native ones.</summary>
+    [JsonIgnore]
+    public KafkaClients? Kafka { get; init; }
 
     /// <summary>The start of every topic, group and subscription name.</summary>
     [JsonIgnore]

@@ -50,12 +50,14 @@ internal static class RunFunctions
 /// <param name="Epoch">The grant's.</param>
 /// <param name="From">The first offset.</param>
 /// <param name="Next">The offset after the last.</param>
-internal sealed record HandledRun(long Epoch, long From, long Next);
+/// <param name="KafkaGroup">Null for the native group.</param>
+internal sealed record HandledRun(long Epoch, long From, long Next, string? KafkaGroup = null);
 
 /// <summary>An offset that a member has committed, or tried to.</summary>
 /// <param name="Epoch">That of the partition's grant.</param>
 /// <param name="Next">The first offset that is not processed.</param>
-internal sealed record CommittedOffset(long Epoch, long Next);
+/// <param name="KafkaGroup">Null for the native group.</param>
+internal sealed record CommittedOffset(long Epoch, long Next, string? KafkaGroup = null);
 
 /// <summary>A record as work.</summary>
 /// <param name="Offset">Where it is in its partition.</param>

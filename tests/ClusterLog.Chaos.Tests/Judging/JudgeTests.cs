@@ -49,6 +49,16 @@ public class JudgeTests
             [(0, 10), (1, 11), (2, 12)],
             "Group: commits",
             "member 3 began at offset 1 under epoch 3"),
+        ["processed by other groups only"] = (
+            static run => run.Handle(1, 5, 0, 3, "consumer").Handle(1, 6, 0, 2, "eager"),
+            [(0, 10), (1, 11), (2, 12)],
+            "Kafka eager: at least once",
+            "offsets 2 to 2"),
+        ["Kafka commit forgotten"] = (
+            static run => run.Handle(1, 5, 0, 3, "eager").Commit(1, 6, 3, kafkaGroup: "eager").Handle(2, 7, 2, 3, "eager"),
+            [(0, 10), (1, 11), (2, 12)],
+            "Kafka eager: commits",
+            "member 2 began at offset 2"),
         ["lost in new topic"] = Recreated(static good => good with { Stored = [8] }, "value 7 was acknowledged and is not stored"),
         ["doubled in new topic"] = Recreated(static good => good with { Stored = [7, 8, 8] }, "value 8 is stored 2 times"),
         ["skipped in new topic"] = Recreated(static good => good with { Received = new() { ["group"] = [8] } }, "group skipped value 7"),

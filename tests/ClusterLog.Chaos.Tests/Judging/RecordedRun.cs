@@ -55,11 +55,11 @@ internal sealed class RecordedRun : IDisposable
         return this;
     }
 
-    public RecordedRun Handle(long member, long epoch, long from, long next) =>
-        Add(RunFunctions.Handle, Partition, new HandledRun(epoch, from, next), member);
+    public RecordedRun Handle(long member, long epoch, long from, long next, string? kafkaGroup = null) =>
+        Add(RunFunctions.Handle, Partition, new HandledRun(epoch, from, next, kafkaGroup), member);
 
-    public RecordedRun Commit(long member, long epoch, long next, Outcome outcome = Outcome.Ok) =>
-        Add(RunFunctions.Commit, Partition, new CommittedOffset(epoch, next), member, outcome);
+    public RecordedRun Commit(long member, long epoch, long next, Outcome outcome = Outcome.Ok, string? kafkaGroup = null) =>
+        Add(RunFunctions.Commit, Partition, new CommittedOffset(epoch, next, kafkaGroup), member, outcome);
 
     /// <summary>A worker gets a record, or says something of it. Its value is that of <see cref="Good"/> unless given.</summary>
     public RecordedRun Work(string function, long offset, long token, Outcome outcome = Outcome.Ok, long? value = null) =>
