@@ -33,7 +33,7 @@ internal static class WebSetup
 
     public static void Map(WebApplication application)
     {
-        application.UseMiddleware<ProblemResponses>().UseMiddleware<ConnectionLimit>().UseMiddleware<BrowserGuard>().UseMiddleware<Authentication>();
+        application.UseMiddleware<ProblemResponses>().UseMiddleware<ConnectionLimit>().UseMiddleware<BrowserGuard>().UseMiddleware<CallerAuthentication>();
         ApiSetup.Map(application);
         if (application.Services.GetRequiredService<WebOptions>().HasConsole)
         {

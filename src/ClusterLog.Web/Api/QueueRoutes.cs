@@ -36,7 +36,7 @@ internal static class QueueRoutes
     {
         var (limit, waitMs, leaseMs) = body ?? new();
         var receiver = new QueueReceiver(call, subscription, Require.Limit(limit), leaseMs is { } lease ? Lease(lease) : -1);
-        return new(await receiver.ReceiveAsync(Require.Wait(waitMs)));
+        return new(await receiver.ReceiveAsync(Require.WaitTime(waitMs)));
     }
 
     private static Task<IResult> NackAsync(ApiCall call, string subscription, NackBody body)

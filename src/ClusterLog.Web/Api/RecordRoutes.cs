@@ -47,7 +47,7 @@ internal static class RecordRoutes
     private static async Task<Page<RecordJson>> FetchAsync(
         ApiCall call, string topic, int? partition, string? cursor, int? limit, string from = "earliest", int waitMs = 0)
     {
-        var (count, wait) = (Require.Limit(limit), Require.Wait(waitMs));
+        var (count, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
         var position = await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor);
         var records = await ReadAsync(call, position.ToOptions() with { UntilEnd = true }, count, call.Client.Options.RequestTimeout);
         if (records is [] && wait > TimeSpan.Zero && await ReadAsync(call, position.ToOptions(), 1, wait) is { } first)

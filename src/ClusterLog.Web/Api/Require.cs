@@ -12,7 +12,7 @@ internal static class Require
 
     public static int Limit(int? limit) => Range(limit ?? 100, 1, ItemsMax, "limit");
 
-    public static TimeSpan Wait(int waitMs) => TimeSpan.FromMilliseconds(Range(waitMs, 0, 60_000, "waitMs"));
+    public static TimeSpan WaitTime(int waitMs) => TimeSpan.FromMilliseconds(Range(waitMs, 0, 60_000, "waitMs"));
 
     public static T[] Items<T>(T[] items, string name, int min = 1, int max = ItemsMax)
     {

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.Extensions;
 namespace ClusterLog.Web.Sessions;
 
 /// <summary>Middleware that sets the user. The API takes only the Authorization header, and the console only its cookie.</summary>
-internal sealed class Authentication(RequestDelegate next, WebOptions options, SessionStore sessions)
+internal sealed class CallerAuthentication(RequestDelegate next, WebOptions options, SessionStore sessions)
 {
     public async Task InvokeAsync(HttpContext context)
     {
