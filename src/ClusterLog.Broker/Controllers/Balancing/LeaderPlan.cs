@@ -31,11 +31,8 @@ internal sealed class LeaderPlan
     /// <param name="able">The brokers that can lead.</param>
     public static LeaderPlan Of(MetadataSnapshot snapshot, IReadOnlySet<int> able)
     {
-        // Levelling moves the first seats. Coordinators go last, because a move costs each Kafka consumer a heartbeat.
-        // The feature level keeps the plan equal on all brokers during an upgrade.
         var seats = snapshot.ByGroup.Values
-            .OrderBy(partition => snapshot.FeatureLevel >= FeatureLevel.Kafka && partition.Topic == InternalTopics.Groups)
-            .ThenBy(static partition => partition.Group)
+            .OrderBy(static partition => partition.Group)
             .Select(partition => new Seat(partition, able))
             .Where(static seat => seat.Candidates.Length > 0)
             .ToArray();
@@ -52,7 +49,11 @@ internal sealed class LeaderPlan
         }
 
         var isSmall = IsSmall(counts.Values);
-        LeaderLevelling.Run(seats, counts);
+
+        // Group coordinators are counted but not moved, because a move costs each Kafka consumer a heartbeat.
+        // The feature level keeps the plan equal on all brokers during an upgrade.
+        LeaderLevelling.Run(
+            Array.FindAll(seats, seat => snapshot.FeatureLevel < FeatureLevel.Kafka || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups), counts);
         var plan = new LeaderPlan { Counts = counts };
         foreach (var seat in seats)
         {

@@ -95,9 +95,9 @@ public sealed class LeaderPlanTests
     [Theory]
     [InlineData(FeatureLevel.Security, 2)]
     [InlineData(FeatureLevel.Kafka, 1)]
-    public void Of_FromTheKafkaLevel_MovesOtherPartitionsBeforeCoordinators(int level, int leader)
+    public void Of_FromTheKafkaLevel_DoesNotMoveCoordinators(int level, int leader)
     {
-        var (partitions, first) = (Snapshot([[1, 2], [1, 2]]).ByGroup, new GroupId(1));
+        var (partitions, first) = (Snapshot([[1, 2], [1]]).ByGroup, new GroupId(1));
         var snapshot = new MetadataSnapshot
         {
             FeatureLevel = level,
