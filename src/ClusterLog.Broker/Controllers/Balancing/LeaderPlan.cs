@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
@@ -48,7 +49,11 @@ internal sealed class LeaderPlan
         }
 
         var isSmall = IsSmall(counts.Values);
-        LeaderLevelling.Run(seats, counts);
+
+        // Group coordinators are counted but not moved, because a move costs each Kafka consumer a heartbeat.
+        // The feature level keeps the plan equal on all brokers during an upgrade.
+        LeaderLevelling.Run(
+            Array.FindAll(seats, seat => snapshot.FeatureLevel < FeatureLevel.Kafka || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups), counts);
         var plan = new LeaderPlan { Counts = counts };
         foreach (var seat in seats)
         {
