@@ -128,6 +128,17 @@ tests:
           - {labels: '{alertname="ClusterLogCertificateExpiring", instance="a"}', value: 1}
           - {labels: '{alertname="ClusterLogCertificateReloadFailed", instance="a"}', value: 1}
 
+  - name: a transaction that stays open, and one that times out
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_transaction_oldest_seconds{instance="a"}', values: "0+60x6"}
+      - {series: 'clusterlog_broker_transaction_oldest_seconds{instance="b"}', values: "0x3 60 0 0"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogTransactionOpen", instance="a"}', value: 1}
+
   - name: a group that is behind, one that catches up, and faults of a broker
     interval: 1m
     input_series:

@@ -162,3 +162,11 @@ groups:
         annotations:
           summary: The TLS files of {{ $labels.instance }} cannot be used, so it would fail to restart.
           runbook: docs/operations/alerts.md#clusterlogcertificatereloadfailed
+
+      - alert: ClusterLogTransactionOpen
+        expr: clusterlog_broker_transaction_oldest_seconds > 120
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A transaction on {{ $labels.instance }} has held back readers for {{ $value | humanizeDuration }}.
+          runbook: docs/operations/alerts.md#clusterlogtransactionopen

@@ -36,6 +36,7 @@ internal sealed class CommandLine
             ConsumeCommand.Create(host),
             GetCommand.Create(host),
             GroupCommand.Create(host),
+            TransactionCommand.Create(host),
             SubscriptionCommand.Create(host),
             DeadLetterCommand.Create(host),
             PartitionCommand.Create(host),

@@ -19,10 +19,14 @@ public sealed partial class Admin
         _access = access;
         _lookup = new OffsetLookup(access);
         Security = new SecurityAdmin(access);
+        Transactions = new TransactionAdmin(access);
     }
 
     /// <summary>Manages users, roles, ACLs and quotas.</summary>
     public SecurityAdmin Security { get; }
+
+    /// <summary>Lists and aborts transactions.</summary>
+    public TransactionAdmin Transactions { get; }
 
     /// <summary>Creates a topic and completes when each partition has a leader.</summary>
     /// <param name="name">The name.</param>

@@ -49,6 +49,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(UserListJson))]
 [JsonSerializable(typeof(RoleListJson))]
 [JsonSerializable(typeof(AclListJson))]
+[JsonSerializable(typeof(TransactionListJson))]
 [JsonSerializable(typeof(QuotaListJson))]
 [JsonSerializable(typeof(ProfileListJson))]
 [JsonSerializable(typeof(ProfileFileJson))]

@@ -10,7 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// memberId   str                      who commits; empty for somebody outside, which works while the group has no members
 /// timeoutMs  int                      how long to wait for the commit
 /// offsets    array of OffsetToCommit  each partition once
-/// producerId, epoch  i64, int  appended; only in a transaction
+/// transaction  TransactionRef  appended; only in a transaction
 /// </code>
 /// </remarks>
 internal sealed record CommitOffsetsRequest(
@@ -29,7 +29,7 @@ internal sealed record CommitOffsetsRequest(
     public TransactionRef? Transaction { get; init; }
 
     /// <inheritdoc/>
-    public int AppendedFieldCount => Transaction is null ? 0 : TransactionRef.FieldCount;
+    public int AppendedFieldCount => Transaction is null ? 0 : 1;
 
     /// <inheritdoc/>
     public static CommitOffsetsRequest Read(ref WireReader reader) =>

@@ -12,7 +12,7 @@ namespace ClusterLog.Protocol.Messages;
 /// timeoutMs     int                   how long to wait for the commit
 /// items         array of SettledItem  judged in this order
 /// topicId       bin  appended
-/// producerId, epoch  i64, int  appended; only in a transaction
+/// transaction   TransactionRef  appended; only in a transaction
 /// </code>
 /// </remarks>
 internal sealed record SettleRequest(
@@ -34,7 +34,7 @@ internal sealed record SettleRequest(
     public TransactionRef? Transaction { get; init; }
 
     /// <inheritdoc/>
-    public int AppendedFieldCount => Transaction is not null ? 1 + TransactionRef.FieldCount : TopicId == Guid.Empty ? 0 : 1;
+    public int AppendedFieldCount => Transaction is not null ? 2 : TopicId == Guid.Empty ? 0 : 1;
 
     /// <inheritdoc/>
     public static SettleRequest Read(ref WireReader reader) => new(

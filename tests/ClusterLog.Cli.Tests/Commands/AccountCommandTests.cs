@@ -11,6 +11,7 @@ public class AccountCommandTests
     [InlineData("ann --producer --topic a*", "allow User:ann Write on Topic prefix 'a' from *")]
     [InlineData("role:r --consumer --topic * --group g", "allow Role:r Read on Topic '*' from *", "allow Role:r Read on Group 'g' from *")]
     [InlineData("a --worker --topic t --subscription s", "allow User:a Read on Topic 't' from *", "allow User:a Read on Subscription 's' from *")]
+    [InlineData("a --producer --topic t --transactional-id x", "allow User:a Write on Topic 't' from *", "allow User:a Write on TransactionalId 'x' from *")]
     [InlineData("* --deny --cluster --operation alter --host ::1", "deny User:* Alter on Cluster '*' from ::1")]
     public void AclOptions_Read_ExpandsToRules(string line, params string[] expected)
     {
@@ -24,6 +25,7 @@ public class AccountCommandTests
     [InlineData("acl add ann --producer --topic t --group g", "", "--group needs --operation")]
     [InlineData("acl add ann --worker --subscription s", "", "--worker needs")]
     [InlineData("acl add ann --topic t --operation 3", "", "must be one of")]
+    [InlineData("acl add ann --transactional-id x", "", "--transactional-id needs --operation")]
     [InlineData("quota set ann", "", "Give --produce-bytes")]
     [InlineData("role delete ops", "", "--yes")]
     [InlineData("user create ann", "\n", "one line")]

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 
@@ -9,6 +10,8 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// <param name="WithoutLeader">Partitions without a leader, as many as are shown.</param>
 internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<PartitionTrouble> WithoutLeader)
 {
+    private long OldestTransactionMs { get; set; }
+
     /// <summary>Looks at every replica. On the shard's thread; does no I/O.</summary>
     public static ShardSurvey Of(Shard shard)
     {
@@ -19,6 +22,12 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
             if (replica is not { HasLeft: false, Machine: IPartitionMachine { Address: { } partition } })
             {
                 continue;
+            }
+
+            if (replica is { IsReadyToServe: true, Machine: TransactionCoordinator coordinator })
+            {
+                var ageMs = replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds() - coordinator.Table.Ids.Values.Min(static id => id.Active?.StartedAt);
+                survey.OldestTransactionMs = Math.Max(survey.OldestTransactionMs, ageMs ?? 0);
             }
 
             survey.TopicBytes[partition.Topic] =
@@ -45,6 +54,7 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
                 .ThenBy(static topic => topic.Topic, StringComparer.Ordinal)
                 .Take(BrokerMetrics.ShownMax),
         ],
+        OldestTransaction = TimeSpan.FromMilliseconds(shards.Select(static shard => shard.OldestTransactionMs).DefaultIfEmpty().Max()),
         WithoutLeader = [.. shards.SelectMany(static shard => shard.WithoutLeader).Take(BrokerMetrics.ShownMax)],
     };
 }

@@ -45,6 +45,11 @@ internal sealed partial class BrokerMetrics
             () => gauges.Read().Lag.MissingReplicas.Select(static at => ByPartition(at, at.Value)),
             "{replica}",
             "Unreachable or lagging voters, by under-replicated partition led here.");
+        _meter.CreateObservableGauge(
+            Prefix + "transaction.oldest",
+            () => gauges.Read().Survey.OldestTransaction.TotalSeconds,
+            "s",
+            "Age of the oldest open or ending transaction coordinated here, or 0.");
     }
 
     private void ObserveGroupLags(GaugeCache gauges)

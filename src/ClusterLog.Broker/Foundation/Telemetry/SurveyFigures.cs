@@ -25,6 +25,9 @@ internal sealed record SurveyFigures
 
     /// <summary>The dead letters that wait in topics led here, the subscriptions with the most first.</summary>
     public IReadOnlyList<LetterDepth> LetterDepths { get; init; } = [];
+
+    /// <summary>The age of the oldest open or ending transaction that this broker coordinates.</summary>
+    public TimeSpan OldestTransaction { get; init; }
 }
 
 /// <summary>How many dead letters of a subscription to a topic were neither redriven nor purged.</summary>

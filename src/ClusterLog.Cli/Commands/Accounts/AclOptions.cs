@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Cli.Commands.Accounts;
@@ -12,9 +13,12 @@ internal sealed class AclOptions
     private readonly Option<string[]> _topics = Names("topic");
     private readonly Option<string[]> _groups = Names("group");
     private readonly Option<string[]> _subscriptions = Names("subscription");
+    private readonly Option<string[]> _transactionalIds =
+        new("--transactional-id") { Description = "A transactional id, 'PREFIX*' or '*'. Repeatable", HelpName = "ID" };
+
     private readonly Option<bool> _cluster = new("--cluster") { Description = "Apply to the cluster" };
     private readonly Option<string[]> _operations = new("--operation") { Description = $"{OperationNames}. Repeatable", HelpName = "NAME" };
-    private readonly Option<bool> _producer = new("--producer") { Description = "Write on the topics" };
+    private readonly Option<bool> _producer = new("--producer") { Description = "Write on the topics and transactional ids" };
     private readonly Option<bool> _consumer = new("--consumer") { Description = "Read on the topics and groups" };
     private readonly Option<bool> _worker = new("--worker") { Description = "Read on the topics and subscriptions" };
     private readonly Option<bool> _deny = new("--deny") { Description = "Deny instead of allow" };
@@ -23,7 +27,7 @@ internal sealed class AclOptions
     public AclOptions(Command command)
     {
         command.Add(_principal);
-        Array.ForEach<Option>([_topics, _groups, _subscriptions, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
+        Array.ForEach<Option>([_topics, _groups, _subscriptions, _transactionalIds, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
     }
 
     public AclEntry[] Read(ParseResult parse)
@@ -40,9 +44,10 @@ internal sealed class AclOptions
             .. Rules(parse, AclResourceType.Topic, topics, reads: consumer || worker, writes: producer),
             .. Rules(parse, AclResourceType.Group, parse.GetValue(_groups) ?? [], reads: consumer),
             .. Rules(parse, AclResourceType.Subscription, subscriptions, reads: worker),
+            .. Rules(parse, AclResourceType.TransactionalId, parse.GetValue(_transactionalIds) ?? [], writes: producer),
             .. Rules(parse, AclResourceType.Cluster, parse.GetValue(_cluster) ? [SecurityNames.Any] : []),
         ];
-        return acls.Length > 0 ? acls : throw new UsageException("Give --topic, --group, --subscription or --cluster.");
+        return acls.Length > 0 ? acls : throw new UsageException("Give --topic, --group, --subscription, --transactional-id or --cluster.");
     }
 
     private IEnumerable<AclEntry> Rules(ParseResult parse, AclResourceType type, string[] names, bool reads = false, bool writes = false)
@@ -51,7 +56,7 @@ internal sealed class AclOptions
             .Union(reads ? [AclOperation.Read] : []).Union(writes ? [AclOperation.Write] : []).ToArray();
         if (names.Length > 0 && operations.Length == 0)
         {
-            throw new UsageException($"--{type.ToString().ToLowerInvariant()} needs --operation, or a shortcut that covers it.");
+            throw new UsageException($"--{JsonNamingPolicy.KebabCaseLower.ConvertName(type.ToString())} needs --operation, or a shortcut that covers it.");
         }
 
         return from name in names.SelectMany(static list => list.Split(',')).Distinct()
