@@ -1,15 +1,20 @@
 using System.Globalization;
 using ClusterLog.Queues;
 
-if (args is not ([_, "urgent", _] or [_, "keys" or "delayed", _, _]))
+if (args is not ([_, "urgent" or "transactions", _] or [_, "keys" or "delayed", _, _]))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS)");
+    Console.Error.WriteLine("Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS | transactions ROUNDS)");
     return 2;
 }
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
 var time = TimeProvider.System;
 var numbers = Array.ConvertAll(args[2..], static text => int.Parse(text, CultureInfo.InvariantCulture));
+if (args[1] == "transactions")
+{
+    return await TransactionRun.RunAsync(args[0].Split(','), numbers[0], time) ? 0 : 1;
+}
+
 await using var queues = new FilledQueues(args[0].Split(','), time);
 var isRight = await (args[1] switch
 {

@@ -55,6 +55,11 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
         Of(new ClusterStatusRequest(), Describe),
         Of(new AlterSecurityRequest(7, new(SecurityAction.CreateUser, "v"), 0), Alter),
         Of(new DescribeSecurityRequest(SecuritySection.Users), Describe),
+        Of(new InitTransactionRequest("x", 60_000, 1), "Write TransactionalId x"),
+        Of(new AddToTransactionRequest("x", 0, 0, [new("t", [0])], [new("t", [0])], ["g"]), "Write TransactionalId x,Write Topic t,Read Topic t,Read Group g", ProducerFenced),
+        Of(new EndTransactionRequest("x", 0, 0, true), "Write TransactionalId x", ProducerFenced),
+        Of(new ListTransactionsRequest(), "Describe TransactionalId x", inner: reply => reply.Body<ListTransactionsResponse>().Transactions.Count == 0 ? AccessDenied : None),
+        Of(new AbortTransactionRequest("x", 1), "Write TransactionalId x"),
     ];
 
     public static TheoryData<string> Apis =>
@@ -83,6 +88,22 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
         Assert.Equal(rule.Expected, await rule.CallAsync(user));
         await broker.GrantAsync();
         Assert.Equal(AccessDenied, await rule.CallAsync(user));
+    }
+
+    [Fact]
+    public async Task Transaction_OfALoggedInUser_CommitsRecordsAndAcks()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await broker.NewQueueAsync("own", "own");
+        await broker.GrantAsync("Write TransactionalId own", "Write Topic own", "Read Topic own", "Read Subscription own");
+        await using var client = broker.Client("u");
+        await using var producer = client.CreateTransactionalProducer("own");
+        await using var worker = client.OpenWorker("own");
+        await using var transaction = await producer.BeginTransactionAsync(token);
+        transaction.Ack(worker, Assert.Single(await worker.ReceiveAsync(1, cancellationToken: token)));
+        await transaction.EnqueueAsync(new("own"), token);
+        await transaction.CommitAsync(token);
+        Assert.Equal(new Offset(1), Assert.Single(await worker.ReceiveAsync(9, cancellationToken: token)).Record.Offset);
     }
 
     private static Rule Of<T>(T request, string rights, ErrorCode expected = None, Func<RawReply, ErrorCode>? inner = null)

@@ -28,7 +28,7 @@ public sealed class GuardedBroker : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(1, Token, static options => options.Authentication.Mode = AuthenticationMode.Optional);
-        await _cluster.WaitUntilLevelAsync(FeatureLevel.Security, Token);
+        await _cluster.WaitUntilLevelAsync(FeatureLevel.Transactions, Token);
         await using var open = _cluster.CreateClient();
         await open.Admin.Security.CreateUserAsync("u", Password, [], Token);
         await open.Admin.Security.CreateUserAsync("root", Password, ["admin"], Token);
@@ -38,6 +38,8 @@ public sealed class GuardedBroker : IAsyncLifetime
         await using var raw = await OpenAsync("root");
         await raw.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new("g", 0));
         await raw.AskAsync<CommitOffsetsRequest, CommitOffsetsResponse>(new("g", "", 0, [new("t", 0, 0, 0, "")]));
+        await using var producer = Root.CreateTransactionalProducer("x");
+        await producer.BeginTransactionAsync(Token);
     }
 
     public async Task NewQueueAsync(string topic, string subscription, int records = 1)

@@ -27,6 +27,19 @@ public partial class RoundTripTests
     }
 
     [Fact]
+    public void Transactions_OfAnyContent_AreReadAsWritten()
+    {
+        var ids = Zip(Texts, Longs, Ints);
+        var topics = ListOf(Zip(Texts, ListOf(Ints)).Select(all => new TopicPartitions(all.Item1, all.Item2)));
+        Hold(ids.Select(all => new InitTransactionRequest(all.Item1, all.Item3, all.Item2)));
+        Hold(Zip(topics, topics, ListOf(Texts)).Select(all => new AddToTransactionRequest("tx", 1, 2, all.Item1, all.Item2, all.Item3)));
+        Hold(ids.Select(all => new EndTransactionRequest(all.Item1, all.Item2, all.Item3, all.Item3 > 0)));
+        Hold(ids.Select(all => new AbortTransactionRequest(all.Item1, all.Item2)));
+        Hold(ids.Select(all => new SettleRequest(all.Item1, "t", 0, 0, []) { Transaction = new(all.Item2, all.Item3) }));
+        Hold(ids.Select(all => new CommitOffsetsRequest(all.Item1, "m", 0, []) { Transaction = new(all.Item2, all.Item3) }));
+    }
+
+    [Fact]
     public void LeasedWork_OfAnyContent_IsReadAsWritten()
     {
         var partitions = ListOf(Zip(Texts, ListOf(Ints)).Select(all => new TopicPartitions(all.Item1, all.Item2)));

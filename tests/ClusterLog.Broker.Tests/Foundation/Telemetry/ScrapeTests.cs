@@ -20,6 +20,21 @@ public sealed partial class ScrapeTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task Scrape_ShowsTheAgeOfATransaction_UntilItEnds()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await cluster.WaitUntilLevelAsync(FeatureLevel.Transactions, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("t", 1, cancellationToken: Cancelled);
+        await using var producer = client.CreateTransactionalProducer("x");
+        await using var transaction = await producer.BeginTransactionAsync(Cancelled);
+        await transaction.ProduceAsync(new("t"), Cancelled);
+        await ScrapeUntilAsync(cluster, all => all["transaction_oldest_seconds"] is > 0 and < 60);
+        await transaction.CommitAsync(Cancelled);
+        await ScrapeUntilAsync(cluster, all => all["transaction_oldest_seconds"] == 0);
+    }
+
+    [Fact]
     public async Task Scrape_OfSubscriptions_TellsWhatCameAndWhichLettersWait_AsANewClientDoes()
     {
         await using var cluster = await TestCluster.StartAsync(1, Cancelled);

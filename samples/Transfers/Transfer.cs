@@ -1,0 +1,3 @@
+namespace Transfers;
+
+internal sealed record Transfer(int Id, string From, string To, long Cents);
