@@ -63,7 +63,7 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
             foreach (var (slot, fetched) in slots.Zip(call.Fetched))
             {
                 (slot.Error, slot.Start, slot.End) = (KafkaErrors.OfPartition(fetched.Error), fetched.LogStart, fetched.HighWatermark);
-                slot.Stable = fetched.Error == ErrorCode.None ? fetched.StableOffset : -1;
+                slot.Stable = slot.Error == KafkaError.None ? fetched.StableOffset : -1;
                 Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
                 bytesLeft -= slot.Records.Length;
             }

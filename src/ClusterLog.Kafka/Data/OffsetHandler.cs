@@ -58,20 +58,20 @@ internal sealed class OffsetHandler(ClientServices services)
         var (error, _, found) = await request.CallAsync(KafkaErrors.OfPartition, call => timestamp switch
         {
             < MaxTimestamp => throw new KafkaErrorException(KafkaError.UnsupportedVersion, $"Offset query {timestamp} is not supported."),
-            MaxTimestamp => FindNewestAsync(call, new(topic, partition, 0)),
+            MaxTimestamp => FindNewestAsync(call, new(topic, partition, 0), isUncommitted),
             _ => LookUpAsync(call, new(topic, partition, timestamp), isUncommitted),
         });
         return new(partition, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
     }
 
     // A binary search over timestamps: at most 64 index lookups.
-    private async Task<ListedOffset> FindNewestAsync(KafkaCall call, ListOffsetsPartition wanted)
+    private async Task<ListedOffset> FindNewestAsync(KafkaCall call, ListOffsetsPartition wanted, bool isUncommitted)
     {
-        var best = await LookUpAsync(call, wanted);
+        var best = await LookUpAsync(call, wanted, isUncommitted);
         for (var (low, high) = (best.Timestamp, long.MaxValue); best.Offset >= 0 && low < high;)
         {
             var middle = high - ((high - low) / 2);
-            var found = await LookUpAsync(call, wanted with { Timestamp = middle });
+            var found = await LookUpAsync(call, wanted with { Timestamp = middle }, isUncommitted);
             (best, low, high) = found.Offset < 0 ? (best, low, middle - 1) : (found, Math.Max(middle, found.Timestamp), high);
         }
 

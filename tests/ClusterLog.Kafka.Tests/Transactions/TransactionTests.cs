@@ -80,6 +80,25 @@ public sealed class TransactionTests(KafkaCluster cluster, SingleBroker single)
         }
     }
 
+    [Fact]
+    public async Task NativeMember_GetsAPartitionWithPendingOffsetsOnlyOnceTheyAreDecided()
+    {
+        var topic = await cluster.CreateTopicAsync(partitions: 2);
+        await using var plain = cluster.Native.CreateProducer();
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(i => plain.ProduceAsync(new(topic) { Partition = i % 2 }, Cancelled)));
+        using var earlier = cluster.Consumer($"group.id={topic}");
+        using var producer = Start(topic);
+        producer.BeginTransaction();
+        producer.SendOffsetsToTransaction([new(topic, 0, 1)], earlier.ConsumerGroupMetadata, Patience);
+        using var timeout = new CancellationTokenSource(Patience);
+        await using var member = cluster.Native.JoinGroup(new() { Group = topic, Topics = [topic] });
+        await using var records = member.ConsumeAsync(timeout.Token).Select(one => (one.Partition.Partition, one.Offset.Value)).GetAsyncEnumerator(timeout.Token);
+
+        Assert.Equal((true, (1, 0)), (await records.MoveNextAsync(), records.Current));
+        producer.CommitTransaction(Patience);
+        Assert.Equal((true, (0, 1)), (await records.MoveNextAsync(), records.Current));
+    }
+
     private static (long, string?) Describe(ConsumeResult<string?, string?> read) => (read.Offset, read.Message.Value);
 
     private static async Task WriteAsync(IProducer<string?, string?> producer, string topic, string value)

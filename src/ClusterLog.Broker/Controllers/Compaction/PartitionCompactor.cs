@@ -116,12 +116,17 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
 
     private bool Keeps(BatchRecord record)
     {
+        if (aborted.Contains(record.Offset))
+        {
+            return Drop(record.Offset, ref _superseded);
+        }
+
         if (record.Key is not { } key)
         {
             return true;
         }
 
-        if (aborted.Contains(record.Offset) || map.Latest(KeyDigest.Of(key.Span)) > record.Offset)
+        if (map.Latest(KeyDigest.Of(key.Span)) > record.Offset)
         {
             return Drop(record.Offset, ref _superseded);
         }

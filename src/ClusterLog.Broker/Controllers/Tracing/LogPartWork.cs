@@ -52,6 +52,11 @@ internal sealed class LogPartWork(PartitionInfo address, LogIndex from, long off
                 $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; asked for {offset}.");
         }
 
+        if (partition.Queues.HasUncommitted(offset, offset + 1))
+        {
+            throw new BrokerException(ErrorCode.OffsetOutOfRange, $"Offset {offset} of {address} is aborted, or waits for an open transaction.");
+        }
+
         var entries = new List<LogEntry>();
         var isInMemory = from == LogIndex.Zero
             ? replica.Log.TryReadFrom(offset, replica.Applied, bytesMax, entries)

@@ -1,6 +1,9 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
@@ -16,17 +19,22 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
 {
     private readonly List<TracedEvent> _events = [];
 
+    // Acks that wait for their transactions, by producer.
+    private readonly Dictionary<long, TracedEvent> _held = [];
+
     /// <summary>What was found, as the log has it.</summary>
     public IReadOnlyList<TracedEvent> Events => _events;
 
     /// <summary>Takes the next committed entry.</summary>
     public void Take(LogEntry entry)
     {
+        var decoded = entry.Kind == EntryKind.Command ? PartitionCommandCodec.Decode(entry.Payload, out _) : null;
+        FollowTransactions(entry, decoded);
         if (entry.Kind == EntryKind.Data && entry.BaseOffset <= offset && offset < entry.NextOffset)
         {
             Add(entry.Index, WorkEventKind.Appended, entry.MaxTimestamp);
         }
-        else if (entry.Kind == EntryKind.Command && PartitionCommandCodec.Decode(entry.Payload, out _) is QueueCommand command)
+        else if (decoded is QueueCommand command)
         {
             foreach (var note in command.Notes.Where(note => note.Subscription == subscription))
             {
@@ -69,6 +77,26 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
             case SeekChange { SkipsEarlier: true }:
                 Add(entry, WorkEventKind.Skipped, now);
                 break;
+        }
+    }
+
+    private void FollowTransactions(LogEntry entry, IPartitionCommand? command)
+    {
+        if (command is HoldAcksCommand hold)
+        {
+            foreach (var ack in hold.Acks.Where(ack => ack.Subscription == subscription && IsIn(ack.First, ack.First + ack.Count)))
+            {
+                _held[hold.Producer.Id] = new(entry.Index.Value, (WorkEventKind)SettleVerb.Ack, hold.Now, ack.Token, UntilMs: 0, Deliveries: 0, string.Empty);
+            }
+        }
+
+        var (producer, isCommitted) = command is ParticipantCommand { IsCommitted: { } outcome } end ? (end.Producer.Id, outcome)
+            : entry.Kind == EntryKind.Data && RecordBatchHeader.TryRead(entry.Payload.Span, out var header) && header.Attributes.IsControl
+                ? (header.ProducerId, TransactionMarker.IsCommit(header))
+            : (ProducerEpoch.None.Id, false);
+        if (_held.Remove(producer, out var acked) && isCommitted)
+        {
+            _events.Add(acked);
         }
     }
 

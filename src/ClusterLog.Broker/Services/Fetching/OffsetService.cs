@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
@@ -41,19 +42,27 @@ internal sealed class OffsetService(ClientServices services)
             return Answer(wanted, code, offset, NoneFound);
         }
 
-        var found = await services.Shards.AskAsync(partition.Group, shard => Look(shard, partition, wanted.Timestamp));
-        using var held = found.Held;
-        LogEntry? entry = null;
-        if (found.Cold is { } cold)
+        for (var from = 0L; ;)
         {
-            // What is on disk is older than what is only in memory, so the first of the two is the one.
-            entry = await services.ColdFetches.ReadAsync(
-                partition, () => cold.FindByTimestamp(wanted.Timestamp, found.FirstOffset, found.UpTo)) ?? found.InMemory;
-        }
+            var found = await services.Shards.AskAsync(partition.Group, shard => Look(shard, partition, wanted.Timestamp, from, isUncommitted));
+            using var held = found.Held;
 
-        return entry is null
-            ? Answer(wanted, found.Code, found.Offset, NoneFound)
-            : FirstRecordAt(wanted, entry, found.FirstOffset);
+            // What is on disk is older than what is only in memory, so the first of the two is the one.
+            var entry = found.Cold is { } cold
+                ? await services.ColdFetches.ReadAsync(partition, () => cold.FindByTimestamp(wanted.Timestamp, found.FirstOffset, found.UpTo)) ?? found.InMemory
+                : null;
+            if (entry is null)
+            {
+                return Answer(wanted, found.Code, found.Offset, NoneFound);
+            }
+
+            if (!TransactionMarker.Is(entry.Payload.Span) && !found.Aborted.Contains(entry.BaseOffset))
+            {
+                return FirstRecordAt(wanted, entry, found.FirstOffset);
+            }
+
+            from = entry.NextOffset;
+        }
     }
 
     /// <summary>One past the last record, all that were acknowledged before the request included.</summary>
@@ -71,7 +80,7 @@ internal sealed class OffsetService(ClientServices services)
         return await work.Answer;
     }
 
-    private static Found Look(Shard shard, PartitionInfo info, long timestamp)
+    private static Found Look(Shard shard, PartitionInfo info, long timestamp, long from, bool isUncommitted)
     {
         if (shard.Find(info.Group) is not { IsReadyToServe: true } replica)
         {
@@ -85,7 +94,8 @@ internal sealed class OffsetService(ClientServices services)
             return new Found(ErrorCode.None, partition.FirstOffset);
         }
 
-        var inMemory = replica.Log.FindInMemoryByTimestamp(timestamp, partition.FirstOffset, replica.Applied);
+        var (first, upTo) = (Math.Max(from, partition.FirstOffset), isUncommitted ? replica.Applied : partition.StableIndex);
+        var inMemory = replica.Log.FindInMemoryByTimestamp(timestamp, first, upTo);
         var held = new PayloadHold();
         if (inMemory is not null)
         {
@@ -97,8 +107,9 @@ internal sealed class OffsetService(ClientServices services)
             Cold = replica.Log.ColdView(),
             InMemory = inMemory,
             Held = held,
-            FirstOffset = partition.FirstOffset,
-            UpTo = replica.Applied,
+            FirstOffset = first,
+            UpTo = upTo,
+            Aborted = isUncommitted ? default : partition.Aborted,
         };
     }
 
@@ -129,6 +140,8 @@ internal sealed class OffsetService(ClientServices services)
         public PayloadHold? Held { get; init; }
 
         public LogReadView? Cold { get; init; }
+
+        public AbortedOffsets Aborted { get; init; }
 
         public LogIndex UpTo { get; init; }
 

@@ -97,14 +97,6 @@ internal sealed partial class GroupCoordinator
 
     private void SendAssignment(HeartbeatWork work, Heartbeat heartbeat, Member member)
     {
-        // An assignment carries the offsets to start from, which the previous owner's transaction may still change.
-        if (PendingOf(heartbeat.Group).Any(offset =>
-            Find(heartbeat.Group)!.FindPartition(offset.Topic, offset.Partition) is { } partition && partition.Owner == member && partition.GrantedAt != offset.Epoch))
-        {
-            work.Fail(ErrorCode.TooManyRequests, $"An open transaction of an earlier member has offsets of group '{heartbeat.Group}'.");
-            return;
-        }
-
         var metadata = heartbeat.WantsIds ? Metadata : null;
         if (metadata is not null && member.Held.Any(partition => partition.Topic.CreatedAt > (long)metadata.Version.Value))
         {
@@ -112,7 +104,9 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
-        work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member, metadata)));
+        // An assignment carries the offsets to start from, which an earlier owner's transaction may still change.
+        var withheld = _table.FindHandedOver(heartbeat.Group, PendingOf(heartbeat.Group)).ToHashSet();
+        work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member, metadata, withheld)));
     }
 
     /// <summary>Has the log say what the member does not consume any more. What it does not name though it may have it, it may go on with.</summary>

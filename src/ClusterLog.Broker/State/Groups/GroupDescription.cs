@@ -23,10 +23,10 @@ internal static class GroupDescription
             })]);
 
     /// <summary>All that a member may consume.</summary>
-    public static MemberAssignment AssignmentOf(Member member, MetadataSnapshot? metadata = null) => new(
+    public static MemberAssignment AssignmentOf(Member member, MetadataSnapshot? metadata = null, HashSet<GroupPartition>? withheld = null) => new(
         member.Epoch,
         [.. InOrder(member)
-            .Where(partition => partition.RevokedAt == 0 && IdOf(partition.Topic, metadata) is not null)
+            .Where(partition => partition.RevokedAt == 0 && withheld?.Contains(partition) != true && IdOf(partition.Topic, metadata) is not null)
             .Select(partition => new AssignedPartition(
                 partition.Topic.Name, partition.Number, partition.GrantedAt, StartOf(partition))
             {

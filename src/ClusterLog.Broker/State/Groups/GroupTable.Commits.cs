@@ -13,6 +13,13 @@ internal sealed partial class GroupTable
         ? []
         : Transactions.Open.SelectMany(static open => open.Work.Commits).Where(commit => commit.Group == group).SelectMany(static commit => commit.Offsets);
 
+    /// <summary>The partitions of pending offsets that were granted to another native member after those were sent.</summary>
+    public IEnumerable<GroupPartition> FindHandedOver(string name, IEnumerable<CommittedOffset> pending) =>
+        from offset in pending
+        let partition = _groups.GetValueOrDefault(name)?.FindPartition(offset.Topic, offset.Partition)
+        where partition is { Owner.Info.Kafka: null } && partition.GrantedAt != offset.Epoch
+        select partition;
+
     private GroupResult Commit(CommitCommand command)
     {
         var group = _groups.GetValueOrDefault(command.Group);
@@ -66,12 +73,18 @@ internal sealed partial class GroupTable
     }
 
     // A commit cannot be refused any more, whoever owns the partitions now. Only offsets of a replaced topic are dropped.
-    private GroupResult Participate(ParticipantCommand command)
+    private GroupResult Participate(ParticipantCommand command, long index)
     {
         var result = Transactions.Apply(command, out var ended);
-        foreach (var commit in ended is not null && command.IsCommitted == true ? ended.Commits : [])
+        foreach (var commit in ended?.Commits ?? [])
         {
-            if (_groups.TryGetValue(commit.Group, out var group))
+            foreach (var partition in FindHandedOver(commit.Group, commit.Offsets))
+            {
+                // Its owner is told of it only now.
+                partition.Owner!.Epoch = _groups[commit.Group].Epoch = index;
+            }
+
+            if (command.IsCommitted == true && _groups.TryGetValue(commit.Group, out var group))
             {
                 SizeBytes -= group.SizeBytes;
                 foreach (var offset in commit.Offsets.Where(offset => Judge(group, member: null, offset) == ErrorCode.None))

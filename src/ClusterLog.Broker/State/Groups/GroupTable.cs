@@ -46,7 +46,7 @@ internal sealed partial class GroupTable
             PlanCommand plan => Plan(plan, index),
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
-            GroupParticipantCommand participant => Participate(participant.Command),
+            GroupParticipantCommand participant => Participate(participant.Command, index),
             KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
         };

@@ -180,11 +180,14 @@ internal sealed class BatchAppender
             return;
         }
 
-        if (!_gate.TryPass(work))
+        // Depth limits apply to a transaction's first batch only: no worker can take its records to make room for the rest.
+        var pending = work.IsTransactional ? _partition.Transactions!.Ledger.Find(work.Header.ProducerId)!.Work : null;
+        if (pending is not ({ IsAdmitted: true } or { Ranges.Count: > 0 }) && !_gate.TryPass(work))
         {
             return;
         }
 
+        pending?.IsAdmitted = true;
         if (work.MessageIds is { } ids)
         {
             AppendDistinct(work, ids);

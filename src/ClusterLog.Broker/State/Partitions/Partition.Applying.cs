@@ -103,6 +103,9 @@ internal sealed partial class Partition
                 break;
             case CleanedCommand cleaned:
                 Tombstones.Apply(cleaned);
+
+                // Every replica has removed the aborted records below the horizon.
+                Transactions?.TrimTo(Math.Min(Tombstones.Horizon.Effective, MessageIdsFrom));
                 break;
             case AssignedCommand assigned:
                 _notedAssignment = LogIndex.Max(_notedAssignment, assigned.At);

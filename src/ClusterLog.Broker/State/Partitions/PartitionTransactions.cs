@@ -97,14 +97,11 @@ internal sealed class PartitionTransactions
             return false;
         }
 
+        open.Work.Add(entry);
+        Oldest ??= open.Work;
         if (header.Attributes.IsControl)
         {
             Apply(partition, entry, new ParticipantCommand(open.Producer, open.Number, TransactionMarker.IsCommit(header)));
-        }
-        else
-        {
-            open.Work.Add(entry);
-            Oldest ??= open.Work;
         }
 
         return true;

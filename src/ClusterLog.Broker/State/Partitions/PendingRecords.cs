@@ -14,6 +14,9 @@ internal sealed class PendingRecords : IPendingWork
     /// <summary>The entry of its first batch.</summary>
     public LogIndex FirstIndex { get; private set; }
 
+    /// <summary>Whether this replica, as leader, has let one of its batches past the depth limits. Not replicated.</summary>
+    public bool IsAdmitted { get; set; }
+
     public List<(long First, long End)> Ranges { get; } = [];
 
     /// <summary>With the time at which each lease ends if the transaction aborts.</summary>

@@ -15,14 +15,16 @@ internal sealed class DepthTrimmer(IRetentionHost partition)
     /// <summary>Records below this offset exceed a limit.</summary>
     public long StartBySize()
     {
-        var end = partition.HighWatermark;
+        var end = partition.StableOffset;
         if (Limits.Bytes != DepthLimits.Unlimited && _weighed.End != end)
         {
             // Only for new records: a trim takes bytes of the log too, and must not bring about the next one.
             _weighed = (end, StartByBytes(end));
         }
 
-        var excess = Limits.Records == DepthLimits.Unlimited ? 0 : partition.Freed.CountKept(partition.StartOffset, end) - Limits.Records;
+        var excess = Limits.Records == DepthLimits.Unlimited
+            ? 0
+            : partition.Freed.CountKept(partition.StartOffset, end) - partition.Aborted.CountIn(partition.StartOffset, end) - Limits.Records;
         return Math.Max(_weighed.Start, excess > 0 ? partition.Freed.Pass(partition.StartOffset, excess) : 0);
     }
 

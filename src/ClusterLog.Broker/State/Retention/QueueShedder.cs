@@ -85,7 +85,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             return 0;
         }
 
-        var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.HighWatermark));
+        var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.StableOffset));
         return age != DepthLimits.Unlimited && waiting.Count > 0 && partition.Ages.TimeAt(waiting.First) is { } oldest
             ? oldest - Excess.CutoffOf(age, partition.UnixNow) + 1
             : long.MaxValue;
@@ -94,7 +94,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     /// <summary>The excess by offsets, and how many records too many wait; null within the limits. Runs after each commit.</summary>
     private (Excess Excess, long Count)? FindExcess(SubscriptionInfo subscription)
     {
-        var (limits, waiting) = (subscription.Settings.Depth, Queues.WaitingOf(subscription, partition.HighWatermark));
+        var (limits, waiting) = (subscription.Settings.Depth, Queues.WaitingOf(subscription, partition.StableOffset));
         if (waiting.Count == 0)
         {
             return null;
@@ -108,8 +108,8 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             if (partition.Address.Config.DeletesAcked || !partition.Freed.IsEmpty)
             {
                 // Dropped records are deleted here, and those that wait may be far smaller than the average.
-                var ranges = Queues.Table.Find(subscription.Id)?.WaitingBackwards(partition.HighWatermark, RecordEstimator.RangesWeighedMax)
-                    ?? partition.Freed.KeptBackwards(waiting.First, partition.HighWatermark);
+                var ranges = Queues.Table.Find(subscription.Id)?.WaitingBackwards(partition.StableOffset, RecordEstimator.RangesWeighedMax)
+                    ?? partition.Freed.KeptBackwards(waiting.First, partition.StableOffset);
                 excess = excess with { BySize = partition.Estimator.PassExcess(ranges, limits.Bytes) };
             }
             else
@@ -118,13 +118,15 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             }
         }
 
-        return excess.End > waiting.First || waiting.Count > max ? (excess, waiting.Count - max) : null;
+        // Open and aborted transactions must not push committed records out.
+        var count = waiting.Count - partition.Aborted.CountIn(Queues.Table.Find(subscription.Id)?.Next ?? waiting.First, partition.StableOffset);
+        return excess.End > waiting.First || count > max ? (excess, Math.Max(0, count) - max) : null;
     }
 
     /// <summary>The offset after the oldest <paramref name="count"/> waiting records; 0 for none.</summary>
     private long SkipWaiting(SubscriptionInfo subscription, long count)
     {
-        foreach (var (first, end) in count > 0 ? Queues.WaitingRanges(subscription, partition.HighWatermark) : [])
+        foreach (var (first, end) in count > 0 ? Queues.WaitingRanges(subscription, partition.StableOffset) : [])
         {
             if (count <= end - first)
             {
@@ -139,7 +141,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
     private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)
     {
-        var (queue, first) = (Queues.Table.Find(subscription.Id), Queues.WaitingOf(subscription, partition.HighWatermark).First);
+        var (queue, first) = (Queues.Table.Find(subscription.Id), Queues.WaitingOf(subscription, partition.StableOffset).First);
         var spared = ScheduledWork.FindSpared(partition, subscription.Id, queue?.LowWatermark ?? first, excess);
         _sparedRanges += spared.Count;
         var end = FirstSpared([(queue?.Next ?? first, long.MaxValue)]);

@@ -4,7 +4,7 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Transactions;
 
-/// <summary>The offsets of a partition's aborted batches. Immutable, so readers off the shard can keep one. The default is empty.</summary>
+/// <summary>The offsets of a partition's aborted batches and their markers. Immutable, so readers off the shard can keep one. The default is empty.</summary>
 internal readonly struct AbortedOffsets(ImmutableSortedSet<(long First, long End)>? ranges)
 {
     /// <summary>Ascending and disjoint.</summary>
@@ -14,6 +14,17 @@ internal readonly struct AbortedOffsets(ImmutableSortedSet<(long First, long End
 
     public bool Overlaps(long first, long end) =>
         ranges is not null && ~ranges.IndexOf((end - 1, long.MaxValue)) is > 0 and var next && first < ranges[next - 1].End;
+
+    public long CountIn(long first, long end)
+    {
+        var count = 0L;
+        for (var i = Ranges.Count - 1; i >= 0 && Ranges[i] is var range && range.End > first; i--)
+        {
+            count += Math.Max(0, Math.Min(end, range.End) - Math.Max(first, range.First));
+        }
+
+        return count;
+    }
 
     public AbortedOffsets Add(IEnumerable<(long First, long End)> aborted) => new(Ranges.Union(aborted));
 
