@@ -29,7 +29,7 @@ internal sealed class PartitionHistory
     public long End => FinalReads.SelectMany(static final => final.Records).Select(static record => record.Offset + 1).DefaultIfEmpty().Max();
 
     /// <summary>What there is to be judged about the log itself.</summary>
-    public LogHistory ToLogHistory() => new() { Produces = Produces, Polls = Polls, Seeks = Seeks, FinalReads = FinalReads };
+    public LogHistory ToLogHistory() => new() { Produces = Produces.ConvertAll(Locate), Polls = Polls, Seeks = Seeks, FinalReads = FinalReads };
 
     /// <summary>Lets go of what has been judged: a long run has millions of records.</summary>
     public void Forget()
@@ -39,6 +39,12 @@ internal sealed class PartitionHistory
         Reset(FinalReads);
         Reset(Queue.Events);
     }
+
+    // When a later batch proves that an earlier one is stored, librdkafka acknowledges the earlier one without an offset.
+    private ProduceOperation Locate(ProduceOperation produce) => produce.Offset != Confluent.Kafka.Offset.Unset.Value ? produce : produce with
+    {
+        Offset = FinalReads.SelectMany(static final => final.Records).FirstOrDefault(record => record.Value == produce.Value, new(End, 0)).Offset,
+    };
 
     private static void Reset<T>(List<T> list)
     {

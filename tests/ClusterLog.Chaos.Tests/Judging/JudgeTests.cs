@@ -17,6 +17,13 @@ public class JudgeTests
             [(0, 10), (1, 11), (2, 12), (3, 21), (4, 20)],
             "Order",
             "value 20 of producer 2"),
+        ["lost after an implicit ack"] = (
+            static run => run.Produce(21, 20, Confluent.Kafka.Offset.Unset), [(0, 10), (1, 11), (2, 12)], "Durability", "value 20 of producer 21"),
+        ["reordered after an implicit ack"] = (
+            static run => run.Produce(21, 20, Confluent.Kafka.Offset.Unset).Produce(21, 21, 3).Handle(2, 2, 3, 5),
+            [(0, 10), (1, 11), (2, 12), (3, 21), (4, 20)],
+            "Order",
+            "value 20 of producer 21"),
         ["gap"] = (
             static run => run.Produce(2, 20, 4).Handle(2, 2, 3, 5), [(0, 10), (1, 11), (2, 12), (4, 20)], "Offsets", "expected offset 3 and found 4"),
         ["went back"] = (
