@@ -49,7 +49,8 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     public void InitProducer() => Throw(Decide(
         Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.IdempotentWrite)
-            || Rules.AllowsAny(User, request.Caller.Host, AclResourceType.Topic, AclOperation.Write),
+            || (Rules.AllowsAny(User, request.Caller.Host, AclResourceType.Topic, AclOperation.Write)
+                && (request.Caller.ForwardedHost is not { } host || Rules.AllowsAny(User, host, AclResourceType.Topic, AclOperation.Write))),
         AclResourceType.Topic,
         "(any)",
         AclOperation.Write));

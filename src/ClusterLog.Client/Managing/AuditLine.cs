@@ -10,6 +10,9 @@ namespace ClusterLog.Client.Managing;
 internal sealed record AuditLine(
     DateTimeOffset Time, string Principal, string Host, string Action, string Resource, string Outcome, string Detail, long Count, string Json)
 {
+    /// <summary>The name that the client gave itself. That of the HTTP API has its caller's address.</summary>
+    public string Client { get; init; } = string.Empty;
+
     /// <summary>Null if the value is not an audit event.</summary>
     public static AuditLine? TryParse(ReadOnlyMemory<byte> value)
     {
@@ -18,7 +21,10 @@ internal sealed record AuditLine(
             var json = JsonNode.Parse(value.Span);
             return json?["time"] is not { } time ? null : new(
                 (DateTimeOffset)time, $"{json["principal"]}", $"{json["host"]}", $"{json["action"]}", $"{json["resource"]}",
-                $"{json["outcome"]}", $"{json["detail"]}", (long?)json["count"] ?? 1, json.ToJsonString());
+                $"{json["outcome"]}", $"{json["detail"]}", (long?)json["count"] ?? 1, json.ToJsonString())
+            {
+                Client = $"{json["client"]}",
+            };
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or FormatException or ArgumentException)
         {

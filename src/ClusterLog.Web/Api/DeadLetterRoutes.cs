@@ -23,7 +23,7 @@ internal static class DeadLetterRoutes
     private static async Task<Page<RecordJson>> ListAsync(ApiCall call, string subscription, int? limit, long? cursor)
     {
         List<RecordJson> records = [];
-        var letters = call.Admin.ReadDeadLettersAsync(subscription, call.Aborted).Where(letter => letter.Offset.Value >= (cursor ?? 0));
+        var letters = await new DeadLetterReader(call, subscription).OpenAsync(cursor ?? 0);
         return new(records, await RecordJson.FillAsync(records, letters, Require.Limit(limit)) ? $"{records[^1].Offset + 1}" : null);
     }
 

@@ -46,12 +46,12 @@ internal sealed class QueueReceiver(ApiCall call, string subscription, int limit
         return _deliveries;
     }
 
-    /// <summary>Whether there are records. An error counts only if there are none.</summary>
+    /// <summary>Whether there are records. Stops at the first leader with any, so that no lease runs out while another leader is slow.</summary>
     private async Task<bool> AskLeadersAsync(List<TopicPartition> partitions, int waitMs, CancellationToken cancellationToken)
     {
         var snapshot = _access.Metadata.Current;
         ClusterLogException? failure = null;
-        foreach (var led in partitions.GroupBy(id => snapshot.FindLeader(id)?.Address))
+        foreach (var led in partitions.GroupBy(id => snapshot.FindLeader(id)?.Address).TakeWhile(_ => _deliveries.Count == 0))
         {
             try
             {

@@ -49,15 +49,24 @@ internal static class RecordRoutes
     {
         var (count, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
         var position = await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor);
-        var records = await ReadAsync(call, position.ToOptions() with { UntilEnd = true }, count, call.Client.Options.RequestTimeout);
+        var records = await ReadAvailableAsync(call, topic, position, count);
         if (records is [] && wait > TimeSpan.Zero && await ReadAsync(call, position.ToOptions(), 1, wait) is { } first)
         {
-            records = await ReadAsync(call, position.ToOptions() with { UntilEnd = true }, count, call.Client.Options.RequestTimeout) ?? first;
+            records = await ReadAvailableAsync(call, topic, position, count) ?? first;
         }
 
         (records ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"A partition of '{topic}' did not answer in time."))
             .ForEach(position.Advance);
         return new(records, position.ToString());
+    }
+
+    // In random order: each request has a new consumer, so a backlog in the first partition would starve the others.
+    private static async Task<List<RecordJson>?> ReadAvailableAsync(ApiCall call, string topic, RecordCursor position, int limit)
+    {
+        var (access, options) = (call.Client.Access, position.ToOptions());
+        var partitions = options.Partitions ?? Enumerable.Range(0, (await access.Metadata.GetTopicAsync(topic, call.Aborted)).Partitions.Count);
+        options = options with { UntilEnd = true, Partitions = [.. partitions.OrderBy(_ => access.Backoff.NextDouble())] };
+        return await ReadAsync(call, options, limit, access.Options.RequestTimeout);
     }
 
     /// <summary>Null if the time is up before the first record.</summary>

@@ -32,7 +32,8 @@ public sealed class QueueTests(SecureCluster secure)
     public async Task Receive_SeveralLeaders_LeasesOnlyWhatItReturnsAndLetsLeasesExpire()
     {
         var queue = await CreateAsync("spread", 3, "{'value':'a','partition':0},{'value':'b','partition':1},{'value':'c','partition':2}");
-        (await ReceiveAsync(queue, ",'limit':2")).Has("items/deliveries", "1,1");
+        (await ReceiveAsync(queue)).Has("items/deliveries", "1");
+        (await ReceiveAsync(queue)).Has("items/deliveries", "1");
         var brief = (await ReceiveAsync(queue, ",'limit':9,'leaseMs':1")).Has("items/deliveries", "1");
         (await ReceiveAsync(queue)).Has("items/record/value", brief["items/record/value"]).Has("items/failures", "1");
     }
@@ -50,7 +51,41 @@ public sealed class QueueTests(SecureCluster secure)
         (await _admin.OkAsync($"POST {queue}/dead-letters/redrive", "{'reason':'other'}")).Has("redriven", "0");
         (await _admin.OkAsync($"POST {queue}/dead-letters/redrive", "{'offsets':[1],'reason':'bad'}")).Has("redriven", "1");
         (await ReceiveAsync(queue)).Has("items/record/value", "b");
+        (await _admin.OkAsync($"GET {queue}/dead-letters")).Has("items/value", "a,c");
         (await _admin.OkAsync($"DELETE {queue}/dead-letters")).Has("purged", "2");
+    }
+
+    [Fact]
+    public async Task Receive_SeveralLeaders_ReturnsAfterTheFirstWithRecords()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'pinned','partitions':2,'replicas':1}");
+        await _admin.OkAsync("PUT topics/pinned/partitions/0/move", "{'brokers':[1]}");
+        await _admin.OkAsync("PUT topics/pinned/partitions/1/move", "{'brokers':[2]}");
+        await WebCluster.UntilAsync(async () => (await _admin.OkAsync("GET topics/pinned"))["partitions/leader"] == "1,2");
+        await _admin.OkAsync("POST subscriptions", "{'name':'pinned','topic':'pinned'}");
+        await _admin.OkAsync("POST topics/pinned/records", "{'records':[{'value':'a','partition':0},{'value':'a','partition':1}]}");
+        (await ReceiveAsync("subscriptions/pinned", ",'limit':9")).Has("items/record/value", "a");
+    }
+
+    [Fact]
+    public async Task DeadLetters_ManySkippedOrHeld_AreListedWithoutLeases()
+    {
+        var queue = await CreateAsync("heap", 1, "{'value':1}");
+        var letters = string.Join(',', Enumerable.Repeat("{'value':1,'headers':[{'name':'clusterlog.failed.subscription','value':'heap'}]}", 600));
+        await _admin.OkAsync("POST topics/heap.dead/records", $"{{'records':[{letters}]}}");
+        await _admin.OkAsync("POST topics/heap.dead/records", $"{{'records':[{letters}]}}");
+        (await _admin.OkAsync($"POST {queue}/dead-letters/redrive", "{'reason':'other'}")).Has("redriven", "0");
+        var done = await ReceiveAsync($"{queue}.redrive");
+        await _admin.OkAsync($"POST {queue}.redrive/ack", $"{{{Receipts(done)}}}");
+        await ReceiveAsync($"{queue}.redrive");
+        var deliveries = (await _admin.OkAsync($"GET {queue}.redrive/records"))["items/deliveries"];
+
+        var first = await _admin.OkAsync($"GET {queue}/dead-letters?limit=1000");
+        var second = await _admin.OkAsync($"GET {queue}/dead-letters?limit=1000&cursor={first["next"]}");
+
+        Assert.Equal(
+            Enumerable.Range(0, 1200).Select(static n => $"{n}").Except([done["items/record/offset"]]), $"{first["items/offset"]},{second["items/offset"]}".Split(','));
+        (await _admin.OkAsync($"GET {queue}.redrive/records")).Has("items/deliveries", deliveries);
     }
 
     private static string Receipts(Reply received) => $"'receipts':['{received["items/receipt"].Replace(",", "','")}']";

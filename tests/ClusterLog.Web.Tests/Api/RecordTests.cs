@@ -81,6 +81,16 @@ public sealed class RecordTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task Fetch_BacklogInEveryPartition_StarvesNone()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'fair','partitions':4}");
+        await _admin.OkAsync("POST topics/fair/records", $"{{'records':[{string.Join(',', "0123".Select(static n => $"{{'value':1,'partition':{n}}}"))}]}}");
+        HashSet<string> seen = [];
+        await WebCluster.UntilAsync(async () => seen.Add((await _admin.OkAsync("GET topics/fair/records?limit=1"))["items/partition"]) && seen.Count == 4);
+        Assert.Equal(["0", "1", "2", "3"], seen.Order());
+    }
+
+    [Fact]
     public async Task Tail_LastEventId_ResumesOnAnotherBroker()
     {
         await _admin.OkAsync("POST topics", "{'name':'tailed','partitions':2}");

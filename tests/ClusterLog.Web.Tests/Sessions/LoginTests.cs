@@ -38,6 +38,17 @@ public sealed partial class LoginTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task ProducerId_FromAnotherHost_IsDeniedAndAuditedWithTheCaller()
+    {
+        await secure.CreateUserAsync("writer", "describe");
+        await secure.AddAclAsync("writer", "writer", "write", ",'host':'127.0.0.1'");
+        var remote = secure.Cluster.Connect(from: "127.0.0.4").As("writer", SecureCluster.Password);
+        Assert.Contains("InitProducer", (await remote.SendAsync("POST topics/writer/records", "{'records':[{'value':1}]}")).IsProblem(403, "AccessDenied").Text);
+        await WebCluster.UntilAsync(async () =>
+            (await secure.Admin.SendAsync("GET topics/__audit/records?partition=2&limit=1000")).Text.Contains("clusterlog-http/127.0.0.4"));
+    }
+
+    [Fact]
     public async Task DescribeOnly_CannotReadOrWrite()
     {
         var user = await secure.CreateUserAsync("onlooker", "describe");

@@ -35,6 +35,7 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
 
   await page.goto('/audit?q=DeleteUser');
   await expect(row(page, name)).toContainText(/succeeded.*admin/s);
+  await expect(page.getByText('clusterlog-http/127.0.0.1').first()).toBeVisible();
   await screenshot(page, 'audit');
 });
 

@@ -28,6 +28,12 @@ internal sealed class PeekService(ClientServices services)
         }
 
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        if (maxBytes == OffsetPeek.MaxBytes)
+        {
+            var all = await LookAsync(request, found, state, Math.Min(maxRecords, OffsetPeek.RecordsMax));
+            return ([], [.. all.Select(static run => new PeekedRecords(run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, string.Empty))]);
+        }
+
         var bytesMax = Math.Clamp(maxBytes, 1, services.Options.Limits.FetchBytesMax);
         request.Weigh(bytesMax);
         var runs = await LookAsync(request, found, state, Math.Min(maxRecords, RecordsMax));
