@@ -36,7 +36,7 @@ public sealed partial class Admin
     /// </summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="options">Which letters, and how fast; default all.</param>
-    /// <param name="cancellationToken">Ends the call; what is redriven by then stays so.</param>
+    /// <param name="cancellationToken">Ends the call after the current batch, which gets one request timeout to finish.</param>
     /// <exception cref="ClusterLogException">As of <see cref="ReadDeadLettersAsync"/>.</exception>
     public Task<RedriveResult> RedriveAsync(
         string subscription, RedriveOptions? options = null, CancellationToken cancellationToken = default)
@@ -67,15 +67,22 @@ public sealed partial class Admin
         var worker = await letters.OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = worker.ConfigureAwait(false);
         var count = 0L;
-        while (count < recordsMax
-            && await letters.TakeAsync(worker, DeadLetterQueue.BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } taken)
+        try
         {
-            taken = [.. taken.Where(letter => where(letter.Record)).Take(int.CreateSaturating(recordsMax - count))];
+            while (count < recordsMax
+                && await letters.TakeAsync(worker, DeadLetterQueue.BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } taken)
+            {
+                taken = [.. taken.Where(letter => where(letter.Record)).Take(int.CreateSaturating(recordsMax - count))];
 
-            // First: a letter that is given up can free no key later.
-            await originals.DropAsync(taken, cancellationToken).ConfigureAwait(false);
-            await DeadLetterQueue.FinishAsync(worker, taken, cancellationToken).ConfigureAwait(false);
-            count += taken.Count;
+                // First: a letter that is given up can free no key later.
+                await originals.DropAsync(taken, cancellationToken).ConfigureAwait(false);
+                count += taken.Count;
+                await DeadLetterQueue.FinishAsync(worker, taken, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (ClusterLogException error) when (count > 0)
+        {
+            throw DeadLetterQueue.AfterProgress(error);
         }
 
         return count;

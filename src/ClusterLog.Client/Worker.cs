@@ -152,6 +152,9 @@ public sealed class Worker : IWorker
         return taking;
     }
 
+    /// <summary>Keeps these received records leased without keeping their contents in memory.</summary>
+    internal void ForgetPayloads(IReadOnlyList<LeasedRecord> records) => _leases.ForgetPayloads(records);
+
     /// <summary>Gets no more records, and gives back those that wait. Those that were taken stay.</summary>
     internal async Task StopReceivingAsync()
     {

@@ -20,6 +20,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
     private static readonly WorkerOptions Options = new() { InFlightMax = int.MaxValue };
 
     private readonly SubscriptionLookup _lookup = new(access);
+    private readonly LetterReceiver _receiver = new(access);
     private readonly string _name = RedriveSubscription.NameOf(subscription);
     private Queue<LeasedRecord> _received = [];
 
@@ -45,6 +46,11 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         }
     }
 
+    /// <summary>The same error, for a run that has already changed something and so is not safe to repeat blindly.</summary>
+    public static ClusterLogException AfterProgress(ClusterLogException error) => error is LeaseLostException lost
+        ? new LeaseLostException(lost.Records) { IsOutcomeUnknown = true }
+        : new ClusterLogException(error.Code, error.Message, error) { IsTransient = error.IsTransient, RetryAfter = error.RetryAfter, IsOutcomeUnknown = true };
+
     /// <summary>Reads them, and leaves them as they are.</summary>
     public async IAsyncEnumerable<ConsumedRecord> PeekAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -65,7 +71,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
 
         var worker = new Worker(access, _name, Options);
         await using var closing = worker.ConfigureAwait(false);
-        while (await ReceiveInOrderAsync(worker, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
+        while (await _receiver.NextAsync(worker, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
             foreach (var letter in received.Where(letter => IsOurs(letter.Record)))
             {
@@ -114,29 +120,12 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         return new Worker(access, _name, Options);
     }
 
-    /// <summary>
-    /// Letters that earlier runs gave back come before all others, but in the order in which that happened. So all of them are received
-    /// before any is used: no more than may be in flight.
-    /// </summary>
-    private static async Task<Queue<LeasedRecord>> ReceiveInOrderAsync(Worker worker, CancellationToken cancellationToken)
-    {
-        List<LeasedRecord> letters = [];
-        IReadOnlyList<LeasedRecord> received;
-        do
-        {
-            received = await worker.ReceiveAsync(BatchMax, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-            letters.AddRange(received);
-        }
-        while (received.Count > 0 && received.All(static letter => letter.Deliveries > 1));
-
-        return new(letters.OrderBy(static letter => letter.Record.Offset.Value));
-    }
-
     private async Task<List<LeasedRecord>> NextAsync(Worker worker, int recordsMax, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         if (_received.Count == 0)
         {
-            _received = await ReceiveInOrderAsync(worker, cancellationToken).ConfigureAwait(false);
+            _received = await _receiver.NextAsync(worker, cancellationToken).ConfigureAwait(false);
         }
 
         List<LeasedRecord> next = [];

@@ -9,7 +9,7 @@ internal sealed class HeldLease(LeasedRecord record, TimeSpan length, long endsA
 {
     private readonly CancellationTokenSource _ended = new();
 
-    public LeasedRecord Record { get; } = record;
+    public LeasedRecord Record { get; private set; } = record;
 
     /// <summary>How long it lasts each time that it is extended.</summary>
     public TimeSpan Length { get; } = length;
@@ -27,6 +27,13 @@ internal sealed class HeldLease(LeasedRecord record, TimeSpan length, long endsA
 
     /// <summary>Cancelled when the record is not this client's any more. Any thread.</summary>
     public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Only what extending or settling a lease needs.</summary>
+    public static LeasedRecord WithoutPayload(LeasedRecord leased) =>
+        leased with { Record = leased.Record with { Key = null, Value = null, Headers = [], Delivery = default } };
+
+    /// <summary>Safe beside readers that extend or settle the lease: the fields that they use keep their values.</summary>
+    public void ForgetPayload() => Record = WithoutPayload(Record);
 
     /// <summary>Cancels <see cref="Ended"/>, which runs what waits for that: not to be called under a lock.</summary>
     public void End() => _ended.Cancel();

@@ -112,6 +112,18 @@ internal sealed class LeaseTable(TimeProvider time)
         }
     }
 
+    /// <summary>Keeps only the leases of these taken records.</summary>
+    public void ForgetPayloads(IReadOnlyList<LeasedRecord> records)
+    {
+        lock (_gate)
+        {
+            foreach (var record in records)
+            {
+                Find(record)?.ForgetPayload();
+            }
+        }
+    }
+
     /// <summary>The records of which this is true now.</summary>
     public IReadOnlyList<LeasedRecord> FindAll(LeaseState state)
     {

@@ -8,6 +8,9 @@ internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
     /// <summary>Why the first letter that could not be copied was left; null if there was none.</summary>
     public ClusterLogException? Refusal { get; private set; }
 
+    /// <summary>Whether any copy was stored.</summary>
+    public bool HasCopied { get; private set; }
+
     /// <summary>Does so in their order, and returns the letters that were copied: not refused ones, nor those of deleted topics.</summary>
     /// <exception cref="ClusterLogException">A letter does not say where it came from, or a record was not delivered.</exception>
     public async Task<IReadOnlyList<LeasedRecord>> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
@@ -79,6 +82,7 @@ internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
                 report = await producer.ProduceAsync(copy with { MessageId = null }, cancellationToken).ConfigureAwait(false);
             }
 
+            HasCopied = true;
             redrive.OnCopied?.Invoke(report);
             return null;
         }

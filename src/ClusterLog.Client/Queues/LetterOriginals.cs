@@ -19,7 +19,7 @@ internal sealed class LetterOriginals(ClusterAccess access, string subscription)
     {
         var call = await SettleAsync(letters, SettleVerb.Redeliver, cancellationToken).ConfigureAwait(false);
         return call.Errors.Any(static error => error != ErrorCode.None && !IsGone(error))
-            ? throw call.Failure!
+            ? throw (call.Errors.Any(static error => error == ErrorCode.None) ? DeadLetterQueue.AfterProgress(call.Failure!) : call.Failure!)
             : [.. letters.Where((_, i) => call.Errors[i] == ErrorCode.None)];
     }
 

@@ -11,6 +11,18 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     public async Task<RedriveResult> RunAsync(CancellationToken cancellationToken)
     {
+        try
+        {
+            return await ProcessAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (_redriven > 0 || _copies.HasCopied)
+        {
+            throw DeadLetterQueue.AfterProgress(error);
+        }
+    }
+
+    private async Task<RedriveResult> ProcessAsync(CancellationToken cancellationToken)
+    {
         // Letters that are not redriven stay with this worker, and are given back when it ends.
         var worker = await _letters.OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = worker.ConfigureAwait(false);
@@ -18,13 +30,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         while (_redriven < options.RecordsMax
             && await _letters.TakeAsync(worker, BatchMax, cancellationToken).ConfigureAwait(false) is { Count: > 0 } received)
         {
-            LeasedRecord[] chosen = [.. received.Where(letter => options.Where(letter.Record))];
-            var done = await (options.Copies
-                ? CopyAsync(chosen, cancellationToken)
-                : _originals.RedeliverAsync(chosen, cancellationToken)).ConfigureAwait(false);
-            await DeadLetterQueue.FinishAsync(worker, done, cancellationToken).ConfigureAwait(false);
-            _redriven += done.Count;
-            _gone += chosen.Length - done.Count;
+            await RedriveAsync(worker, [.. received.Where(letter => options.Where(letter.Record))], cancellationToken).ConfigureAwait(false);
             if (options.Rate is { } rate)
             {
                 var ahead = TimeSpan.FromSeconds(_redriven / rate) - access.Time.GetElapsedTime(start);
@@ -40,6 +46,22 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     /// <summary>How many letters may be redriven next: with a rate, about those of a tenth of a second.</summary>
     private int BatchMax => (int)Math.Clamp(
         Math.Min(options.RecordsMax - _redriven, options.Rate / 10 ?? DeadLetterQueue.BatchMax), 1, DeadLetterQueue.BatchMax);
+
+    // A batch that is sent but not acknowledged would be redriven twice, so after a cancellation it has a request timeout to finish.
+    private async Task RedriveAsync(Worker worker, LeasedRecord[] chosen, CancellationToken cancellationToken)
+    {
+        if (chosen.Length == 0)
+        {
+            return;
+        }
+
+        using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
+        using var link = cancellationToken.Register(() => grace.CancelAfter(access.Options.RequestTimeout));
+        var done = await (options.Copies ? CopyAsync(chosen, grace.Token) : _originals.RedeliverAsync(chosen, grace.Token)).ConfigureAwait(false);
+        _redriven += done.Count;
+        _gone += chosen.Length - done.Count;
+        await DeadLetterQueue.FinishAsync(worker, done, grace.Token).ConfigureAwait(false);
+    }
 
     private async Task<IReadOnlyList<LeasedRecord>> CopyAsync(LeasedRecord[] letters, CancellationToken cancellationToken)
     {

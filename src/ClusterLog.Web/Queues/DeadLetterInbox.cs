@@ -12,6 +12,9 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
 
     private const int ReasonCharsMax = 1_000;
 
+    // A letter whose copy was stored but which could not be removed. Submitting it again must not store a second copy.
+    private (ConsumedRecord Letter, ClusterLogException Error)? _halfDone;
+
     public static string ReasonOf(ConsumedRecord letter) =>
         letter.GetHeader(LetterHeaders.Reason) is { Length: > 0 } reason ? PayloadView.Line(reason, ReasonCharsMax) : "No reason given";
 
@@ -31,15 +34,25 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
     {
         var edited = draft.ToRecord(topic);
         var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(letter.Key.GetValueOrDefault().Span);
-        DeliveryReport stored = default;
+        DeliveryReport? stored = null;
         var options = new RedriveOptions
         {
             Copies = true,
             EditCopy = copy => copy with { Key = edited.Key, Value = edited.Value, Headers = edited.Headers, Partition = isSameKey ? copy.Partition : null },
             OnCopied = report => stored = report,
         };
-        await RedriveOneAsync(letter, options, cancellationToken);
-        return stored;
+        try
+        {
+            await RedriveOneAsync(letter, options, cancellationToken);
+            return stored!.Value;
+        }
+        catch (ClusterLogException error) when (stored is { } copy)
+        {
+            var message = $"The copy is stored at offset {copy.Offset} of {copy.Partition}. Do not redrive this letter again: purge it. "
+                + $"Removing it failed: {error.Message}";
+            _halfDone = (letter, new(error.Code, message, error) { IsOutcomeUnknown = true });
+            throw _halfDone.Value.Error;
+        }
     }
 
     public async Task PurgeAsync(ConsumedRecord letter, CancellationToken cancellationToken)
@@ -64,6 +77,11 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
 
     private async Task RedriveOneAsync(ConsumedRecord letter, RedriveOptions options, CancellationToken cancellationToken)
     {
+        if (_halfDone is { } earlier && Is(letter)(earlier.Letter))
+        {
+            throw earlier.Error;
+        }
+
         var result = await client.Admin.RedriveAsync(subscription, options with { Where = Is(letter), RecordsMax = 1 }, cancellationToken);
         if (result.Redriven == 0)
         {

@@ -105,6 +105,19 @@ public sealed class DeadLetterQueueTests : QueueTest
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Redrive_CancelledInABatch_FinishesOnlyThatBatch(bool copies)
+    {
+        await DieAsync(5);
+        using var cancel = new CancellationTokenSource();
+        var options = new RedriveOptions { Copies = copies, Rate = 20, Where = _ => { cancel.Cancel(); return true; } };
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Client.Admin.RedriveAsync("s", options, cancel.Token));
+        Assert.Equal(2, copies ? Topic[0].NextOffset - 5 : Subscription.Queue().Outstanding.Count);
+        Assert.Equal(["2", "3", "4"], await ReadAsync());
+    }
+
     [Fact]
     public async Task Purge_SomeLetters_GivesThemUpAndRedeliversNothing()
     {

@@ -1,5 +1,7 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Web.Queues;
 using ClusterLog.Web.Records;
 using ClusterLog.Web.Tests.Clusters;
@@ -20,8 +22,8 @@ public sealed class DeadLetterInboxTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await WebCluster.StartAsync(1, static _ => { });
-        _client = new(new() { Bootstrap = [_cluster.Brokers[0].Options.ClientListen.ToString()] });
+        _cluster = await WebCluster.StartAsync(1, static _ => { }, isSecure: true);
+        _client = Connect(new() { User = "admin", PasswordFile = _cluster.Brokers[0].Options.Authentication.AdminPasswordFile });
         await _client.Admin.CreateTopicAsync("t", new CreateTopicOptions { Config = new Dictionary<string, string> { ["max.record.bytes"] = "1KiB" } }, Token);
         await _client.Admin.CreateSubscriptionAsync("q", "t", null, Token);
         (_worker, _inbox) = (_client.OpenWorker("q"), new(_client, "q", "q.dead"));
@@ -85,6 +87,68 @@ public sealed class DeadLetterInboxTests : IAsyncLifetime
         Assert.Equal(ErrorCode.RecordTooLarge, error.Code);
         await AssertLeftAsync();
     }
+
+    [Fact]
+    public async Task RedriveEdited_LetterCannotBeRemoved_SaysSoAndStoresOneCopy()
+    {
+        await _client.Admin.Security.CreateUserAsync("editor", "editor-password", null, Token);
+        AclEntry[] allButAlter =
+        [
+            new("User:editor", AclResourceType.Topic, "*", AclOperation.All),
+            new("User:editor", AclResourceType.Subscription, "q.redrive", AclOperation.All),
+            new("User:editor", AclResourceType.Subscription, "q", AclOperation.Read),
+        ];
+        await _client.Admin.Security.AddAclsAsync(allButAlter, Token);
+        await using var editor = Connect(new() { User = "editor", Password = "editor-password" });
+        var inbox = new DeadLetterInbox(editor, "q", "q.dead");
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var error = await Assert.ThrowsAsync<ClusterLogException>(() => inbox.RedriveEditedAsync(_left[0], RecordDraft.OfLetter(_left[0]), Token));
+            Assert.StartsWith($"The copy is stored at offset {Letters} of t/0.", error.Message, StringComparison.Ordinal);
+            Assert.True(Assert.IsType<ClusterLogException>(error.InnerException).IsOutcomeUnknown);
+        }
+
+        Assert.Equal(Letters + 1, (await _client.Admin.DescribeTopicAsync("t", Token)).Partitions[0].LatestOffset?.Value);
+        await AssertLeftAsync();
+    }
+
+    [Fact]
+    public async Task Redrive_PassingOverLargeLetters_SeesThemInOrderAndFreesThem()
+    {
+        const int count = 48, valueBytes = 512 << 10;
+        await using var producer = _client.CreateProducer();
+        await Task.WhenAll(Enumerable.Range(0, count).Select(_ => producer.ProduceAsync(new("q.dead", new byte[valueBytes]) { Headers = _left[0].Headers }, Token)));
+
+        // The second run gets the letters that the first one released, which it has to sort.
+        for (var run = 0; run < 2; run++)
+        {
+            List<WeakReference> seen = [];
+            await _client.Admin.RedriveAsync("q", new() { Where = PassOver }, Token);
+            Assert.Equal(Letters + count, seen.Count);
+
+            bool PassOver(ConsumedRecord letter)
+            {
+                Assert.True(MemoryMarshal.TryGetArray(letter.Value!.Value, out var value));
+                Assert.Equal((seen.Count, seen.Count < Letters ? 3 : valueBytes), (letter.Offset.Value, value.Count));
+                seen.Add(new(value.Array));
+                if (seen.Count == Letters + count)
+                {
+                    GC.Collect();
+                    Assert.Contains(seen.Skip(Letters), buffer => !buffer.IsAlive);
+                }
+
+                return false;
+            }
+        }
+    }
+
+    private ClusterLogClient Connect(Credentials credentials) => new(new()
+    {
+        Bootstrap = [_cluster.Brokers[0].Options.ClientListen.ToString()],
+        Tls = new() { Enabled = true, CaFile = _cluster.Brokers[0].Options.Tls.CaFile },
+        Credentials = credentials,
+    });
 
     private async Task AssertLeftAsync() =>
         Assert.Equal(_left.Select(letter => ("bad", RecordRow.Of(letter))), await _inbox.ListAsync(Token));
