@@ -72,7 +72,7 @@ def page_times(browser):
 
 
 def main():
-    options = harness.arguments(__doc__, ("rounds", 5), ("topics", 1000))
+    options = harness.arguments(__doc__, ("rounds", 3), ("topics", 1000))
     harness.build()
     driver = ["node", harness.ROOT / "tests/console/support/browse.js"]
     with (harness.Cluster(extra=["--web", "console"]) as cluster,

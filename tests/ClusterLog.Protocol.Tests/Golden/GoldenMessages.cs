@@ -157,6 +157,12 @@ internal static partial class GoldenMessages
             new("Partition orders/3 is led by broker 2, and this is broker 1.", 0) { Leader = new(2, 7, "10.0.0.2", 9400) },
             ErrorCode.NotLeader),
         Response(ApiKey.ClusterStatus, 10, StatusWithHealth() with { TopicsLackingReplicas = ["__groups"] }, "ClusterStatusResponse.Health.Lacking"),
+        new GoldenRequest<ClusterStatusRequest>("ClusterStatusRequest.Selection", 10, new() { Topics = [Topic], UnhealthyMax = 200 }),
+        Response(
+            ApiKey.ClusterStatus,
+            10,
+            StatusWithHealth() with { Summary = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, [100], [14, 15]) },
+            "ClusterStatusResponse.Health.Lacking.Summary"),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids.Force", 1, new(Topic, 2, 3, 5) { TopicId = TopicId, Force = true }),
     ];
 

@@ -221,6 +221,8 @@ FRAMES = {
         12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 0, [2, 7, "10.0.0.2", 9400]],
 }
 FRAMES["ClusterStatusResponse.Health.Lacking"] = FRAMES["ClusterStatusResponse.Health"] + [["__groups"]]
+FRAMES["ClusterStatusRequest.Selection"] = FRAMES["ClusterStatusRequest"] + [["orders"], 200]
+FRAMES["ClusterStatusResponse.Health.Lacking.Summary"] = FRAMES["ClusterStatusResponse.Health"] + [[], [*range(1, 14), [100], [14, 15]]]
 FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
 
 if __name__ == "__main__":

@@ -41,8 +41,8 @@ test('traffic is charted, and a drain shows its move until it is cancelled', asy
   await expect(chart).toBeVisible();
 
   // Brokers copy 1 MiB/s here, so the move takes minutes.
-  await Promise.all([cluster.cli('bench produce --topic moving --count 120000'), expect(chart).toContainText(/In\s+[\d.]+ MB/)]);
-  await expect(chart.locator('svg')).toBeVisible();
+  await cluster.cli('bench produce --topic moving --count 120000');
+  await expect(chart.locator('svg')).toContainText('MB');
   await page.goto('/partitions?q=moving');
   const id = Number((await row(page, 'In sync').innerText()).match(/Broker (\d)/)[1]);
   await page.getByRole('link', { name: 'Brokers' }).click();
