@@ -204,22 +204,22 @@ internal sealed class HandCluster : IDisposable
     }
 
     /// <summary>The same with a batch made elsewhere.</summary>
-    public HandReply Produce(int broker, PartitionInfo info, Memory<byte> batch)
+    public HandReply Produce(int broker, PartitionInfo info, Memory<byte> batch, bool isTransactional = false)
     {
-        var reply = Begin(broker, info, batch);
+        var reply = Begin(broker, info, batch, isTransactional);
         Settle();
         return reply;
     }
 
     /// <summary>The same without letting it settle.</summary>
-    public HandReply Begin(int broker, PartitionInfo info, Memory<byte> batch)
+    public HandReply Begin(int broker, PartitionInfo info, Memory<byte> batch, bool isTransactional = false)
     {
         Assert.True(RecordBatchHeader.TryRead(batch.Span, out var header));
         var reply = new HandReply();
         var deadline = (Time.GetTimestamp() / TimeSpan.TicksPerMillisecond) + 60_000;
         var ids = BatchMessageIds.TryRead(batch.Span, header);
         var work = ProduceWork.Of(_works, info, batch, header, Acks.All, reply);
-        (work.DeadlineMilliseconds, work.MessageIds) = (deadline, ids);
+        (work.DeadlineMilliseconds, work.MessageIds, work.IsTransactional) = (deadline, ids, isTransactional);
         _brokers[broker].Post(info.Group, work);
         return reply;
     }

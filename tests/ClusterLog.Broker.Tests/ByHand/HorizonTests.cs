@@ -10,7 +10,6 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Storage;
-using ClusterLog.Storage.Compaction;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 
@@ -390,10 +389,5 @@ public sealed class HorizonTests : IDisposable
         }
 
         return _cluster.AwaitLeader(_info.Group).Id;
-    }
-
-    private sealed class Unhurried : IPace
-    {
-        public ValueTask SpendAsync(long bytes, CancellationToken cancellationToken) => ValueTask.CompletedTask;
     }
 }
