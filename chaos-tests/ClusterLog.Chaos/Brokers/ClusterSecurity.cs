@@ -90,7 +90,7 @@ internal sealed class ClusterSecurity(string folder)
             }
         }
 
-        AclResourceType[] types = [AclResourceType.Topic, AclResourceType.Group, AclResourceType.Subscription];
+        AclResourceType[] types = [AclResourceType.Topic, AclResourceType.Group, AclResourceType.Subscription, AclResourceType.TransactionalId];
         await admin.AddAclsAsync(
             types.Select(static type => new AclEntry(Principal, type, "chaos.", AclOperation.All) { IsPrefix = true })
                 .Append(new AclEntry(Principal, AclResourceType.Cluster, SecurityNames.Any, AclOperation.Describe)),

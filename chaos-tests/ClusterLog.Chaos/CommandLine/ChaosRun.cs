@@ -11,6 +11,7 @@ namespace ClusterLog.Chaos.CommandLine;
 internal sealed class ChaosRun
 {
     private const int Partitions = 12;
+    private const int TransferPartitions = 4;
 
     /// <summary>How long clients may take, once nothing is wrong any more, to bring what they have begun to its end.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -77,7 +78,7 @@ internal sealed class ChaosRun
 
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
-        var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "");
+        var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
             : _settings.Scenario is { } scenario ? $"FAILED. To repeat: {verb} --scenario {scenario.Name} --seed {schedule.Seed}"
@@ -144,11 +145,12 @@ internal sealed class ChaosRun
         var usesTls = cluster.UsesTls;
         var kafka = usesTls ? cluster.Security.KafkaLogin() : new();
         kafka.BootstrapServers = cluster.KafkaBootstrap;
-        var settings = new LoadSettings(cluster.Bootstrap, (ulong)_settings.Schedule.Seed, _settings.Rate, Partitions)
+        var settings = new LoadSettings(cluster.Bootstrap, (ulong)_settings.Schedule.Seed, _settings.Rate, _settings.IsTransfers ? TransferPartitions : Partitions)
         {
             Acks = _settings.Scenario is null ? null : acks,
             HasQueue = _settings.Scenario?.HasQueue ?? true,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
+            IsTransfers = _settings.IsTransfers,
             Prefix = usesTls ? "chaos.secure." : "chaos.",
             LogIn = options => usesTls ? cluster.Security.LogIn(options, ClusterSecurity.Workload) : options,
         };

@@ -56,6 +56,8 @@ internal static class RunVerb
 
     private static readonly Option<bool> Kafka = new("--kafka") { Description = "Add Confluent.Kafka producers and consumer groups" };
 
+    private static readonly Option<bool> Transfers = new("--transfers") { Description = "Run the transactional transfer workload instead of the others" };
+
     public static Command Create()
     {
         Brokers.Validators.Add(static result => Check(result, result.GetValueOrDefault<int>() is 3 or 5, "expected 3 or 5"));
@@ -71,7 +73,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
-            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka,
+            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Transfers,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -97,6 +99,7 @@ internal static class RunVerb
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
                 HasKafka = parsed.GetValue(Kafka),
+                IsTransfers = parsed.GetValue(Transfers),
                 IsSecure = parsed.GetValue(Secure) && scenario is not { TurnsSecure: true },
             },
             TimeProvider.System,

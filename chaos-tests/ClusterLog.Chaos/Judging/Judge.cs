@@ -26,7 +26,7 @@ internal static class Judge
             static partition => partition.Key, partition => new Silences(partition.Value.AcknowledgedAt, history.QuietAt));
 
         // The log's checks come last, since they let go of its records.
-        CheckResult[] others =
+        CheckResult[] others = history.Start is { Settings.IsTransfers: true } ? [.. TransferCheck.Run(history), RecoveryCheck.Run(history)] :
         [
             .. RegisterChecks.Run(history), .. GroupCheck.Run(history), .. QueueCheck.Run(history),
             RecreationCheck.Run(history), RecoveryCheck.Run(history),

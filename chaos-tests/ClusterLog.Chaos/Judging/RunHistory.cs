@@ -1,5 +1,6 @@
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Chaos.Workloads.Recreation;
+using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Linearizability;
 using ClusterLog.Checking.Registers;
 
@@ -28,6 +29,8 @@ internal sealed class RunHistory
 
     /// <summary>The completed lifetimes of the re-created topics.</summary>
     public List<Generation> Generations { get; } = [];
+
+    public List<LedgerAudit> Audits { get; } = [];
 
     public List<LeaderSpan> Leaders { get; } = [];
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Chaos.Workloads.Recreation;
+using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Logs;
 using ClusterLog.Checking.Registers;
@@ -78,6 +79,9 @@ internal sealed class RunHistoryReader
                 break;
             case RunFunctions.Grow:
                 Count(operation);
+                break;
+            case RunFunctions.Audit:
+                _history.Audits.Add(Value<LedgerAudit>(operation));
                 break;
             case RunFunctions.Generation:
                 _history.Generations.Add(Value<Generation>(operation));

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
+using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -78,6 +79,12 @@ internal sealed class Load : IAsyncDisposable
     private static async Task CreateTopicsAsync(RunContext run, CancellationToken cancellationToken)
     {
         await using var client = run.NewClient("topics", TimeSpan.FromSeconds(60));
+        if (run.Settings.IsTransfers)
+        {
+            await TransferWork.CreateTopicsAsync(run, client, cancellationToken);
+            return;
+        }
+
         await client.Admin.CreateTopicAsync(
             run.RecordsTopic,
             run.Settings.Acks is null ? TopicGrowth.InitialPartitions(run.Settings) : run.Settings.Partitions,
@@ -116,6 +123,12 @@ internal sealed class Load : IAsyncDisposable
     private void Start()
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
+        if (_run.Settings.IsTransfers)
+        {
+            _reading.Add(new AdminWork(_run, "transfers", static (run, finishing, token) => new TransferWork(run).RunAsync(finishing, token)));
+            return;
+        }
+
         _writing.Add(new RegisterWork(_run));
         if (_run.Settings.Acks is null)
         {

@@ -22,6 +22,9 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
     [JsonIgnore]
     public KafkaClients? Kafka { get; init; }
 
+    /// <summary>Runs only the native producers and the transactional transfer workload.</summary>
+    public bool IsTransfers { get; init; }
+
     /// <summary>The start of every topic, group and subscription name.</summary>
     [JsonIgnore]
     public string Prefix { get; init; } = "chaos.";

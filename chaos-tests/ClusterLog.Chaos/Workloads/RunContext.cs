@@ -17,6 +17,9 @@ internal sealed record RunContext(LoadSettings Settings, HistoryFile History, st
     /// <summary>The compacted topic whose keys are registers.</summary>
     public string RegistersTopic => $"{Name}.registers";
 
+    /// <summary>The topic of the transfer workload's debits and credits.</summary>
+    public string LedgerTopic => $"{Name}.ledger";
+
     /// <summary>The subscription that hands out the numbered records as work.</summary>
     public string Subscription => $"{Name}.work";
 

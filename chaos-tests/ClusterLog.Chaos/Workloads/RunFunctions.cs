@@ -15,6 +15,7 @@ namespace ClusterLog.Chaos.Workloads;
 /// done    below which offset the queue calls everything done, in the end: 180
 /// letters the dead letters of the partition, read after that: [{"offset":100,"token":0,"value":301}]
 /// grow    the records' topic has this many partitions now: 5
+/// audit   one reader's view of one transfer pipeline, see <see cref="Transfers.LedgerAudit"/>
 /// generation   one lifetime of the re-created topics, see <see cref="Recreation.Generation"/>
 /// </code>
 /// </summary>
@@ -34,6 +35,7 @@ internal static class RunFunctions
     public const string Done = "done";
     public const string Letters = "letters";
     public const string Grow = "grow";
+    public const string Audit = "audit";
     public const string Generation = "generation";
 
     /// <summary>Keys of registers whose writes are records of a compacted topic, and whose reads ask for the latest one.</summary>
