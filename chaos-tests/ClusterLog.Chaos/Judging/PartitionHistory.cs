@@ -1,3 +1,4 @@
+using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Logs;
 
 namespace ClusterLog.Chaos.Judging;
@@ -41,10 +42,13 @@ internal sealed class PartitionHistory
     }
 
     // When a later batch proves that an earlier one is stored, librdkafka acknowledges the earlier one without an offset.
-    private ProduceOperation Locate(ProduceOperation produce) => produce.Offset != Confluent.Kafka.Offset.Unset.Value ? produce : produce with
-    {
-        Offset = FinalReads.SelectMany(static final => final.Records).FirstOrDefault(record => record.Value == produce.Value, new(End, 0)).Offset,
-    };
+    private ProduceOperation Locate(ProduceOperation produce) =>
+        produce.Offset != Confluent.Kafka.Offset.Unset.Value ? produce
+        : FinalReads.Count == 0 ? produce with { Outcome = Outcome.Unknown, Offset = null }
+        : produce with { Offset = OffsetOrEnd(produce.Value) };
+
+    private long OffsetOrEnd(long value) =>
+        FinalReads.SelectMany(static final => final.Records).FirstOrDefault(record => record.Value == value, new(End, 0)).Offset;
 
     private static void Reset<T>(List<T> list)
     {

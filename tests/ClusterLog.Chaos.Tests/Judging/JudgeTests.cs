@@ -116,6 +116,13 @@ public class JudgeTests
     }
 
     [Fact]
+    public void Run_ImplicitAckInAnInterruptedRun_IsNoViolation()
+    {
+        using var run = RecordedRun.Good(static run => run.Produce(21, 20, Confluent.Kafka.Offset.Unset).Poll(11, (3, 20)));
+        Assert.True(run.Judge([]).IsGood);
+    }
+
+    [Fact]
     public void Run_NothingAcknowledged_IsNotGood()
     {
         using var run = new RecordedRun();
