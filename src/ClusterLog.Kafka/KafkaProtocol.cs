@@ -19,11 +19,10 @@ internal sealed class KafkaProtocol : IClientProtocol
     public KafkaProtocol(ClientServices services)
     {
         _services = services;
-        var offsets = new OffsetHandler(services);
         KafkaApi[] apis =
         [
             .. Session(),
-            .. Data(new(services), new(services, offsets), offsets),
+            .. Data(new(services), new(services), new(services)),
             .. GroupApis.Of(services),
             .. Transactions(new(services)),
             .. Admin(new(services), new(services), new(services), new(services)),

@@ -12,7 +12,7 @@ namespace ClusterLog.Kafka.Data;
 
 /// <summary>Long-poll fetches. Fetch sessions are declined, so every request names all its partitions.</summary>
 /// <remarks>The broker removes aborted records for read_committed, so the list of aborted transactions is always empty.</remarks>
-internal sealed class FetchHandler(ClientServices services, OffsetHandler offsets)
+internal sealed class FetchHandler(ClientServices services)
 {
     /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
     private const int RecordGrowthBytes = 4;
@@ -29,8 +29,6 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
         var topics = Array.ConvertAll(body.Topics, topic => Resolve(request, topic));
         Slot[] valid = [.. topics.SelectMany(static slots => slots).Where(static slot => slot.Error == KafkaError.None)];
         await ReadAsync(request, valid.Length == topics.Sum(static slots => slots.Length) ? body : body with { MaxWaitMs = 0 }, valid);
-        await Task.WhenAll(valid.Where(static slot => slot.Error == KafkaError.OffsetOutOfRange && slot.Wanted.Offset > slot.End)
-            .Select(slot => ConfirmOutOfRangeAsync(request, slot)));
         return new(request.ThrottleMs, KafkaError.None, 0, [.. body.Topics.Zip(topics, (topic, slots) => new FetchResponse.Topic(
             topic.Name,
             topic.Id,
@@ -107,13 +105,6 @@ internal sealed class FetchHandler(ClientServices services, OffsetHandler offset
 
             (slot.Records, slot.Error) = (output.WrittenMemory[..length], length == 0 ? KafkaError.CorruptMessage : KafkaError.None);
         }
-    }
-
-    // This error resets the consumer's position, so it must not come from a deposed leader whose log is behind.
-    private async Task ConfirmOutOfRangeAsync(KafkaRequest request, Slot slot)
-    {
-        var end = await offsets.FindAsync(request, slot.Wanted.Topic, slot.Wanted.Partition, OffsetHandler.Latest, leaderEpoch: -1);
-        slot.Error = end.Error == KafkaError.None && slot.Wanted.Offset > end.Offset ? KafkaError.OffsetOutOfRange : end.Error;
     }
 
     private sealed record Slot(FetchPartition Wanted)

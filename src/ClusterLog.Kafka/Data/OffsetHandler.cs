@@ -12,8 +12,7 @@ namespace ClusterLog.Kafka.Data;
 /// <summary>Finds offsets, and moves a partition's start.</summary>
 internal sealed class OffsetHandler(ClientServices services)
 {
-    public const long Latest = -1;
-
+    private const long Latest = -1;
     private const long MaxTimestamp = -3;
 
     private readonly OffsetService _offsets = new(services);
@@ -47,7 +46,7 @@ internal sealed class OffsetHandler(ClientServices services)
             return new DeleteRecordsResponse.Partition(partition.Index, error == KafkaError.None ? start : -1, error);
         }))));
 
-    public async Task<ListOffsetsResponse.Partition> FindAsync(
+    private async Task<ListOffsetsResponse.Partition> FindAsync(
         KafkaRequest request, string topic, int partition, long timestamp, int leaderEpoch, bool isUncommitted = true)
     {
         if (ClusterLookup.CheckEpoch(request, topic, partition, leaderEpoch) is not KafkaError.None and var stale)

@@ -142,6 +142,25 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Fetch_BeyondTheEndOfALeaderWithoutAMajority_IsNotOutOfRange()
+    {
+        await using var own = new KafkaCluster { Size = 2 };
+        await own.InitializeAsync();
+        var (topic, leader) = (await own.CreateTopicAsync(), 1);
+        await UntilAsync(async () => await FetchAsync(leader = 3 - leader) == KafkaError.OffsetOutOfRange);
+
+        await own.KillAsync(3 - leader);
+
+        Assert.Equal(KafkaError.NotLeaderOrFollower, await FetchAsync(leader));
+
+        async Task<KafkaError> FetchAsync(int broker)
+        {
+            using var client = own.Connect(broker);
+            return (await client.AskAsync<FetchResponse>(RawClient.Fetch(topic, offset: 5), 12)).Topics[0].Partitions[0].Error;
+        }
+    }
+
+    [Fact]
     public async Task ListOffsets_AfterDeleteRecords_FindsEndsAndTimes()
     {
         var topic = await cluster.CreateTopicAsync();

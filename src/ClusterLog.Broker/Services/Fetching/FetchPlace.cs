@@ -27,6 +27,8 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     /// <summary>About what room for one entry takes: in the list, among the batches, and in the hold.</summary>
     private const int EntryBytes = 48;
 
+    private const int ConfirmMilliseconds = 5_000;
+
     private readonly List<LogEntry> _entries = [];
     private readonly List<ReadOnlySequence<byte>> _batches = [];
     private readonly PayloadHold _held = new();
@@ -71,20 +73,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     }
 
     /// <inheritdoc/>
-    public void Run(Shard shard)
-    {
-        try
-        {
-            _read = _question.ReadOn(shard, _entries, _held);
-        }
-        catch (Exception exception)
-        {
-            // The consumer hears of it; a failed read changes nothing in the partition.
-            _failure = exception;
-        }
-
-        answered();
-    }
+    public void Run(Shard shard) => Read(shard, isConfirmed: false);
 
     /// <inheritdoc/>
     public void Abandon()
@@ -157,5 +146,34 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         _entries.Clear();
         _batches.Clear();
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
+    }
+
+    private void Read(Shard shard, bool isConfirmed)
+    {
+        try
+        {
+            _read = _question.ReadOn(shard, _entries, _held);
+        }
+        catch (Exception exception)
+        {
+            // The consumer hears of it; a failed read changes nothing in the partition.
+            _failure = exception;
+        }
+
+        // This error resets a consumer's position, so it must not come from a deposed leader whose log is behind.
+        if (!isConfirmed && _read.Code == ErrorCode.OffsetOutOfRange && _wanted.Offset > _read.HighWatermark && shard.Find(_partition!.Group) is { } replica)
+        {
+            replica.RequestRead(new ConfirmedRead(this, shard) { DeadlineMilliseconds = replica.NowMilliseconds + ConfirmMilliseconds });
+            return;
+        }
+
+        answered();
+    }
+
+    private sealed class ConfirmedRead(FetchPlace place, Shard shard) : PendingRead
+    {
+        protected override void OnCompleted() => place.Read(shard, isConfirmed: true);
+
+        protected override void OnFailed(ErrorCode code, string message) => place.Refuse(place._wanted, new(ErrorCode.NotLeader, message));
     }
 }
