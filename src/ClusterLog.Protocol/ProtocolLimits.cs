@@ -26,4 +26,7 @@ public static class ProtocolLimits
     /// keeps its batches this much smaller than the frame size that the broker told it.
     /// </summary>
     public const int ProduceOverheadBytesMax = 512;
+
+    /// <summary>Maximum records that a peek without batches lists.</summary>
+    internal const int PeekedOffsetsMax = 100_000;
 }

@@ -157,7 +157,7 @@ internal sealed class ApiTable
         ApiRoute.Async<PeekRequest>(async (request, body) =>
         {
             var (batches, records) = await peek.PeekAsync(
-                request, body.Subscription, new(body.Topic, body.Partition), body.State, body.MaxRecords, body.MaxBytes);
+                request, body.Subscription, new(body.Topic, body.Partition), body.State, body.MaxRecords, body.MaxBytes, body.OffsetsOnly);
             request.Succeed(new PeekResponse(batches, records));
         }),
         ApiRoute.Async<TraceRecordRequest>(async (request, body) =>

@@ -3,7 +3,6 @@ using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using DotNext.Buffers;

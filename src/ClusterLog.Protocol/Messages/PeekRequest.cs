@@ -12,6 +12,7 @@ namespace ClusterLog.Protocol.Messages;
 /// state         WorkState  which records; one that the broker does not know is refused
 /// maxRecords    int        1 or more
 /// maxBytes      int        of batches, about; the first record comes whatever its size
+/// offsetsOnly   bool       appended; omits batches and reasons
 /// </code>
 /// </remarks>
 internal sealed record PeekRequest(
@@ -26,6 +27,19 @@ internal sealed record PeekRequest(
 
     /// <inheritdoc/>
     public static int FieldCount => 6;
+
+    public bool OffsetsOnly { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => OffsetsOnly ? 1 : 0;
+
+    /// <inheritdoc/>
+    public static PeekRequest ReadAppended(PeekRequest fields, ref WireReader reader, ref int left)
+    {
+        var isPresent = left > 0;
+        left -= isPresent ? 1 : 0;
+        return fields with { OffsetsOnly = isPresent && reader.ReadBoolean() };
+    }
 
     /// <inheritdoc/>
     public static PeekRequest Read(ref WireReader reader) => new(
@@ -45,5 +59,9 @@ internal sealed record PeekRequest(
         writer.Write((byte)State);
         writer.Write(MaxRecords);
         writer.Write(MaxBytes);
+        if (OffsetsOnly)
+        {
+            writer.Write(true);
+        }
     }
 }

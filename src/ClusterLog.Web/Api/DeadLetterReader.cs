@@ -34,17 +34,20 @@ internal sealed class DeadLetterReader(ApiCall call, string subscription)
         var progress = (await call.Admin.DescribeSubscriptionAsync(_redrive, call.Aborted)).Partitions.FirstOrDefault(static one => one.Partition == 0)
             ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"The leader of '{topic}' did not answer.");
         var count = progress.Waiting + progress.InFlight + progress.Aside;
-        if (count > OffsetPeek.RecordsMax)
+        if (count > ProtocolLimits.PeekedOffsetsMax)
         {
             throw new BadHttpRequestException(
-                $"Earlier redrives skipped more than {OffsetPeek.RecordsMax} letters. Fetch from '{topic}' instead.", StatusCodes.Status409Conflict);
+                $"Earlier redrives skipped more than {ProtocolLimits.PeekedOffsetsMax} letters. Fetch from '{topic}' instead.", StatusCodes.Status409Conflict);
         }
 
         // Ready includes released letters, so this order finds a letter that is leased or released meanwhile.
         HashSet<long> skipped = [];
         foreach (var state in count == 0 ? [] : (WorkState[])[WorkState.Waiting, WorkState.Leased, WorkState.Ready])
         {
-            var request = new PeekRequest(_redrive, topic, 0, state, state == WorkState.Ready ? (int)count : OffsetPeek.RecordsMax, OffsetPeek.MaxBytes);
+            var request = new PeekRequest(_redrive, topic, 0, state, state == WorkState.Ready ? (int)count : ProtocolLimits.PeekedOffsetsMax, MaxBytes: 1)
+            {
+                OffsetsOnly = true,
+            };
             var answer = await call.Client.Access.AskLeaderAsync<PeekRequest, PeekResponse>(new(topic, 0), request, call.Aborted);
             skipped.UnionWith(answer.Batches.Count == 0
                 ? answer.Records.SelectMany(static run => Enumerable.Range(0, run.Count).Select(i => run.Offset + i))

@@ -16,7 +16,6 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
     private const int TimeoutMs = 4_000;
 
     private readonly string _name = $"id{id}";
-    private readonly RecordBatchBuilder _builder = new();
     private int _generation;
 
     /// <summary>The producers that are still running, zombies included.</summary>
@@ -137,9 +136,9 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         var sequence = history.Writes.Count(write => write.Transaction == transaction && write.Topic == topic);
         var messageId = topic == Journal && sequence == 1 ? $"m{random.Next(12)}" : "";
         var write = new Write(transaction, topic, (byte)random.Next(6), messageId);
-        _builder.Clear();
-        _builder.Append(0, new[] { write.Key }, BitConverter.GetBytes((long)history.Writes.Count), delivery: new() { MessageId = messageId });
+        using var builder = new RecordBatchBuilder();
+        builder.Append(0, new[] { write.Key }, BitConverter.GetBytes((long)history.Writes.Count), delivery: new() { MessageId = messageId });
         history.Writes.Add(write);
-        return (write, _builder.Build(producer.Id, producer.Epoch, sequence).ToArray());
+        return (write, builder.Build(producer.Id, producer.Epoch, sequence).ToArray());
     }
 }

@@ -16,7 +16,7 @@ internal sealed class PeekService(ClientServices services)
     private readonly LeaseReader _reader = services.ColdFetches.Leases;
 
     public async Task<(IReadOnlyList<ReadOnlySequence<byte>> Batches, PeekedRecords[] Records)> PeekAsync(
-        ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes)
+        ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes, bool offsetsOnly)
     {
         request.Access.Queue(subscription, target.Topic);
         if (maxRecords < 1 || !Enum.IsDefined(state))
@@ -28,9 +28,9 @@ internal sealed class PeekService(ClientServices services)
         }
 
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
-        if (maxBytes == OffsetPeek.MaxBytes)
+        if (offsetsOnly)
         {
-            var all = await LookAsync(request, found, state, Math.Min(maxRecords, OffsetPeek.RecordsMax));
+            var all = await LookAsync(request, found, state, Math.Min(maxRecords, ProtocolLimits.PeekedOffsetsMax));
             return ([], [.. all.Select(static run => new PeekedRecords(run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, string.Empty))]);
         }
 
