@@ -119,6 +119,9 @@ public sealed record GroupConsumerOptions
     /// </summary>
     public IProcessedIds? ProcessedIds { get; init; }
 
+    /// <summary>Commits a new partition's start before reading it, so that the next owner does not resolve "latest" again.</summary>
+    internal bool CommitsStart { get; init; }
+
     internal FetchSettings ToSettings() => new()
     {
         PrefetchBytesMax = PrefetchBytesMax,

@@ -105,6 +105,13 @@ public sealed class Transaction : IAsyncDisposable
     /// <summary>Aborts the transaction, unless its commit has been sent.</summary>
     public ValueTask DisposeAsync() => new(EndAsync());
 
+    /// <summary>Delivers the buffered records. False if the transaction has failed.</summary>
+    internal async Task<bool> TryFlushAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(_producer.FlushAsync(Enlistment.Failed)).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return Enlistment.Failure is null;
+    }
+
     internal void ThrowIfUnknown()
     {
         if (Outcome == TransactionOutcome.Unknown)

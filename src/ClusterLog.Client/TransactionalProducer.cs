@@ -72,7 +72,7 @@ public sealed class TransactionalProducer : IAsyncDisposable
             throw new ArgumentException("ProcessedIds cannot take part in a transaction.", nameof(group));
         }
 
-        var consumer = _client.JoinGroup(group with { CommitMode = CommitMode.Manual });
+        var consumer = _client.JoinGroup(group with { CommitMode = CommitMode.Manual, CommitsStart = group.WhenNotCommitted == OffsetResetPolicy.Latest });
         await using var leaving = consumer.ConfigureAwait(false);
         await new GroupTransform(this, consumer, handler).RunAsync(cancellationToken).ConfigureAwait(false);
     }

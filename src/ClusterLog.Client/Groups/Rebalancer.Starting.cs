@@ -44,6 +44,10 @@ internal sealed partial class Rebalancer
             {
                 await ids.OpenAsync(partition.Describe(), partition.Ending).ConfigureAwait(false);
                 partition.Opened.SetResult(true);
+            }
+
+            if (_options.ProcessedIds is not null || _options.CommitsStart)
+            {
                 await KeepStartAsync(partition, partition.Ending).ConfigureAwait(false);
             }
 

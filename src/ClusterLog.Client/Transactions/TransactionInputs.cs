@@ -14,6 +14,8 @@ internal sealed class TransactionInputs(ClusterAccess access, Enlistment enlistm
     private readonly Dictionary<(Worker Worker, TopicPartition Partition, Guid TopicId), List<LeasedRecord>> _acks = [];
     private readonly Dictionary<GroupPartition, (GroupConsumer Consumer, long Next)> _offsets = [];
 
+    public IEnumerable<LeasedRecord> Acks => _acks.Values.SelectMany(static records => records);
+
     public void Add(Worker worker, LeasedRecord record)
     {
         var key = (worker, record.Record.Partition, record.Record.TopicId);

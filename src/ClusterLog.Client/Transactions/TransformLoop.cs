@@ -35,6 +35,9 @@ internal abstract class TransformLoop(TransactionalProducer producer)
     /// <summary>Adds that input and its output to the transaction. False if the transaction must be aborted.</summary>
     protected abstract ValueTask<bool> HandleAsync(Transaction transaction, CancellationToken cancellationToken);
 
+    /// <summary>Whether the loop can go on after an abort that a plain retry would repeat.</summary>
+    protected virtual bool TryRecover(Transaction transaction, TransactionException error) => false;
+
     /// <summary>Returns the failure if it is transient. Failures of the input source and the handler are thrown.</summary>
     private async Task<ClusterLogException?> TryTransactAsync(CancellationToken cancellationToken)
     {
@@ -97,7 +100,7 @@ internal abstract class TransformLoop(TransactionalProducer producer)
                 transaction.ThrowIfUnknown();
                 throw;
             }
-            catch (TransactionException error) when (error is { IsTransient: true, IsOutcomeUnknown: false })
+            catch (TransactionException error) when (error.Outcome == TransactionOutcome.Aborted && (error.IsTransient || TryRecover(transaction, error)))
             {
                 return error;
             }

@@ -3,10 +3,16 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Transactions;
 
-/// <summary>Feeds a subscription's records into transactions.</summary>
+/// <summary>
+/// Feeds a subscription's records into transactions. If an output is rejected, the transaction's inputs become suspects. A suspect's output
+/// is delivered by itself, so that only the offender is failed.
+/// </summary>
 internal sealed class WorkerTransform(
     TransactionalProducer producer, Worker worker, Func<LeasedRecord, Transaction, CancellationToken, Task> handler) : TransformLoop(producer)
 {
+    private const int SuspectsMax = 10_000;
+
+    private readonly HashSet<(TopicPartition, Offset)> _suspects = [];
     private HeldLease? _next;
 
     protected override async ValueTask WaitAsync(CancellationToken cancellationToken) =>
@@ -15,23 +21,48 @@ internal sealed class WorkerTransform(
     protected override async ValueTask<bool> HandleAsync(Transaction transaction, CancellationToken cancellationToken)
     {
         (var record, _next) = (_next!.Record, null);
+        var isAlone = _suspects.Contains(KeyOf(record)) && await transaction.TryFlushAsync(cancellationToken).ConfigureAwait(false);
+        Exception? fault = null;
         try
         {
             await handler(record, transaction, cancellationToken).ConfigureAwait(false);
         }
-        catch (ClusterLogException error) when (transaction.Enlistment.Failure is not null && error.Code != ErrorCode.RecordTooLarge)
-        {
-            // Not this record's fault. The commit reports it.
-        }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            QueuesLog.HandlerFailed(Access.Logger, error, worker.Subscription, record.Record.Partition, record.Record.Offset.Value, record.Failures);
-            var (verb, delayMs) = worker.Options.ShouldRetry(error) ? (SettleVerb.Fail, -1) : (SettleVerb.Reject, 0);
-            await worker.SettleAsync([record], verb, delayMs, $"{error.GetType().Name}: {error.Message}").WaitAsync(cancellationToken).ConfigureAwait(false);
-            return false;
+            // The transaction's own failure may be another record's fault.
+            fault = error is ClusterLogException && transaction.Enlistment.Failure is not null ? null : error;
         }
 
-        transaction.Ack(worker, record);
-        return true;
+        if (fault is null && isAlone && !await transaction.TryFlushAsync(cancellationToken).ConfigureAwait(false) && IsAboutOutput(transaction.Enlistment.Failure!))
+        {
+            fault = transaction.Enlistment.Failure;
+        }
+
+        if (fault is null)
+        {
+            transaction.Ack(worker, record);
+            return true;
+        }
+
+        QueuesLog.HandlerFailed(Access.Logger, fault, worker.Subscription, record.Record.Partition, record.Record.Offset.Value, record.Failures);
+        var (verb, delayMs) = worker.Options.ShouldRetry(fault) ? (SettleVerb.Fail, -1) : (SettleVerb.Reject, 0);
+        await worker.SettleAsync([record], verb, delayMs, $"{fault.GetType().Name}: {fault.Message}").WaitAsync(cancellationToken).ConfigureAwait(false);
+        return false;
     }
+
+    protected override bool TryRecover(Transaction transaction, TransactionException error)
+    {
+        if (_suspects.Count > SuspectsMax)
+        {
+            _suspects.Clear();
+        }
+
+        _suspects.UnionWith(transaction.Inputs.Acks.Select(KeyOf));
+        return IsAboutOutput(error);
+    }
+
+    private static (TopicPartition, Offset) KeyOf(LeasedRecord lease) => (lease.Record.Partition, lease.Record.Offset);
+
+    private static bool IsAboutOutput(ClusterLogException error) => error.Code is ErrorCode.KeyRequired or ErrorCode.InvalidBatch
+        or ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge or ErrorCode.UnknownPartition or ErrorCode.UnknownTopic or ErrorCode.InvalidTopicName;
 }

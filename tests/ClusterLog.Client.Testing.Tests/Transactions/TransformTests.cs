@@ -16,6 +16,10 @@ public sealed class TransformTests : TransactionTestBase
         var (expired, lease) = await TakeAsync("expired");
         Assert.Equal((2, 0), (lease.Deliveries, lease.Failures));
         await worker.ExtendAsync([lease], TimeSpan.Zero, Token);
+        var extendedBy = TimeProvider.System.GetUtcNow();
+
+        // The broker shares this clock, and rounds the lease up to 1 ms.
+        await UntilAsync(() => Task.FromResult(TimeProvider.System.GetUtcNow() > extendedBy.AddMilliseconds(2)));
         await AssertFailsAsync(expired, TransactionOutcome.Aborted, ErrorCode.LeaseLost);
         await (await TakeAsync("done")).Transaction.CommitAsync(Token);
         await UntilQueueIsDoneAsync();
@@ -98,6 +102,42 @@ public sealed class TransformTests : TransactionTestBase
                 "b" when ++visits == 1 => AbortAsOperatorAsync(),
                 _ => Task.CompletedTask,
             });
+        }
+    }
+
+    [Fact]
+    public async Task Work_WithRejectedOutputs_FailsOnlyTheirInputs()
+    {
+        await Client.Admin.CreateTopicAsync("table", new CreateTopicOptions { Config = new Dictionary<string, string> { ["cleanup"] = "compact" } }, Token);
+        await FillAsync("a", "keyless", "b", "misrouted", "c");
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        var running = App.WorkAsync("queue", CopyAsync, new() { ShouldRetry = _ => false }, stop.Token);
+        await await Task.WhenAny(running, UntilQueueIsDoneAsync());
+        await stop.CancelAsync();
+        await running;
+        Assert.Equal(["a", "b", "c"], (await ReadAsync()).Split(' ').Order());
+        Assert.Equal(["keyless", "misrouted"], await Client.Admin.ReadDeadLettersAsync("queue", cancellationToken: Token).Select(Text).Order().ToArrayAsync(Token));
+
+        static Task CopyAsync(LeasedRecord lease, Transaction transaction, CancellationToken token) => transaction.EnqueueAsync(
+            Text(lease.Record) switch { "keyless" => new("table", lease.Record.Value), "misrouted" => new("out") { Partition = 7 }, var text => Record(text) }, token).AsTask();
+    }
+
+    [Fact]
+    public async Task Consume_FromLatest_SkipsNothingAfterACrashBeforeTheFirstCommit()
+    {
+        await FillAsync("old");
+        Assert.Equal("old", await ReadAsync("in"));
+        await using var plain = Client.CreateProducer();
+        var visits = 0;
+        var group = Group with
+        {
+            WhenNotCommitted = OffsetResetPolicy.Latest,
+            OnAssigned = async (_, _, token) => await plain.ProduceAsync(Record($"new {++visits}", "in"), token),
+        };
+        for (var run = 0; run < 2; run++)
+        {
+            var crash = await Assert.ThrowsAsync<FormatException>(() => App.ConsumeAsync(group, (record, _, _) => throw new FormatException(Text(record)), Token));
+            Assert.Equal("new 1", crash.Message);
         }
     }
 
