@@ -55,7 +55,7 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("retention=1", "A topic has the settings cleanup, retention.bytes, retention.time, durability, tombstone.grace, max.record.bytes, depth.records, depth.bytes, depth.age, overflow, deduplication.window; found 'retention'.")]
+    [InlineData("retention=1", "A topic has the settings cleanup, retention.bytes, retention.time, durability, tombstone.grace, max.record.bytes, depth.records, depth.bytes, depth.age, overflow, deduplication.window, segment.bytes; found 'retention'.")]
     [InlineData("cleanup=none", "cleanup must be delete, compact, compact,delete, or acked; found 'none'.")]
     [InlineData("cleanup=delete,delete", "found 'delete,delete'.")]
     [InlineData("retention.bytes=0", "retention.bytes must be -1 (no limit) or bytes")]
@@ -197,7 +197,7 @@ public sealed class TopicConfigTests
     public void Read_OfSettingsAppendedLater_PassesOverThem()
     {
         var reader = new WireReader(
-            Convert.FromHexString("9a" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05" + "9507000000c0" + "03" + "c2" + "c3"));
+            Convert.FromHexString("9b" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05" + "9507000000c0" + "03" + "c2" + "ff" + "c3"));
         Assert.Equal(
             TopicConfig.Default with { MaxRecordBytes = 5, Depth = new DepthLimits { Records = 7 }, DeduplicationMs = 3 },
             TopicConfigCodec.Read(ref reader));
