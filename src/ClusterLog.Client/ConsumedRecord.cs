@@ -54,6 +54,9 @@ public readonly record struct ConsumedRecord(
 
     internal DeliveryAttributes Delivery { get; init; }
 
+    /// <summary>The approximate size of the key, value and headers.</summary>
+    internal int PayloadBytes => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(static header => header.Name.Length + (header.Value?.Length ?? 0));
+
     /// <summary>The <see cref="TopicDescription.Id"/> of its topic. Store it with the offset. Empty if brokers are too old to send ids.</summary>
     public Guid TopicId { get; init; }
 }

@@ -97,6 +97,5 @@ internal sealed class LetterReceiver(ClusterAccess access)
         }
     }
 
-    private static long SizeOf(ConsumedRecord letter) => (letter.Key?.Length ?? 0L) + (letter.Value?.Length ?? 0)
-        + letter.Headers.Sum(static header => HeaderOverheadBytes + header.Name.Length + (header.Value?.Length ?? 0L));
+    private static long SizeOf(ConsumedRecord letter) => letter.PayloadBytes + ((long)HeaderOverheadBytes * letter.Headers.Count);
 }

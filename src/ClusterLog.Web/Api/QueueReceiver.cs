@@ -104,7 +104,7 @@ internal sealed class QueueReceiver(ApiCall call, string subscription, int limit
             partitions.Remove(new(answer.Topic, answer.Partition));
             foreach (var leased in _decoder.Decode(answer, out _))
             {
-                _bytes += RecordJson.SizeOf(leased.Record);
+                _bytes += leased.Record.PayloadBytes;
                 _deliveries.Add(new(
                     Receipt.Of(subscription, leased), askedAt.AddMilliseconds(answer.LeaseMs).UtcDateTime, leased.Deliveries, leased.Failures, new(leased.Record)));
             }

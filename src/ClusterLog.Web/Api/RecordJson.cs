@@ -43,9 +43,6 @@ internal sealed class RecordJson(ConsumedRecord source)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MessageId => source.MessageId;
 
-    public static int SizeOf(ConsumedRecord record) =>
-        (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static one => one.Name.Length + (one.Value?.Length ?? 0));
-
     /// <summary>Adds records. True if it stopped at the limit or at <see cref="ResponseBytesMax"/>.</summary>
     public static async Task<bool> FillAsync(List<RecordJson> taken, IAsyncEnumerable<ConsumedRecord> records, int limit)
     {
@@ -53,7 +50,7 @@ internal sealed class RecordJson(ConsumedRecord source)
         await foreach (var record in records)
         {
             taken.Add(new(record));
-            if (taken.Count == limit || (bytes += SizeOf(record)) >= ResponseBytesMax)
+            if (taken.Count == limit || (bytes += record.PayloadBytes) >= ResponseBytesMax)
             {
                 return true;
             }

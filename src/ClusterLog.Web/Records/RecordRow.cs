@@ -7,8 +7,5 @@ internal sealed record RecordRow(string Topic, int Partition, long Offset, DateT
 {
     public static RecordRow Of(ConsumedRecord record) => new(
         record.Topic, record.Partition.Partition, record.Offset.Value, record.Timestamp,
-        PayloadView.Preview(record.Key), PayloadView.Preview(record.Value), SizeOf(record));
-
-    public static long SizeOf(ConsumedRecord record) =>
-        (record.Key?.Length ?? 0L) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => header.Name.Length + (header.Value?.Length ?? 0));
+        PayloadView.Preview(record.Key), PayloadView.Preview(record.Value), record.PayloadBytes);
 }

@@ -95,7 +95,7 @@ internal sealed class RecordSearch(
         await foreach (var record in read(window, cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            _bytes += RecordRow.SizeOf(record);
+            _bytes += record.PayloadBytes;
             if ((++_records > PageRecordsMax || _bytes > PageBytesMax) && !isFirst)
             {
                 return null;

@@ -63,10 +63,16 @@ internal sealed partial class GroupTable
         group ??= Add(command.Group);
         group.UsedAt = command.At;
         var accepted = command.Offsets.Where((_, i) => outcomes[i] == ErrorCode.None);
-        pending?.Add(command with { Offsets = [.. accepted] });
-        foreach (var offset in pending is null ? accepted : [])
+        if (pending is not null)
         {
-            Keep(group, offset, command.At);
+            pending.Add(command with { Offsets = [.. accepted] });
+        }
+        else
+        {
+            foreach (var offset in accepted)
+            {
+                Keep(group, offset, command.At);
+            }
         }
 
         return new(ErrorCode.None, string.Empty) { Partitions = [.. outcomes] };

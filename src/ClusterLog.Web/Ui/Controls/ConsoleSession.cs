@@ -38,8 +38,7 @@ internal sealed class ConsoleSession(ClientPool clients, AuthenticationStateProv
         catch (ClusterLogException error) when (error.Code == ErrorCode.AuthenticationRequired && !_isLeaving)
         {
             _isLeaving = true;
-            var page = Uri.EscapeDataString("/" + navigation.ToBaseRelativePath(navigation.Uri));
-            navigation.NavigateTo($"/login?error=expired&returnUrl={page}", forceLoad: true);
+            navigation.NavigateTo(LoginEndpoints.UrlOf("expired", "/" + navigation.ToBaseRelativePath(navigation.Uri)), forceLoad: true);
             throw;
         }
     }
