@@ -135,8 +135,8 @@ public enum ErrorCode : short
     /// <remarks>Free disk space; writes resume automatically.</remarks>
     StorageFull = 26,
 
-    /// <summary>A disk failed, and another replica will take over.</summary>
-    /// <remarks>Refresh metadata. Replace the disk.</remarks>
+    /// <summary>A disk failed, and another replica will take over; or the object store cannot be read.</summary>
+    /// <remarks>Refresh metadata and retry. Replace the disk, or check the store.</remarks>
     StorageFailed = 27,
 
     /// <summary>The cluster has no reachable controller.</summary>
@@ -266,7 +266,7 @@ public enum ErrorCode : short
     /// <remarks>Retry after the given delay, or raise the quota.</remarks>
     QuotaExceeded = 60,
 
-    /// <summary>The user does not exist.</summary>
+    /// <summary>The user or access key does not exist.</summary>
     /// <remarks>See <c>clusterlog user list</c>.</remarks>
     UnknownUser = 61,
 
@@ -279,4 +279,19 @@ public enum ErrorCode : short
 
     /// <summary>The transactional id is not initialized, or has expired.</summary>
     UnknownTransaction = 64,
+
+    /// <summary>The topic is being restored from a backup.</summary>
+    /// <remarks>Wait for the restore, run it again if it was interrupted, or delete the topic.</remarks>
+    TopicRestoring = 67,
+
+    /// <summary>A catalog entry does not have the expected version. Nothing was changed.</summary>
+    /// <remarks>Read the entry again and repeat the update.</remarks>
+    CatalogConflict = 71,
+
+    /// <summary>The catalog has reached its size limit.</summary>
+    /// <remarks>Delete unused queues, exchanges or bindings.</remarks>
+    CatalogFull = 72,
+
+    /// <summary>The queue has an exclusive consumer, or has consumers and an exclusive one tried to attach.</summary>
+    QueueInUse = 73,
 }

@@ -35,7 +35,7 @@ public static class ErrorCodes
             [ErrorCode.UnknownProducer] = (false, "the partition does not know the producer"),
             [ErrorCode.ProducerFenced] = (false, "a newer epoch of the producer has written"),
             [ErrorCode.StorageFull] = (true, "the broker's disk is full"),
-            [ErrorCode.StorageFailed] = (true, "the broker's disk failed"),
+            [ErrorCode.StorageFailed] = (true, "the broker's disk or object store failed"),
             [ErrorCode.MetadataNotAvailable] = (true, "the cluster has no controller now"),
             [ErrorCode.TooManyTopics] = (false, "the cluster has reached its topic limit"),
             [ErrorCode.InvalidArgument] = (false, "a field of the request is out of range"),
@@ -71,6 +71,10 @@ public static class ErrorCodes
             [ErrorCode.UserAlreadyExists] = (false, "the user exists already"),
             [ErrorCode.TransactionNotOpen] = (false, "the transaction is not open"),
             [ErrorCode.UnknownTransaction] = (false, "the transactional id is unknown"),
+            [ErrorCode.TopicRestoring] = (false, "the topic is being restored from a backup"),
+            [ErrorCode.CatalogConflict] = (false, "a catalog entry does not have the expected version"),
+            [ErrorCode.CatalogFull] = (false, "the catalog is full"),
+            [ErrorCode.QueueInUse] = (false, "the queue is in use by another consumer"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -26,7 +26,7 @@ public static class SubscriptionSetting
     /// </summary>
     public const string BackoffJitter = "backoff.jitter";
 
-    /// <summary>Topic for dead letters. <c>none</c> requires <c>failures.max=0</c>. Cannot be changed.</summary>
+    /// <summary>Topic for dead letters. <c>none</c> requires <c>failures.max=0</c>. Cannot be changed on a subscription to a pattern.</summary>
     public const string DeadLetterTopic = "dead.letter.topic";
 
     /// <summary>Maximum leased records per partition. 0 uses the broker's limit.</summary>
@@ -77,10 +77,30 @@ public static class SubscriptionSetting
     /// </summary>
     public const string Overflow = "overflow";
 
+    /// <summary>Time after its append at which a record expires, such as <c>10m</c>, or <c>none</c>.</summary>
+    public const string Ttl = "ttl";
+
+    /// <summary>What happens to expired records and to those that <c>drop-oldest</c> removes: <c>drop</c> or <c>dead-letter</c>.</summary>
+    public const string Discards = "discards";
+
+    /// <summary>Order of records that return without a delay: <c>time</c> of their return, or <c>offset</c> for their original order.</summary>
+    public const string Requeue = "requeue";
+
+    /// <summary>
+    /// <c>true</c> retries records alone before an expired lease dead-letters them. With <c>false</c>, every expired lease is a failure.
+    /// </summary>
+    public const string CrashIsolation = "crash.isolation";
+
+    /// <summary>Deletes the queue after this long without a receive, settlement or attached consumer, such as <c>30m</c>, or <c>none</c>.</summary>
+    public const string IdleTimeout = "idle.timeout";
+
+    /// <summary><c>true</c> deletes the queue when its last attached consumer leaves.</summary>
+    public const string AutoDelete = "auto.delete";
+
     /// <summary>All names, in the order in which brokers describe them.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         Lease, FailuresMax, Backoff, BackoffMax, BackoffJitter, DeadLetterTopic, InFlightMax, Order, Priority, RoutingKeys, Filter,
-        DeadKeys, DepthRecords, DepthBytes, DepthAge, Overflow,
+        DeadKeys, DepthRecords, DepthBytes, DepthAge, Overflow, Ttl, Discards, Requeue, CrashIsolation, IdleTimeout, AutoDelete,
     ];
 }

@@ -69,10 +69,22 @@ public static class TopicSetting
     /// </summary>
     public const string Overflow = SubscriptionSetting.Overflow;
 
+    /// <summary>
+    /// <c>true</c> uploads records to the brokers' object store. It cannot be turned off again, or combined with <c>compact</c> or
+    /// <c>memory</c>. This and the next two settings are listed only when it is on.
+    /// </summary>
+    public const string RemoteStorage = "remote.storage";
+
+    /// <summary>Bytes kept on local disk per partition replica once they are uploaded, or <c>-1</c> for no limit.</summary>
+    public const string LocalRetentionBytes = "local.retention.bytes";
+
+    /// <summary>Age at which an uploaded record leaves the local disk, or <c>-1</c> for no limit.</summary>
+    public const string LocalRetentionTime = "local.retention.time";
+
     /// <summary>All names, in the order in which brokers describe them.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         Cleanup, RetentionBytes, RetentionTime, Durability, TombstoneGrace, MaxRecordBytes, DepthRecords, DepthBytes, DepthAge, Overflow,
-        DeduplicationWindow, SegmentBytes,
+        DeduplicationWindow, SegmentBytes, RemoteStorage, LocalRetentionBytes, LocalRetentionTime,
     ];
 }

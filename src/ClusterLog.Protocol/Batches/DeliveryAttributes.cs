@@ -48,8 +48,11 @@ internal readonly record struct DeliveryAttributes(byte Priority, long NotBefore
     /// </summary>
     public ulong KeyHash { get; init; }
 
+    /// <summary>From when subscriptions no longer deliver the record, in Unix ms, at most <see cref="NotBeforeMax"/>; 0 for never.</summary>
+    public long ExpiresAt { get; init; }
+
     /// <summary>Whether the record says nothing.</summary>
-    public bool IsNone => Priority == 0 && NotBefore == 0 && _routingKey is null && _messageId is null && KeyHash == 0;
+    public bool IsNone => Priority == 0 && NotBefore == 0 && _routingKey is null && _messageId is null && KeyHash == 0 && ExpiresAt == 0;
 
     /// <summary>The first 64 bits of a key's SHA-256, little-endian, and never 0. It is in logs, and must never change.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> key)
@@ -60,10 +63,10 @@ internal readonly record struct DeliveryAttributes(byte Priority, long NotBefore
     }
 
     /// <summary>
-    /// What a copy of the record says: it is due at once, and has no message id, by which it would be taken for the same. Whether
+    /// What a copy of the record says: it is due at once, never expires, and has no message id, by which it would be taken for the same. Whether
     /// its key has a hash is up to who writes its batch.
     /// </summary>
-    public DeliveryAttributes OfCopy() => this with { NotBefore = 0, MessageId = string.Empty, KeyHash = 0 };
+    public DeliveryAttributes OfCopy() => this with { NotBefore = 0, MessageId = string.Empty, KeyHash = 0, ExpiresAt = 0 };
 
     private static string? OrNull(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

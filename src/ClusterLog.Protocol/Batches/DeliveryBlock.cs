@@ -14,10 +14,10 @@ namespace ClusterLog.Protocol.Batches;
 /// It stands where the records would begin, and they behind it; it is never compressed:
 /// <code>
 /// u32    blockBytes   little-endian: the bytes of the array
-/// array  [priorities, notBefore, routingKeys, messageIds?, producedCount?, keyHashes?], of which later versions may append some
+/// array  [priorities, notBefore, routingKeys, messageIds?, producedCount?, keyHashes?, expiries?], of which later versions may append some
 /// </code>
 /// All but the count are columns: nil if no record has the attribute, one value if all have the same, or else an array with a value
-/// for each record that is in the batch, 0 or an empty text for those without. The last three are absent from where on they
+/// for each record that is in the batch, 0 or an empty text for those without. The last four are absent from where on they
 /// would say nothing. The produced count is that of the records that the producer sent, where the leader has left out duplicates.
 /// </remarks>
 internal sealed class DeliveryBlock
@@ -36,6 +36,9 @@ internal sealed class DeliveryBlock
 
     /// <summary>The fields of a block that has the hashes of keys.</summary>
     public const int FieldCountWithKeyHashes = 6;
+
+    /// <summary>The fields of a block that has expiry times.</summary>
+    public const int FieldCountWithExpiries = 7;
 
     private const byte ThreeFields = 0x90 | ColumnCount;
 
@@ -71,8 +74,13 @@ internal sealed class DeliveryBlock
     /// <summary>Whether it tells the keys of the records apart, so that these need not be opened for that.</summary>
     public bool HasKeyHashes => KeyHashes.Length > 0;
 
-    /// <summary>Whether the place for message ids is empty, and there only since the hashes of keys stand behind it.</summary>
-    public bool HasKeyHashesWithoutIds => HasKeyHashes && MessageIds.Length == 0;
+    /// <summary>Whether the place for message ids is empty, and there only since key hashes or expiry times stand behind it.</summary>
+    public bool HasKeyHashesWithoutIds => (HasKeyHashes || HasExpiries) && MessageIds.Length == 0;
+
+    /// <summary>Whether the block has a column of expiry times. It keeps the column when records are removed.</summary>
+    public bool HasExpiries => Expiries.Length > 0;
+
+    private long[] Expiries { get; init; } = [];
 
     private ulong[] KeyHashes { get; init; } = [];
 
@@ -86,6 +94,7 @@ internal sealed class DeliveryBlock
         {
             MessageId = ValueOf(MessageIds, recordIndex)!,
             KeyHash = ValueOf(KeyHashes, recordIndex),
+            ExpiresAt = ValueOf(Expiries, recordIndex),
         };
 
     /// <summary>Whether the batch has a block with more than three columns: a look at one byte, that most batches are spared.</summary>
@@ -155,9 +164,10 @@ internal sealed class DeliveryBlock
             HasMessageIds = appended > 0,
             MessageIds = appended > 0 ? ReadColumn(ref reader, recordCount, ReadMessageId) : [],
             ProducedCount = appended > 1 ? ReadProducedCount(ref reader, recordCount) : 0,
-            KeyHashes = appended > 2 ? ReadKeyHashes(ref reader, recordCount) : [],
+            KeyHashes = appended > 2 ? ReadAppended(ref reader, recordCount, static (ref WireReader column) => column.ReadUInt64()) : [],
+            Expiries = appended > 3 ? ReadAppended(ref reader, recordCount, ReadNotBefore) : [],
         };
-        WireArray.SkipFields(ref reader, appended - (FieldCountWithKeyHashes - ColumnCount));
+        WireArray.SkipFields(ref reader, appended - (FieldCountWithExpiries - ColumnCount));
         return block;
     }
 
@@ -241,12 +251,12 @@ internal sealed class DeliveryBlock
     }
 
     /// <summary>Earlier versions store whatever stands here: what is no such column counts as none, and not as damage.</summary>
-    private static ulong[] ReadKeyHashes(ref WireReader reader, int recordCount)
+    private static T[] ReadAppended<T>(ref WireReader reader, int recordCount, ValueReader<T> readValue)
     {
         var attempt = reader;
-        var hashes = ReadColumn(ref attempt, recordCount, static (ref WireReader column) => column.ReadUInt64());
+        var values = ReadColumn(ref attempt, recordCount, readValue);
         reader.Skip();
-        return attempt.Ok ? hashes : [];
+        return attempt.Ok ? values : [];
     }
 
     private static T? ValueOf<T>(T[] column, int recordIndex) => column.Length switch

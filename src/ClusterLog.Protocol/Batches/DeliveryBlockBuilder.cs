@@ -9,10 +9,10 @@ namespace ClusterLog.Protocol.Batches;
 internal sealed class DeliveryBlockBuilder
 {
     // What a record takes at most: in each column a byte, and beside it the rest of two long numbers and of two texts.
-    private const int RecordBytesMin = DeliveryBlock.FieldCountWithMessageIds + 1;
+    private const int RecordBytesMin = DeliveryBlock.FieldCountWithMessageIds + 2;
     private const int NotBeforeBytesMax = 8;
     private const int TextHeaderBytesMax = 1;
-    private const int OverheadBytesMax = DeliveryBlock.LengthBytes + 1 + (DeliveryBlock.FieldCountWithKeyHashes * 5);
+    private const int OverheadBytesMax = DeliveryBlock.LengthBytes + 1 + (DeliveryBlock.FieldCountWithExpiries * 5);
 
     private readonly List<DeliveryAttributes> _records = [];
 
@@ -31,7 +31,7 @@ internal sealed class DeliveryBlockBuilder
     public static int BytesMaxOf(in DeliveryAttributes delivery) => delivery.IsNone
         ? 0
         : NotBeforeBytesMax + TextBytesMaxOf(delivery.RoutingKey) + TextBytesMaxOf(delivery.MessageId)
-            + (delivery.KeyHash == 0 ? 0 : sizeof(ulong));
+            + (delivery.KeyHash == 0 ? 0 : sizeof(ulong)) + (delivery.ExpiresAt == 0 ? 0 : sizeof(long));
 
     /// <summary>Takes what a record says. Those that say nothing need not be added.</summary>
     /// <param name="recordIndex">Its place in the batch, behind that of the last one that was added.</param>
@@ -49,7 +49,7 @@ internal sealed class DeliveryBlockBuilder
     /// <summary>The block of a batch of so many records, its length in front; empty if none says anything.</summary>
     public byte[] Build(int recordCount) => IsEmpty
         ? []
-        : Write(recordCount, _records.Exists(static record => record.MessageId.Length > 0), isAboutDelivery: false, producedCount: 0);
+        : Write(recordCount, _records.Exists(static record => record.MessageId.Length > 0), isAboutDelivery: false, producedCount: 0, hadExpiries: false);
 
     /// <summary>
     /// The block of a batch that had one, and out of which records were taken. What partitions remember of it stays so: whether it is
@@ -59,22 +59,24 @@ internal sealed class DeliveryBlockBuilder
     /// <param name="original">The block that the batch had.</param>
     /// <param name="producedCount">See <see cref="DeliveryBlock.ProducedCount"/>.</param>
     public byte[] BuildAnew(int recordCount, DeliveryBlock original, int producedCount) =>
-        Write(recordCount, original.HasMessageIds, original.IsAboutDelivery, producedCount);
+        Write(recordCount, original.HasMessageIds, original.IsAboutDelivery, producedCount, original.HasExpiries);
 
     private static int TextBytesMaxOf(string text) => text.Length == 0 ? 0 : TextHeaderBytesMax + Encoding.UTF8.GetByteCount(text);
 
-    private byte[] Write(int recordCount, bool hasMessageIds, bool isAboutDelivery, int producedCount)
+    private byte[] Write(int recordCount, bool hasMessageIds, bool isAboutDelivery, int producedCount, bool hadExpiries)
     {
         Fill(recordCount);
         var output = new ArrayBufferWriter<byte>(BytesMaxOf(recordCount) + AttributeBytesMax);
         var writer = new WireWriter(output);
-        var hasKeyHashes = _records.Exists(static record => record.KeyHash != 0);
+        var hasExpiries = hadExpiries || _records.Exists(static record => record.ExpiresAt != 0);
+        var hasKeyHashes = hasExpiries || _records.Exists(static record => record.KeyHash != 0);
         writer.WriteArrayHeader(
-            hasKeyHashes ? DeliveryBlock.FieldCountWithKeyHashes
+            hasExpiries ? DeliveryBlock.FieldCountWithExpiries
+            : hasKeyHashes ? DeliveryBlock.FieldCountWithKeyHashes
             : producedCount > 0 ? DeliveryBlock.FieldCountWithProduced
             : hasMessageIds ? DeliveryBlock.FieldCountWithMessageIds
             : DeliveryBlock.ColumnCount);
-        if (isAboutDelivery && hasMessageIds && _records.TrueForAll(static record => (record with { MessageId = "", KeyHash = 0 }).IsNone))
+        if (isAboutDelivery && hasMessageIds && _records.TrueForAll(static record => (record with { MessageId = "", KeyHash = 0, ExpiresAt = 0 }).IsNone))
         {
             // The priority of them all: three times nil would be a block of message ids alone.
             writer.Write((byte)0);
@@ -101,6 +103,12 @@ internal sealed class DeliveryBlockBuilder
             WriteColumn(ref writer, record => record.KeyHash, 0UL, (ref writer, value) => writer.Write(value));
         }
 
+        if (hasExpiries)
+        {
+            // Never nil: replicas must agree that the batch had the column, also after its expiring records were removed.
+            WriteColumn(ref writer, record => record.ExpiresAt, -1L, (ref writer, value) => writer.Write(value));
+        }
+
         writer.Flush();
         var block = new byte[DeliveryBlock.LengthBytes + output.WrittenCount];
         BinaryPrimitives.WriteInt32LittleEndian(block, output.WrittenCount);
@@ -120,7 +128,7 @@ internal sealed class DeliveryBlockBuilder
         ref WireWriter writer, Func<DeliveryAttributes, T> valueOf, T none, ValueWriter<T> writeValue)
         where T : IEquatable<T>
     {
-        var first = _records.Count > 0 ? valueOf(_records[0]) : none;
+        var first = _records.Count > 0 ? valueOf(_records[0]) : valueOf(default);
         if (!_records.TrueForAll(record => valueOf(record).Equals(first)))
         {
             writer.WriteArrayHeader(_records.Count);

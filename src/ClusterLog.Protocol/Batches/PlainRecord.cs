@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using MessagePack;
 
 namespace ClusterLog.Protocol.Batches;
@@ -82,6 +83,7 @@ internal readonly record struct PlainRecord(int TimestampDelta, PlainRecord.Fiel
     }
 
     /// <summary>It ends at the end of all, or beyond, where there is none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Field FieldAt(ReadOnlySpan<byte> records, int at) => records[Math.Min(at, records.Length)..] switch
     {
         [MessagePackCode.Nil, ..] => new(Start: -1, at + 1),

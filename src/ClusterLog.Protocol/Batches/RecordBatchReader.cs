@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Protocol.Compression;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
@@ -169,6 +170,7 @@ internal ref struct RecordBatchReader
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private BatchRecord ToRecord(in PlainRecord plain)
     {
         (Encoded, UnknownFields) = (Records.Slice(_position - plain.Size, plain.Size), 0);

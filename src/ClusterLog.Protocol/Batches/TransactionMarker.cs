@@ -32,7 +32,8 @@ internal static class TransactionMarker
         return Empty(header with { Attributes = default, RecordCount = 0, PlainBytes = 0 });
     }
 
-    private static byte[] Empty(in RecordBatchHeader header)
+    /// <summary>A batch without records that takes the offsets of a header.</summary>
+    public static byte[] Empty(in RecordBatchHeader header)
     {
         var batch = new byte[CompactedBatch.RecordsAt];
         (header with { Length = batch.Length, FormatVersion = RecordBatchHeader.CurrentFormatVersion, Attributes = header.Attributes.AsCompacted() }).Write(batch);

@@ -138,6 +138,39 @@ internal enum ApiKey : short
     /// <summary>Aborts a transaction for an operator; see <see cref="AbortTransactionRequest"/>.</summary>
     AbortTransaction = 54,
 
+    /// <summary>Reads the metadata for a backup; see <see cref="ExportClusterRequest"/>.</summary>
+    ExportCluster = 57,
+
+    /// <summary>Runs a step of a backup; see <see cref="ExportPartitionRequest"/>.</summary>
+    ExportPartition = 58,
+
+    /// <summary>Reads records for a backup; see <see cref="ExportRecordsRequest"/>.</summary>
+    ExportRecords = 59,
+
+    /// <summary>Starts or finishes a restore; see <see cref="RestoreClusterRequest"/>.</summary>
+    RestoreCluster = 60,
+
+    /// <summary>Restores records and queue state; see <see cref="ImportPartitionRequest"/>.</summary>
+    ImportPartition = 61,
+
+    /// <summary>Restores a group's offsets; see <see cref="ImportOffsetsRequest"/>.</summary>
+    ImportOffsets = 62,
+
+    /// <summary>Updates the catalog; see <see cref="AlterCatalogRequest"/>.</summary>
+    AlterCatalog = 64,
+
+    /// <summary>Lists catalog entries; see <see cref="ListCatalogRequest"/>.</summary>
+    ListCatalog = 65,
+
+    /// <summary>Creates a topic and its subscription; see <see cref="CreateQueueRequest"/>.</summary>
+    CreateQueue = 66,
+
+    /// <summary>Attaches a consumer to a queue; see <see cref="AttachQueueRequest"/>.</summary>
+    AttachQueue = 67,
+
+    /// <summary>Counts or purges a queue; see <see cref="CountQueueRequest"/>.</summary>
+    CountQueue = 68,
+
     /// <summary>
     /// No request of its own: it says which trace the request within it belongs to; see <see cref="Frames.RequestFrame"/>.
     /// </summary>

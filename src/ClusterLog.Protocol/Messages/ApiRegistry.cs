@@ -56,6 +56,17 @@ internal static class ApiRegistry
         new(ApiKey.EndTransaction, "EndTransaction", 1, 1),
         new(ApiKey.ListTransactions, "ListTransactions", 1, 1),
         new(ApiKey.AbortTransaction, "AbortTransaction", 1, 1),
+        new(ApiKey.ExportCluster, "ExportCluster", 1, 1),
+        new(ApiKey.ExportPartition, "ExportPartition", 1, 1),
+        new(ApiKey.ExportRecords, "ExportRecords", 1, 1),
+        new(ApiKey.RestoreCluster, "RestoreCluster", 1, 1),
+        new(ApiKey.ImportPartition, "ImportPartition", 1, 1),
+        new(ApiKey.ImportOffsets, "ImportOffsets", 1, 1),
+        new(ApiKey.AlterCatalog, "AlterCatalog", 1, 1),
+        new(ApiKey.ListCatalog, "ListCatalog", 1, 1),
+        new(ApiKey.CreateQueue, "CreateQueue", 1, 1),
+        new(ApiKey.AttachQueue, "AttachQueue", 1, 1),
+        new(ApiKey.CountQueue, "CountQueue", 1, 1),
     ];
 
     /// <summary>The one version of <see cref="ApiKey.Traced"/>, the form of a request that names its trace.</summary>

@@ -8,6 +8,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <code>
 /// name       str
 /// timeoutMs  int  how long to wait for the commit
+/// withTopic  bool appended; also deletes a topic that was created with it and has no other subscription
 /// </code>
 /// </remarks>
 internal sealed record DeleteSubscriptionRequest(
@@ -23,14 +24,35 @@ internal sealed record DeleteSubscriptionRequest(
     /// <inheritdoc/>
     public static int FieldCount => 2;
 
+    public bool WithTopic { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => WithTopic ? 1 : 0;
+
     /// <inheritdoc/>
     public static DeleteSubscriptionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32());
+
+    /// <inheritdoc/>
+    public static DeleteSubscriptionRequest ReadAppended(DeleteSubscriptionRequest fields, ref WireReader reader, ref int left)
+    {
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { WithTopic = reader.ReadBoolean() };
+    }
 
     /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Name);
         writer.Write(TimeoutMs);
+        if (WithTopic)
+        {
+            writer.Write(true);
+        }
     }
 }

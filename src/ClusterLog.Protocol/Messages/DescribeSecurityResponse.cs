@@ -10,6 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// users      array  see <see cref="SecurityFields"/>
 /// acls       array  see <see cref="SecurityFields"/>
 /// quotas     array  see <see cref="SecurityFields"/>
+/// accessKeys array  optional; without secrets
 /// </code>
 /// </remarks>
 internal sealed record DescribeSecurityResponse(
@@ -19,9 +20,26 @@ internal sealed record DescribeSecurityResponse(
     /// <inheritdoc/>
     public static int FieldCount => 3;
 
+    public IReadOnlyList<AccessKey> AccessKeys { get; init; } = [];
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => AccessKeys.Count > 0 ? 1 : 0;
+
     /// <inheritdoc/>
     public static DescribeSecurityResponse Read(ref WireReader reader) =>
         new(SecurityFields.ReadUsers(ref reader), SecurityFields.ReadAcls(ref reader), SecurityFields.ReadQuotas(ref reader));
+
+    /// <inheritdoc/>
+    public static DescribeSecurityResponse ReadAppended(DescribeSecurityResponse fields, ref WireReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left -= 1;
+        return fields with { AccessKeys = SecurityFields.ReadAccessKeys(ref reader) };
+    }
 
     /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
@@ -29,5 +47,9 @@ internal sealed record DescribeSecurityResponse(
         SecurityFields.Write(ref writer, Users);
         SecurityFields.Write(ref writer, Acls);
         SecurityFields.Write(ref writer, Quotas);
+        if (AccessKeys.Count > 0)
+        {
+            SecurityFields.Write(ref writer, AccessKeys);
+        }
     }
 }

@@ -13,6 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 /// minBytes    int                      of batches, over all partitions
 /// maxBytes    int                      of batches, over all partitions
 /// partitions  array of FetchPartition
+/// rack        str                      appended
 /// </code>
 /// </remarks>
 internal readonly record struct FetchRequest(
@@ -28,18 +29,34 @@ internal readonly record struct FetchRequest(
     /// <inheritdoc/>
     public static int FieldCount => 4;
 
-    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
-    public int AppendedFieldCount => 0;
+    /// <summary>The consumer's rack, to read from a follower there; null to read only from leaders.</summary>
+    public string? Rack { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Rack is null ? 0 : 1;
 
     /// <inheritdoc/>
     public static FetchRequest Read(ref WireReader reader) => Read(ref reader, []);
+
+    /// <inheritdoc/>
+    public static FetchRequest ReadAppended(FetchRequest fields, ref WireReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Rack = reader.ReadName() };
+    }
 
     /// <summary>As <see cref="RequestFrame.TryReadBody"/>, with an empty list of the caller's for the partitions.</summary>
     public static bool TryReadBody(
         ref WireReader reader, in RequestHeader header, List<FetchPartition> partitions, out FetchRequest body)
     {
-        body = WireArray.HasBody(ref reader, header.BodyFields, FieldCount) ? Read(ref reader, partitions) : default;
-        return WireArray.TryEndBody(ref reader, header.BodyFields - FieldCount);
+        var left = header.BodyFields - FieldCount;
+        body = WireArray.HasBody(ref reader, header.BodyFields, FieldCount) ? ReadAppended(Read(ref reader, partitions), ref reader, ref left) : default;
+        return WireArray.TryEndBody(ref reader, left);
     }
 
     /// <inheritdoc/>
@@ -49,6 +66,10 @@ internal readonly record struct FetchRequest(
         writer.Write(MinBytes);
         writer.Write(MaxBytes);
         WireList.Write(ref writer, frame, Partitions);
+        if (Rack is not null)
+        {
+            writer.Write(Rack);
+        }
     }
 
     private static FetchRequest Read(ref WireReader reader, List<FetchPartition> partitions) =>

@@ -16,6 +16,7 @@ namespace ClusterLog.Protocol.Messages;
 /// highWatermark  i64           one past the last committed offset; -1 with an error that leaves it unknown
 /// logStart       i64           the first offset that can be read; -1 likewise
 /// batches        array of bin  record batches as they were stored, ordered by offset
+/// follower       int           appended
 /// </code>
 /// </remarks>
 internal readonly record struct FetchedPartition(
@@ -33,8 +34,11 @@ internal readonly record struct FetchedPartition(
     /// <inheritdoc/>
     public static int FieldCount => 6;
 
-    /// <summary>None. Said here, since a value is boxed to ask the default of its interface.</summary>
-    public int AppendedFieldCount => 0;
+    /// <summary>The broker in the request's rack to fetch from instead; 0 for none.</summary>
+    public int Follower { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Follower == 0 ? 0 : 1;
 
     /// <inheritdoc/>
     public static FetchedPartition Read(ref WireReader reader) => new(
@@ -46,6 +50,18 @@ internal readonly record struct FetchedPartition(
         WireList.ReadBinaries(ref reader));
 
     /// <inheritdoc/>
+    public static FetchedPartition ReadAppended(FetchedPartition fields, ref WireReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Follower = reader.ReadInt32() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Topic);
@@ -54,5 +70,9 @@ internal readonly record struct FetchedPartition(
         writer.Write(HighWatermark);
         writer.Write(LogStart);
         WireList.WriteBulks(ref writer, frame, Batches);
+        if (Follower != 0)
+        {
+            writer.Write(Follower);
+        }
     }
 }

@@ -13,6 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 /// recordBytesMax  int                       the most bytes of an encoded record
 /// apis            array of ApiVersionRange  what the broker serves
 /// timeMs          i64                       appended
+/// largeBatches    int                       appended
 /// </code>
 /// </remarks>
 internal sealed record HandshakeResponse(
@@ -30,11 +31,14 @@ internal sealed record HandshakeResponse(
     /// <summary>The broker's clock in Unix milliseconds; 0 if absent. Sent with <see cref="HandshakeRequest.WantsIds"/>.</summary>
     public long TimeMs { get; init; }
 
+    /// <summary>How many <see cref="Batches.LargeBatches"/> every broker remembers; 0 if absent.</summary>
+    public int LargeBatches { get; init; }
+
     /// <summary>Whether the broker withholds its identity until the client has logged in and repeats the handshake.</summary>
     public bool NeedsLogin => BrokerId == 0;
 
     /// <inheritdoc/>
-    public int AppendedFieldCount => TimeMs != 0 ? 1 : 0;
+    public int AppendedFieldCount => LargeBatches != 0 ? 2 : TimeMs != 0 ? 1 : 0;
 
     /// <inheritdoc/>
     public static HandshakeResponse Read(ref WireReader reader) => new(
@@ -53,8 +57,9 @@ internal sealed record HandshakeResponse(
             return fields;
         }
 
-        left -= 1;
-        return fields with { TimeMs = reader.ReadInt64() };
+        var known = Math.Min(left, 2);
+        left -= known;
+        return fields with { TimeMs = reader.ReadInt64(), LargeBatches = known > 1 ? reader.ReadInt32() : 0 };
     }
 
     /// <inheritdoc/>
@@ -66,9 +71,14 @@ internal sealed record HandshakeResponse(
         writer.Write(FrameBytesMax);
         writer.Write(RecordBytesMax);
         WireList.Write(ref writer, frame, Apis);
-        if (TimeMs != 0)
+        if (AppendedFieldCount > 0)
         {
             writer.Write(TimeMs);
+        }
+
+        if (AppendedFieldCount > 1)
+        {
+            writer.Write(LargeBatches);
         }
     }
 }

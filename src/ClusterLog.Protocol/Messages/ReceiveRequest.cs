@@ -16,6 +16,7 @@ namespace ClusterLog.Protocol.Messages;
 /// maxRecords    int                       1 or more
 /// maxBytes      int                       of batches, about; the first record comes whatever its size
 /// isolates      bool                      appended; the client isolates suspects itself
+/// pollId        i64                       appended; ends the wait of an earlier receive with this id
 /// </code>
 /// </remarks>
 internal sealed record ReceiveRequest(
@@ -39,8 +40,11 @@ internal sealed record ReceiveRequest(
     /// <summary>Whether the client runs suspects one at a time, each after <see cref="SettleVerb.Isolate"/>.</summary>
     public bool Isolates { get; init; }
 
+    /// <summary>Unless 0, a later receive with the same id on the same connection ends this one's wait.</summary>
+    public long PollId { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Isolates ? 1 : 0;
+    public int AppendedFieldCount => PollId != 0 ? 2 : Isolates ? 1 : 0;
 
     /// <inheritdoc/>
     public static ReceiveRequest Read(ref WireReader reader) => new(
@@ -59,8 +63,9 @@ internal sealed record ReceiveRequest(
             return fields;
         }
 
-        left--;
-        return fields with { Isolates = reader.ReadBoolean() };
+        var hasPollId = left > 1;
+        left -= hasPollId ? 2 : 1;
+        return fields with { Isolates = reader.ReadBoolean(), PollId = hasPollId ? reader.ReadInt64() : 0 };
     }
 
     /// <inheritdoc/>
@@ -72,9 +77,14 @@ internal sealed record ReceiveRequest(
         writer.Write(MaxWaitMs);
         writer.Write(MaxRecords);
         writer.Write(MaxBytes);
-        if (Isolates)
+        if (AppendedFieldCount > 0)
         {
-            writer.Write(true);
+            writer.Write(Isolates);
+        }
+
+        if (PollId != 0)
+        {
+            writer.Write(PollId);
         }
     }
 }

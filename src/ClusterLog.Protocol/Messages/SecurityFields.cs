@@ -7,35 +7,49 @@ namespace ClusterLog.Protocol.Messages;
 /// <summary>
 /// Security records in messages, metadata commands and snapshots. Values are validated by the broker, not here.
 /// <code>
-/// change    [action, user, [role ...], [verifier ...], [acl ...], quota]
+/// change    [action, user, [role ...], [verifier ...], [acl ...], quota, keyId?, keySecret?]
 /// verifier  [mechanism, iterations, salt, storedKey, serverKey]
 /// acl       [principal, resourceType, resourceName, operation, isPrefix, isDeny, host]
 /// quota     [produceBytes, fetchBytes, requests, connections]     nil for a limit that is not set
 /// users     [[name, [role ...], hasPassword] ...]
 /// quotas    [[user, quota] ...]
+/// keys      [[id, user, secret] ...]                              the secret is empty in messages
 /// </code>
 /// </summary>
 internal static class SecurityFields
 {
     public static void Write(ref WireWriter writer, SecurityChange change)
     {
-        writer.WriteArrayHeader(6);
+        writer.WriteArrayHeader(change.KeyId.Length > 0 ? 8 : 6);
         writer.Write((byte)change.Action);
         writer.Write(change.User);
         WireList.WriteStrings(ref writer, change.Roles);
         Write(ref writer, change.Verifiers);
         Write(ref writer, change.Acls);
         Write(ref writer, change.Quota);
+        if (change.KeyId.Length > 0)
+        {
+            writer.Write(change.KeyId);
+            writer.Write(change.KeySecret);
+        }
     }
 
-    public static SecurityChange ReadChange(ref WireReader reader) => ReadRow(ref reader, 6, static (ref row) =>
-        new SecurityChange((SecurityAction)row.ReadByte(), row.ReadString())
+    public static SecurityChange ReadChange(ref WireReader reader)
+    {
+        var extra = WireArray.ReadHeader(ref reader, 6);
+        var hasKey = extra >= 2;
+        var change = new SecurityChange((SecurityAction)reader.ReadByte(), reader.ReadString())
         {
-            Roles = WireList.ReadStrings(ref row),
-            Verifiers = ReadVerifiers(ref row),
-            Acls = ReadAcls(ref row),
-            Quota = ReadQuota(ref row),
-        });
+            Roles = WireList.ReadStrings(ref reader),
+            Verifiers = ReadVerifiers(ref reader),
+            Acls = ReadAcls(ref reader),
+            Quota = ReadQuota(ref reader),
+            KeyId = hasKey ? reader.ReadString() : "",
+            KeySecret = hasKey ? reader.ReadString() : "",
+        };
+        WireArray.SkipFields(ref reader, hasKey ? extra - 2 : extra);
+        return change;
+    }
 
     public static void Write(ref WireWriter writer, IReadOnlyCollection<ScramVerifier> verifiers)
     {
@@ -106,6 +120,21 @@ internal static class SecurityFields
 
     public static IReadOnlyList<KeyValuePair<string, Quota>> ReadQuotas(ref WireReader reader) => ReadRows(ref reader, 2, static (ref row) =>
         KeyValuePair.Create(row.ReadString(), ReadQuota(ref row)));
+
+    public static void Write(ref WireWriter writer, IReadOnlyCollection<AccessKey> keys)
+    {
+        writer.WriteArrayHeader(keys.Count);
+        foreach (var key in keys)
+        {
+            writer.WriteArrayHeader(3);
+            writer.Write(key.Id);
+            writer.Write(key.User);
+            writer.Write(key.Secret ?? "");
+        }
+    }
+
+    public static IReadOnlyList<AccessKey> ReadAccessKeys(ref WireReader reader) => ReadRows<AccessKey>(ref reader, 3, static (ref row) =>
+        new(row.ReadString(), row.ReadString(), row.ReadString() is { Length: > 0 } secret ? secret : null));
 
     /// <summary>Reads an array of at least so many fields, and skips the rest.</summary>
     public static T ReadRow<T>(ref WireReader reader, int fields, WireList.ReadEntry<T> read)

@@ -11,5 +11,8 @@ internal static class SaslMechanisms
     public const string OAuthBearer = "OAUTHBEARER";
     public const string External = "EXTERNAL";
 
+    /// <summary>Ours: a single-use ticket with which a gateway inside a broker logs in as its caller.</summary>
+    public const string Ticket = "CLUSTERLOG-TICKET";
+
     public static string NameOf(ScramMechanism mechanism) => mechanism == ScramMechanism.Sha256 ? ScramSha256 : ScramSha512;
 }

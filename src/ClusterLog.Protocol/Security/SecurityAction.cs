@@ -13,6 +13,8 @@ internal enum SecurityAction : byte
     RemoveAcls = 8,
     SetQuota = 9,
     ClearQuota = 10,
+    CreateAccessKey = 11,
+    DeleteAccessKey = 12,
 
     /// <summary>Brokers only: creates the user as an admin, unless the cluster has an admin.</summary>
     BootstrapAdmin = 100,

@@ -6,4 +6,5 @@ internal enum SecuritySection : byte
     Users = 1,
     Acls = 2,
     Quotas = 3,
+    AccessKeys = 4,
 }

@@ -78,7 +78,10 @@ public partial class ProtocolDocumentTests
             var section = Regex.Match(
                 Text, $@"### {(short)api.Key} {api.Name}\n(.*?)(?=\n#|\z)", RegexOptions.Singleline);
             var fields = FieldRow().Matches(section.Value).Select(match => match.Groups[1].Value);
-            Assert.Equal(MembersOf($"{api.Name}Request").Concat(MembersOf($"{api.Name}Response")), fields);
+
+            // ExportRecords is answered with a FetchResponse.
+            var response = api.Key == ApiKey.ExportRecords ? [] : MembersOf($"{api.Name}Response");
+            Assert.Equal(MembersOf($"{api.Name}Request").Concat(response), fields);
         }
     }
 

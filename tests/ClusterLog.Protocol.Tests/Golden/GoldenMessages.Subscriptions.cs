@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -24,6 +25,7 @@ internal static partial class GoldenMessages
         Response(
             ApiKey.AlterSubscription, 28, new AlterSubscriptionResponse([new("lease", "1m"), new("backoff", "1s")])),
         new GoldenRequest<DeleteSubscriptionRequest>("DeleteSubscriptionRequest", 29, new(Mails, 30000)),
+        new GoldenRequest<DeleteSubscriptionRequest>("DeleteSubscriptionRequest.WithTopic", 29, new(Mails, 30000) { WithTopic = true }),
         Response(ApiKey.DeleteSubscription, 29, new DeleteSubscriptionResponse()),
         new GoldenRequest<DescribeSubscriptionsRequest>("DescribeSubscriptionsRequest", 30, new([Mails, "gone"])),
         Response(ApiKey.DescribeSubscriptions, 30, new DescribeSubscriptionsResponse(
@@ -49,6 +51,8 @@ internal static partial class GoldenMessages
             "ReceiveRequest", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576)),
         new GoldenRequest<ReceiveRequest>(
             "ReceiveRequest.Isolates", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { Isolates = true }),
+        new GoldenRequest<ReceiveRequest>(
+            "ReceiveRequest.Isolates.PollId", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { PollId = 1L << 33 }),
         Response(ApiKey.Receive, 31, new ReceiveResponse(
             Topic, 3, 60000, [Batch("Batch.Two")], [new(41, 1, 1L << 33, 1, 0), new(43, 1, 1L << 33, 3, 2)])),
         Response(ApiKey.Receive, 32, new ReceiveResponse(string.Empty, -1, 60000, [], []), "ReceiveResponse.None"),
@@ -74,9 +78,30 @@ internal static partial class GoldenMessages
         Response(ApiKey.ListTransactions, 53, new ListTransactionsResponse(4, [1], [new("tx", 7, 2, TransactionPhase.Open, 60000, 12, 30, ["orders/0"])])),
         new GoldenRequest<AbortTransactionRequest>("AbortTransactionRequest", 54, new("tx", 12)),
         Response(ApiKey.AbortTransaction, 54, new AbortTransactionResponse()),
+        new GoldenRequest<ExportClusterRequest>("ExportClusterRequest", 57, new()),
+        Response(ApiKey.ExportCluster, 57, new ExportClusterResponse(new(new byte[] { 1 }), true, 4, 0, [new("t", default, 9, 3, 1)])),
+        new GoldenRequest<ExportPartitionRequest>("ExportPartitionRequest", 58, new("t", 2, default, ExportStep.End, 7)),
+        Response(ApiKey.ExportPartition, 58, new ExportPartitionResponse(50, 10, 20, [30, 35], new(new byte[] { 1 }), [new("g", "t", 9, 2, 40, "m")])),
+        new GoldenRequest<ExportRecordsRequest>("ExportRecordsRequest", 59, new("t", 2, default, 40, 1000)),
+        new GoldenRequest<RestoreClusterRequest>("RestoreClusterRequest", 60, new(7, new(new byte[] { 1 }), ["t"], "u", 3, true)),
+        Response(ApiKey.RestoreCluster, 60, new RestoreClusterResponse(1, 12, [new("t", default, 9, 3, 1)], ["w"])),
+        new GoldenRequest<ImportPartitionRequest>("ImportPartitionRequest", 61, new("t", 2, default, 12, [Batch("Batch.One")], new(new byte[] { 1 }), 20)),
+        Response(ApiKey.ImportPartition, 61, new ImportPartitionResponse(50)),
+        new GoldenRequest<ImportOffsetsRequest>("ImportOffsetsRequest", 62, new([new("g", "t", 9, 2, 40, "m")])),
+        Response(ApiKey.ImportOffsets, 62, new ImportOffsetsResponse()),
         new GoldenRequest<ProduceRequest>("ProduceRequest.Backlog.Ids.Transaction", 1, new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { IsTransactional = true }),
         new GoldenRequest<SettleRequest>("SettleRequest.Ids.Transaction", 1, new(Mails, Topic, 3, 5, []) { Transaction = new(7, 2) }),
         new GoldenRequest<CommitOffsetsRequest>("CommitOffsetsRequest.Transaction", 1, new("g", "m", 5, []) { Transaction = new(7, 2) }),
+        new GoldenRequest<AlterCatalogRequest>("AlterCatalogRequest", 64, new(7, [CatalogChange.Put(Binding, 3)], 5)),
+        Response(ApiKey.AlterCatalog, 64, new AlterCatalogResponse(9)),
+        new GoldenRequest<ListCatalogRequest>("ListCatalogRequest", 65, new("k", Binding.Key)),
+        Response(ApiKey.ListCatalog, 65, new ListCatalogResponse([Binding], true)),
+        new GoldenRequest<CreateQueueRequest>("CreateQueueRequest", 66, new(Mails, 7, 1, 3, [new("cleanup", "acked")], [new("ttl", "1s")], [], 30000, 5)),
+        Response(ApiKey.CreateQueue, 66, new CreateQueueResponse(9)),
+        new GoldenRequest<AttachQueueRequest>("AttachQueueRequest", 67, new(Mails, 9, 7, AttachmentRole.Consumer, 30000, 5)),
+        Response(ApiKey.AttachQueue, 67, new AttachQueueResponse(9)),
+        new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
+        Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
         new GoldenRequest<AuthenticateRequest>("AuthenticateRequest", 38, new("PLAIN", new("\0a\0b"u8.ToArray()))),
         Response(ApiKey.Authenticate, 38, new AuthenticateResponse(new("v="u8.ToArray()), "a", 60000)),
         new GoldenRequest<AlterSecurityRequest>("AlterSecurityRequest", 40, new(7, new(SecurityAction.CreateUser, "ann")
@@ -86,6 +111,8 @@ internal static partial class GoldenMessages
         }, 30000)),
         Response(ApiKey.AlterSecurity, 40, new AlterSecurityResponse()),
         new GoldenRequest<DescribeSecurityRequest>("DescribeSecurityRequest", 41, new(SecuritySection.Acls)),
+        new GoldenRequest<AlterSecurityRequest>("AlterSecurityRequest.AccessKey", 40, new(7, new(SecurityAction.CreateAccessKey, "ann") { KeyId = "k", KeySecret = "s" }, 5)),
+        Response(ApiKey.DescribeSecurity, 41, new DescribeSecurityResponse([], [], []) { AccessKeys = [new("k", "ann", null)] }, "DescribeSecurityResponse.AccessKeys"),
         Response(ApiKey.DescribeSecurity, 41, new DescribeSecurityResponse(
             [new("ann", ["ops"], true)],
             [new("Role:ops", AclResourceType.Topic, Topic, AclOperation.Read) { IsPrefix = true }],
@@ -102,4 +129,9 @@ internal static partial class GoldenMessages
             ],
             (1L << 33) + 2)),
     ];
+
+    private static CatalogEntry Binding => new(new("k", AclResourceType.Topic, Topic, "n"), "v"u8.ToArray())
+    {
+        OwnerTopic = Topic, OwnerSubscription = Mails, Version = 9, Writer = "ann", WriterHost = "::1",
+    };
 }

@@ -40,6 +40,17 @@ public partial class RoundTripTests
     }
 
     [Fact]
+    public void BackupRequests_AnyValues_RoundTrip()
+    {
+        var ids = Zip(Texts, Longs, Ints);
+        Hold(ids.Select(all => new ExportPartitionRequest(all.Item1, all.Item3, default, (ExportStep)all.Item3, all.Item2)));
+        Hold(ids.Select(all => new ExportRecordsRequest(all.Item1, 1, default, all.Item2, all.Item3)));
+        Hold(ids.Select(all => new RestoreClusterRequest(all.Item2, default, [all.Item1], all.Item1, all.Item3, all.Item3 > 0)));
+        Hold(ids.Select(all => new ImportPartitionRequest(all.Item1, all.Item3, default, all.Item2, [], default, ~all.Item2)));
+        Hold(ListOf(ids.Select(all => new ExportedOffset(all.Item1, "t", 1, all.Item3, all.Item2, all.Item1))).Select(all => new ImportOffsetsRequest(all)));
+    }
+
+    [Fact]
     public void LeasedWork_OfAnyContent_IsReadAsWritten()
     {
         var partitions = ListOf(Zip(Texts, ListOf(Ints)).Select(all => new TopicPartitions(all.Item1, all.Item2)));

@@ -49,7 +49,9 @@ public partial class RoundTripTests
         Hold(Zip(Zip(Ints, Ints, Ints), Zip(Texts, Texts), ListOf(Ranges)).Select(
             all => new HandshakeResponse(
                 all.Item1.Item1, all.Item2.Item1, all.Item2.Item2, all.Item1.Item2, all.Item1.Item3, all.Item3)));
-        Hold(Longs.Select(time => new HandshakeResponse(1, "cluster", "1.0", 2, 3, []) { TimeMs = time }));
+        Hold(Longs.Select(time => new HandshakeResponse(1, "cluster", "1.0", 2, 3, []) { TimeMs = time, LargeBatches = (int)(time % 3) }));
+        Hold(Texts.Select(rack => new FetchRequest(1, 2, 3, []) { Rack = rack }));
+        Hold(Ints.Select(broker => new FetchResponse([new("t", 0, ErrorCode.None, 1, 0, []) { Follower = broker }])));
         var partitions = Zip(Zip(Ints, Ints), Ulongs, ListOf(Ints)).Select(
             all => new MetadataPartition(all.Item1.Item1, all.Item1.Item2, all.Item2, all.Item3));
         var topics = Zip(Zip(Texts, Ints), Errors, ListOf(partitions)).Select(

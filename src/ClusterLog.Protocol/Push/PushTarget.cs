@@ -1,0 +1,63 @@
+using System.Buffers;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Protocol.Push;
+
+/// <summary>
+/// The catalog entry that makes brokers push a subscription. A second entry, which is never listed, holds the signing key.
+/// <code>
+/// [url, concurrency, timeoutMs, [forwardedHeader ...]]
+/// </code>
+/// </summary>
+internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IReadOnlyList<string> ForwardHeaders)
+{
+    public const string Kind = "push";
+
+    public static CatalogKey KeyOf(string subscription) => new(Kind, AclResourceType.Subscription, subscription);
+
+    public static CatalogKey SecretKeyOf(string subscription) => KeyOf(subscription) with { Kind = "secret/push" };
+
+    /// <summary>Null if malformed or invalid.</summary>
+    public static PushTarget? Decode(ReadOnlyMemory<byte> value)
+    {
+        var reader = new WireReader(value);
+        WireArray.ReadHeader(ref reader, 4);
+        var (text, concurrency, timeoutMs, headers) = (reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), WireList.ReadStrings(ref reader));
+        var target = reader.Ok && Uri.TryCreate(text, UriKind.Absolute, out var url) ? new PushTarget(url, concurrency, timeoutMs, headers) : null;
+        return target?.FindError() is null ? target : null;
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(4);
+        writer.Write(Url.AbsoluteUri);
+        writer.Write(Concurrency);
+        writer.Write(TimeoutMs);
+        WireList.WriteStrings(ref writer, ForwardHeaders);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    public string? FindError() => this switch
+    {
+        _ when !Url.IsAbsoluteUri || Url is not { Scheme: "http" or "https", UserInfo: "", AbsoluteUri.Length: <= 2048 } || !Url.Host.All(char.IsAscii) =>
+            "A push URL must be http or https, with an ASCII host, no user or password, and at most 2048 characters.",
+        { Concurrency: < 1 or > 64 } => "Push concurrency must be 1 to 64.",
+        { TimeoutMs: < 100 or > 600_000 } => "A push timeout must be 100ms to 10m.",
+        _ when ForwardHeaders.Count > 32 || !ForwardHeaders.All(static name => IsCustomHeader(name is [.. var prefix, '*'] ? prefix : name)) =>
+            "Up to 32 headers can be forwarded. Each name starts with 'x-', has only letters, digits and '-', and may end in '*'.",
+        _ => null,
+    };
+
+    public bool Forwards(string header) => IsCustomHeader(header) && ForwardHeaders.Any(name => name is [.. var prefix, '*']
+        ? header.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+        : header.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    // Other names could change the request's framing, host or signature.
+    private static bool IsCustomHeader(string name) => name is ['x' or 'X', '-', ..] && name.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-');
+}
