@@ -36,6 +36,9 @@ internal sealed class LogReadView
     /// <summary>The last entry that can be read here; what follows is in memory. Where the log begins if there is none.</summary>
     public LogIndex LastIndex { get; }
 
+    /// <summary>Whether the start of the log has advanced since, so that reads may miss entries.</summary>
+    public bool IsTrimmed => _progress.Segments.Start.Index > _start;
+
     /// <summary>The whole of a checkpoint of the log; null when the log has been trimmed or removed meanwhile.</summary>
     /// <exception cref="CorruptLogException">It is damaged, or missing.</exception>
     public RaftSnapshot? ReadCheckpoint(Checkpoint checkpoint)

@@ -77,7 +77,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         if (threads)
         {
             _walThread = new StorageThread("wal", options.IsPortable, Lane.RunOnce, Lane.Fail, () => Lane.IdleWait);
-            _filesThread = new StorageThread("wal-files", options.IsPortable, Files.RunOnce, Lane.Fail);
+            _filesThread = new StorageThread("wal-files", options.IsPortable, Files.RunOnce, Lane.Fail, () => Files.Deleter.IdleWait);
             _segmentsThread = new StorageThread("segments", options.IsPortable, SegmentWriter.RunOnce, Lane.Fail);
             _scrubThread = new StorageThread("scrub", options.IsPortable, Scrubber.RunOnce, Lane.Fail);
             Scrubber.Wake = _scrubThread.Signal;

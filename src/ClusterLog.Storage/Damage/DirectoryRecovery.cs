@@ -128,7 +128,7 @@ internal sealed partial class DirectoryRecovery
     }
 
     // Where a damaged group's log was not made anew durably before the process died, it is made anew again.
-    private static void RefuseUnrepaired(LostIdentity? lost, LogStart start)
+    internal static void RefuseUnrepaired(LostIdentity? lost, LogStart start)
     {
         if (lost is not null && start.ResetSequence < lost.VoidBefore)
         {

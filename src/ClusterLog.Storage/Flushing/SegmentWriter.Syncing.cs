@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Flushing;
 
@@ -58,6 +59,7 @@ internal sealed partial class SegmentWriter
     // Starts and checkpoints are little but syncs, and touch nothing but what is their group's. Starts make room for the others.
     private void DoTogether()
     {
+        var started = Stopwatch.GetTimestamp();
         _syncs.Run(_together.FindAll(static node => node.Value.Start is not null), node => Do(node.Value));
         _together.FindAll(static node => node.Value is { Start: null, Snapshot: null }).ForEach(node => Do(node.Value));
         while (_unsynced.Count > 0)
@@ -68,6 +70,7 @@ internal sealed partial class SegmentWriter
         }
 
         _syncs.Run(_together.FindAll(static node => node.Value.Snapshot is not null), node => Do(node.Value));
+        _counters.OnTimed(StallCause.SegmentWrite, Stopwatch.GetElapsedTime(started));
     }
 
     private void WriteBuffer(SegmentAppend append)

@@ -33,8 +33,8 @@ internal sealed class StorageCounters
     /// <summary>Records in them: entries, and states of groups.</summary>
     public long WalRecords => Volatile.Read(ref _walRecords);
 
-    /// <summary>Told how long each sync of the WAL took, with the write before it. The WAL's thread; must not block or throw.</summary>
-    public Action<TimeSpan> OnWalSynced { get; set; } = static _ => { };
+    /// <summary>Gets the duration of each operation that can stall writes. Called on storage threads; must not block or throw.</summary>
+    public Action<StallCause, TimeSpan> OnTimed { get; set; } = static (_, _) => { };
 
     /// <summary>Submissions that became durable.</summary>
     public long WalSubmissions => Volatile.Read(ref _walSubmissions);
@@ -93,7 +93,7 @@ internal sealed class StorageCounters
         Interlocked.Add(ref _walWriteTicks, elapsed.Ticks);
         if (isSynced)
         {
-            OnWalSynced(elapsed);
+            OnTimed(StallCause.WalFsync, elapsed);
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class StorageCounters
     internal void WalSynced(TimeSpan elapsed)
     {
         Interlocked.Add(ref _walWriteTicks, elapsed.Ticks);
-        OnWalSynced(elapsed);
+        OnTimed(StallCause.WalFsync, elapsed);
     }
 
     internal void SetWalUnsyncedBytes(long bytes) => Volatile.Write(ref _walUnsyncedBytes, bytes);

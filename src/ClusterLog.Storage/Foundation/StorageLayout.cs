@@ -3,7 +3,7 @@ namespace ClusterLog.Storage.Foundation;
 /// <summary>The names in a data directory, relative to it.</summary>
 internal static class StorageLayout
 {
-    /// <summary>The write-ahead log: NNNN.wal in use, NNNN.store kept for segments, NNNN.free to be reused, NNNN.tmp being made.</summary>
+    /// <summary>The write-ahead log: NNNN.wal in use, NNNN.store kept for segments, NNNN.free to be reused, NNNN.tmp being made or deleted.</summary>
     public const string WalFolder = "wal";
 
     /// <summary>Of WAL files that are kept for segments alone.</summary>

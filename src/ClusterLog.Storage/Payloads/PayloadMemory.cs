@@ -33,9 +33,8 @@ internal sealed class PayloadMemory
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
-    private PayloadBlock? _open;
-    private long _openedAt;
-    private int _filled;
+    private OpenBlock _forLeaders;
+    private OpenBlock _forFollowers;
     private long _blocksInUse;
     private long _blocksLost;
 
@@ -84,16 +83,18 @@ internal sealed class PayloadMemory
     public bool IsCrowded => UsedBytes > _bytesMax / 4 * 3;
 
     /// <summary>The memory of one payload, with anything in it. An array of its own where it is long, or blocks are used up.</summary>
-    public Memory<byte> Rent(int bytes)
+    /// <param name="isForFollower">Followers fill separate blocks, so that what a leader holds for a slow peer does not pin their bytes too.</param>
+    public Memory<byte> Rent(int bytes, bool isForFollower = false)
     {
         if (bytes > 0 && bytes <= BlockBytes / 2)
         {
             lock (_gate)
             {
-                if ((_open is not null && _filled + bytes <= BlockBytes) || TryOpen())
+                ref var open = ref isForFollower ? ref _forFollowers : ref _forLeaders;
+                if ((open.Block is not null && open.Filled + bytes <= BlockBytes) || TryOpen(ref open))
                 {
-                    var slice = _open!.Cut(_filled, bytes);
-                    _filled += (bytes + Alignment - 1) & -Alignment;
+                    var slice = open.Block!.Cut(open.Filled, bytes);
+                    open.Filled += (bytes + Alignment - 1) & -Alignment;
                     return slice.Memory;
                 }
             }
@@ -135,10 +136,10 @@ internal sealed class PayloadMemory
         Interlocked.Increment(ref _blocksLost);
     }
 
-    private bool TryOpen()
+    private bool TryOpen(ref OpenBlock open)
     {
-        var full = _open;
-        (_open, _filled) = (null, 0);
+        var full = open.Block;
+        (open.Block, open.Filled) = (null, 0);
         full?.Leave();
         if (TakeFree() is not { } block)
         {
@@ -155,16 +156,18 @@ internal sealed class PayloadMemory
                 $"Byte {position} of a block of payloads was written after all its payloads were gone.");
         }
 
-        if (full is not null && Time.GetElapsedTime(_openedAt) < QuickFill)
+        if (full is not null && Time.GetElapsedTime(open.OpenedAt) < QuickFill)
         {
             block.UseHugePages();
         }
 
         Interlocked.Increment(ref _blocksInUse);
         block.Open();
-        (_open, _openedAt) = (block, Time.GetTimestamp());
+        (open.Block, open.OpenedAt) = (block, Time.GetTimestamp());
         return true;
     }
 
     private PayloadBlock? TakeFree() => _free.TryDequeue(out var block) ? block : _surplus.TakeResident();
+
+    private record struct OpenBlock(PayloadBlock? Block, long OpenedAt, int Filled);
 }

@@ -27,6 +27,7 @@ namespace ClusterLog.Storage.Wal;
 internal sealed class WalFiles
 {
     private const int StoresPerSpare = 8;
+    private const int FreeFilesWanted = 4;
 
     private readonly IStorageDisk _disk;
     private readonly StorageOptions _options;
@@ -56,7 +57,7 @@ internal sealed class WalFiles
     {
         (_disk, _options, _time, _logger, _stores, _nextEpoch) = (disk, options, time, logger, stores, nextEpoch);
         _spares = new Queue<string>(spares);
-        _demand = new WalDemand(time);
+        (_demand, Deleter) = (new WalDemand(time), new SpareDeleter(disk, options.WalFileBytes, time));
     }
 
     /// <summary>There was no room for the next file at the last attempt.</summary>
@@ -71,6 +72,8 @@ internal sealed class WalFiles
 
     /// <summary>What new files are filled by.</summary>
     public WalFiller Filler { get; } = new();
+
+    public SpareDeleter Deleter { get; }
 
     /// <summary>Called when there is something to do for the thread that calls <see cref="RunOnce"/>.</summary>
     public Action Wake { get; set; } = () => { };
@@ -113,8 +116,9 @@ internal sealed class WalFiles
         bool wanted;
         lock (_gate)
         {
-            _released.TryDequeue(out released);
+            // The next file goes first: writes wait for it, and a deleted topic releases hundreds of files at once.
             wanted = _next is null;
+            released = (wanted && _spares.Count > 0) || _released.Count == 0 ? null : _released.Dequeue();
         }
 
         if (released is not null)
@@ -125,7 +129,7 @@ internal sealed class WalFiles
 
         if (!wanted && (_spares.Count > 0 || !_stores.IsOn))
         {
-            return TrimSpares();
+            return (Deleter.IsBusy || TrimSpares()) && Deleter.TryStep(IsSpaceScarce(), _spares.Count);
         }
 
         if (wanted && _spares.TryDequeue(out var spare))
@@ -134,7 +138,7 @@ internal sealed class WalFiles
             return true;
         }
 
-        return TryMakeSpare();
+        return Deleter.IsBusy ? Deleter.TryStep(isUrgent: true, filesWaiting: 0) : TryMakeSpare();
     }
 
     /// <summary>Gives back the file that was made ready and not taken.</summary>
@@ -168,9 +172,13 @@ internal sealed class WalFiles
         }
         else
         {
-            DeleteSpare(free);
+            _disk.Delete(free);
+            _disk.SyncDirectory(StorageLayout.WalFolder);
         }
     }
+
+    // Compaction, and keeping records in WAL files, need free space long before the disk is full.
+    private bool IsSpaceScarce() => _disk.FreeBytes - _options.MinFreeBytes < (FreeFilesWanted + _spares.Count) * _options.WalFileBytes;
 
     private bool TrimSpares()
     {
@@ -182,15 +190,9 @@ internal sealed class WalFiles
             return false;
         }
 
-        DeleteSpare(_spares.Dequeue());
+        _onlyReserved.Remove(_spares.Peek());
+        Deleter.Begin(_spares.Dequeue());
         return true;
-    }
-
-    private void DeleteSpare(string path)
-    {
-        _onlyReserved.Remove(path);
-        _disk.Delete(path);
-        _disk.SyncDirectory(StorageLayout.WalFolder);
     }
 
     private void Prepare(string spare)

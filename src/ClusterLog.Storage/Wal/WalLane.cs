@@ -209,6 +209,7 @@ internal sealed class WalLane : IDisposable
         if (_writer.Block.RecordCount > 0)
         {
             _writer.WriteBlock();
+            _files.Deleter.OnWalWrite();
             _rotation.ReleaseFiles();
         }
 

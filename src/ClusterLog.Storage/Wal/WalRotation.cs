@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
@@ -26,6 +27,7 @@ internal sealed class WalRotation(
     private readonly List<WalFile> _sealed = [.. recovered];
     private readonly List<WalFile> _releasing = [];
     private ulong _firstSequence;
+    private long? _waitingSince;
     private volatile bool _segmentsMoved = true;
 
     public int SealedCount => _sealed.Count;
@@ -39,10 +41,14 @@ internal sealed class WalRotation(
     public bool TryRoll(bool hasHeldWork)
     {
         var next = files.TryTakeNext();
+        _waitingSince ??= Stopwatch.GetTimestamp();
         if (next is null)
         {
             return false;
         }
+
+        counters.OnTimed(StallCause.WalRoll, Stopwatch.GetElapsedTime(_waitingSince.Value));
+        _waitingSince = null;
 
         if (writer.Current is { } full)
         {

@@ -1,0 +1,33 @@
+using ClusterLog.Storage.Objects;
+
+namespace ClusterLog.ObjectStorage;
+
+/// <summary>Opens an object store by its location.</summary>
+internal static class ObjectStores
+{
+    /// <summary>Does no I/O. S3 credentials come from the AWS SDK's default chain.</summary>
+    /// <param name="location">A directory, or <c>s3://bucket/prefix</c>.</param>
+    /// <param name="endpoint">The URL of an S3-compatible service. Default: <c>AWS_ENDPOINT_URL_S3</c>, <c>AWS_ENDPOINT_URL</c>, or AWS.</param>
+    /// <param name="region">Default: the SDK's, or <c>us-east-1</c> with an endpoint.</param>
+    /// <exception cref="ArgumentException">The location or the endpoint is invalid.</exception>
+    public static IObjectStore Open(string location, string? endpoint = null, string? region = null)
+    {
+        if (!StoreLocation.IsValid(location))
+        {
+            throw new ArgumentException("The location must be a directory or s3://bucket/prefix.");
+        }
+
+        if (StoreLocation.ParseS3(location) is not var (bucket, prefix))
+        {
+            return new DirectoryObjectStore(location);
+        }
+
+        endpoint = FirstOf(endpoint, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+        return endpoint is null || StoreLocation.IsEndpoint(endpoint)
+            ? S3ObjectStore.Create(bucket, prefix, endpoint, FirstOf(region, "AWS_REGION", "AWS_DEFAULT_REGION"))
+            : throw new ArgumentException("The S3 endpoint must be an http:// or https:// URL without credentials.");
+    }
+
+    private static string? FirstOf(string? value, params string[] variables) =>
+        variables.Select(Environment.GetEnvironmentVariable).Prepend(value).FirstOrDefault(static text => !string.IsNullOrEmpty(text));
+}
