@@ -150,7 +150,7 @@ public sealed partial class Admin
     /// <param name="topic">The name, or the pattern.</param>
     /// <param name="subscription">The subscription's name, or the pattern again where there is none yet.</param>
     /// <param name="cancellationToken">Ends the call.</param>
-    private async Task<IReadOnlyList<MetadataTopic>> FindTopicsAsync(string topic, string subscription, CancellationToken cancellationToken) =>
+    internal async Task<IReadOnlyList<MetadataTopic>> FindTopicsAsync(string topic, string subscription, CancellationToken cancellationToken) =>
         TopicName.IsPattern(topic)
             ? (await _access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(
                 new MetadataRequest(null) { Subscription = subscription }, cancellationToken).ConfigureAwait(false)).Topics

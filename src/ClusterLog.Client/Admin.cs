@@ -19,11 +19,22 @@ public sealed partial class Admin
         _access = access;
         _lookup = new OffsetLookup(access);
         Security = new SecurityAdmin(access);
+        Catalog = new CatalogAdmin(access);
+        Queues = new QueueAdmin(access, this);
         Transactions = new TransactionAdmin(access);
     }
 
+    /// <summary>Manages push delivery to HTTP endpoints.</summary>
+    public PushAdmin Push => new(Catalog);
+
     /// <summary>Manages users, roles, ACLs and quotas.</summary>
     public SecurityAdmin Security { get; }
+
+    /// <summary>Small replicated definitions, such as exchanges and bindings.</summary>
+    public CatalogAdmin Catalog { get; }
+
+    /// <summary>Creates, counts, purges and deletes queues, including temporary ones.</summary>
+    public QueueAdmin Queues { get; }
 
     /// <summary>Lists and aborts transactions.</summary>
     public TransactionAdmin Transactions { get; }
@@ -170,7 +181,7 @@ public sealed partial class Admin
     /// Makes a change until it is made. When no answer came to an attempt, a later one may find the change made
     /// already: that is success then, and an error otherwise.
     /// </summary>
-    private async Task ChangeAsync(
+    internal async Task ChangeAsync(
         Func<CancellationToken, Task> attempt, ErrorCode madeAlready, CancellationToken cancellationToken)
     {
         var mayBeMade = false;

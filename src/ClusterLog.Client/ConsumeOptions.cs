@@ -51,6 +51,9 @@ public sealed record ConsumeOptions
     /// </summary>
     public Action<OffsetReset>? OnReset { get; init; }
 
+    /// <summary>The rack or zone of this consumer. Partitions are read from a replica there, if one is in sync. Default null: from leaders.</summary>
+    public string? Rack { get; init; }
+
     internal FetchSettings ToSettings() => new()
     {
         // With one, reader and brokers wait for each other in turns.
@@ -60,6 +63,7 @@ public sealed record ConsumeOptions
         FetchWaitMax = FetchWaitMax,
         WhenOutOfRange = WhenOutOfRange,
         OnReset = OnReset,
+        Rack = Rack,
         EndsWhenDone = true,
     };
 

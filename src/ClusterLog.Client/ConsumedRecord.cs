@@ -38,6 +38,13 @@ public readonly record struct ConsumedRecord(
         init => Delivery = Delivery.WithDeliverAt(value);
     }
 
+    /// <summary>From when subscriptions no longer deliver the record; null for never.</summary>
+    public DateTimeOffset? ExpireAt
+    {
+        get => Delivery.ToExpireAt();
+        init => Delivery = Delivery.WithExpireAt(value);
+    }
+
     /// <summary>What subscriptions choose records by, or null.</summary>
     public string? RoutingKey
     {

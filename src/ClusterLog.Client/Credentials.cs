@@ -29,6 +29,9 @@ public sealed record Credentials
     /// </summary>
     public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; init; }
 
+    /// <summary>Issues a login ticket for each new connection. Only gateways inside a broker have one.</summary>
+    internal Func<string>? IssueTicket { get; init; }
+
     internal bool HasToken => TokenProvider is not null || !string.IsNullOrEmpty(TokenFile);
 
     /// <summary>Omits the password.</summary>

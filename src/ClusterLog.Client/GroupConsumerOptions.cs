@@ -28,7 +28,7 @@ public sealed record GroupConsumerOptions
     /// </summary>
     public string? InstanceId { get; init; }
 
-    /// <summary>The rack, or zone, in which this consumer runs; default null, for none.</summary>
+    /// <summary>The rack or zone of this consumer. Partitions are read from a replica there, if one is in sync. Default null: from leaders.</summary>
     public string? Rack { get; init; }
 
     /// <summary>
@@ -126,6 +126,7 @@ public sealed record GroupConsumerOptions
     {
         PrefetchBytesMax = PrefetchBytesMax,
         FetchWaitMax = FetchWaitMax,
+        Rack = Rack,
         WhenOutOfRange = WhenOutOfRange,
         OnReset = OnReset,
         WaitsForTopics = true,

@@ -49,7 +49,7 @@ public sealed partial class Producer
         cancellationToken.ThrowIfCancellationRequested();
 
         // A delay counts from now, however long the record waits for room.
-        return record.DeliverAfter is null
+        return record.DeliverAfter is null && record.ExpireAfter is null
             ? AcceptScheduledAsync(record, handler, cancellationToken)
             : AcceptScheduledAsync(record.Schedule(_access.Time.GetUtcNow()), handler, cancellationToken);
     }
@@ -100,10 +100,15 @@ public sealed partial class Producer
     private int? Put(
         TopicProducer topic, int assigned, in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
     {
-        if (record.DeliverAfter is not null)
+        if (record.DeliverAfter is not null || record.ExpireAfter is not null)
         {
             // The topic is known, so a handshake has measured the skew.
             return Put(topic, assigned, record.ToBrokerTime(_access.Connections.Skew.Milliseconds), headers, bytesMax, handler);
+        }
+
+        if (record.Delivery.ExpiresAt != 0 && !_access.Connections.SupportsExpiry)
+        {
+            throw new ClusterLogException(ErrorCode.FeatureLevelTooLow, "The brokers are too old for records with an expiry time.");
         }
 
         while (true)

@@ -6,6 +6,8 @@ namespace ClusterLog.Client;
 /// <summary>Settings of a <see cref="Producer"/>, read once when it is made.</summary>
 public sealed class ProducerOptions
 {
+    internal const int DefaultRequestsInFlight = 5;
+
     /// <summary>What must have happened to a record before it counts as delivered; default all.</summary>
     public Acks Acks { get; set; } = Acks.All;
 
@@ -46,8 +48,11 @@ public sealed class ProducerOptions
     /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>How many batches of one partition may wait for their answers; default 5. Order is kept with any.</summary>
-    public int RequestsInFlightPerPartitionMax { get; set; } = 5;
+    /// <summary>
+    /// How many batches of one partition may wait for their answers; default 5. Order is kept with any. With 5 or more, batches of at least
+    /// 32 KiB extend this to 32 while answers take under 200 ms.
+    /// </summary>
+    public int RequestsInFlightPerPartitionMax { get; set; } = DefaultRequestsInFlight;
 
     /// <summary>Chooses partitions for records that name none; default null: by the hash of the key.</summary>
     public Partitioner? Partitioner { get; set; }

@@ -33,7 +33,7 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
 
     /// <summary>
     /// How urgent the record is where it is work: 0, the default, to 31, the most urgent. Subscriptions give it out before those of a
-    /// lower priority; consumers read the order of the log as ever. The topic must not be compacted, here and in the next four.
+    /// lower priority; consumers read the order of the log as ever. The topic must not be compacted, here and in the next six.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">It is above 31.</exception>
     public byte Priority
@@ -56,6 +56,16 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
     /// A record that has both is refused with <see cref="ArgumentException"/>.
     /// </summary>
     public TimeSpan? DeliverAfter { get; init; }
+
+    /// <summary>From when subscriptions no longer deliver the record; null for never. Consumers still read it.</summary>
+    public DateTimeOffset? ExpireAt
+    {
+        get => Delivery.ToExpireAt();
+        init => Delivery = Delivery.WithExpireAt(value);
+    }
+
+    /// <summary>The same as a time from the call that takes the record, corrected like <see cref="DeliverAfter"/>. Set only one of the two.</summary>
+    public TimeSpan? ExpireAfter { get; init; }
 
     /// <summary>
     /// What subscriptions choose records by: words with dots between them, such as <c>orders.eu.created</c>, 1 to 255 bytes of UTF-8; null

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -21,7 +22,7 @@ public sealed class SecurityAdmin
     public Task SetPasswordAsync(string user, string? password, CancellationToken cancellationToken = default) =>
         AlterAsync(new(SecurityAction.SetPassword, user) { Verifiers = Derive(password) }, cancellationToken);
 
-    /// <summary>Deletes a user with its quota and its allow rules. Fails for the last admin.</summary>
+    /// <summary>Deletes a user with its quota, access keys and allow rules. Fails for the last admin.</summary>
     public Task DeleteUserAsync(string user, CancellationToken cancellationToken = default) =>
         AlterAsync(new(SecurityAction.DeleteUser, user), cancellationToken);
 
@@ -64,6 +65,22 @@ public sealed class SecurityAdmin
     /// <summary>Lists the quotas by user.</summary>
     public async Task<IReadOnlyList<KeyValuePair<string, Quota>>> ListQuotasAsync(CancellationToken cancellationToken = default) =>
         (await DescribeAsync(SecuritySection.Quotas, cancellationToken).ConfigureAwait(false)).Quotas;
+
+    /// <summary>Creates credentials for SQS and SNS clients. The secret is sent to a broker, so use TLS; it cannot be read back later.</summary>
+    public async Task<AccessKey> CreateAccessKeyAsync(string user, CancellationToken cancellationToken = default)
+    {
+        var (id, secret) = ("CL" + RandomNumberGenerator.GetHexString(AccessKey.IdLength - 2), RandomNumberGenerator.GetHexString(AccessKey.SecretLength, lowercase: true));
+        await AlterAsync(new(SecurityAction.CreateAccessKey, user) { KeyId = id, KeySecret = secret }, cancellationToken).ConfigureAwait(false);
+        return new(id, user, secret);
+    }
+
+    /// <summary>Revokes an access key. Fails if it does not exist.</summary>
+    public Task DeleteAccessKeyAsync(string id, CancellationToken cancellationToken = default) =>
+        AlterAsync(new(SecurityAction.DeleteAccessKey) { KeyId = id ?? throw new ArgumentNullException(nameof(id)) }, cancellationToken);
+
+    /// <summary>Lists the access keys by id, without their secrets.</summary>
+    public async Task<IReadOnlyList<AccessKey>> ListAccessKeysAsync(CancellationToken cancellationToken = default) =>
+        (await DescribeAsync(SecuritySection.AccessKeys, cancellationToken).ConfigureAwait(false)).AccessKeys;
 
     private static IReadOnlyList<ScramVerifier> Derive(string? password) => password is null ? [] : ScramVerifier.CreateAll(password);
 

@@ -66,7 +66,9 @@ public sealed class Worker : IWorker
         ArgumentOutOfRangeException.ThrowIfLessThan(recordsMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(wait ?? WaitDefault, TimeSpan.Zero);
         var taken = await TakeAsync(recordsMax, wait ?? WaitDefault, cancellationToken).ConfigureAwait(false);
-        return [.. taken.Select(static lease => lease.Record)];
+
+        // The wrapper also implements the non-generic IList, which callers may cast to.
+        return new LeasedRecordList([.. taken.Select(static lease => lease.Box)]).AsReadOnly();
     }
 
     /// <summary>These are done, for good.</summary>

@@ -14,6 +14,7 @@ namespace ClusterLog.Client.Spool.Files;
 /// <code>
 /// blob topic | i32 partition or -1 | u8 wraps | i64 timestamp | blob key | blob value
 /// u8 priority | i64 due time | blob routing key | blob message id | i32 header count | (blob name | blob value)...
+/// The priority's top bit means that an i64 expiry time follows the message id.
 /// </code>
 /// </summary>
 internal readonly record struct SpooledRecord(
@@ -28,6 +29,7 @@ internal readonly record struct SpooledRecord(
 {
     private const int FixedBytes = 46;
     private const int HeaderFixedBytes = 8;
+    private const int ExpiryFlag = 0x80;
     private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
     /// <summary>The encoded size of a record made by <see cref="From"/>.</summary>
@@ -44,7 +46,7 @@ internal readonly record struct SpooledRecord(
         ArgumentOutOfRangeException.ThrowIfNegative(record.Partition ?? 0, nameof(record.Partition));
         var (delivery, headers) = (record.Schedule(now).Delivery, RecordHeaders.ToWire(record.Headers, options.AllowDuplicateHeaders));
         var bytes = FixedBytes + record.Topic.Length + (record.Key?.Length ?? 0L) + (record.Value?.Length ?? 0L)
-            + Utf8.GetByteCount(delivery.RoutingKey) + Utf8.GetByteCount(delivery.MessageId);
+            + Utf8.GetByteCount(delivery.RoutingKey) + Utf8.GetByteCount(delivery.MessageId) + (delivery.ExpiresAt == 0 ? 0 : sizeof(long));
         foreach (var header in headers)
         {
             bytes += HeaderFixedBytes + Utf8.GetByteCount(header.Key) + (header.Value?.Length ?? 0L);
@@ -70,7 +72,7 @@ internal readonly record struct SpooledRecord(
             reader.ReadLittleEndian<long>(),
             ReadBlob(ref reader),
             ReadBlob(ref reader),
-            new DeliveryAttributes(reader.ReadByte(), reader.ReadLittleEndian<long>(), ReadText(ref reader)) { MessageId = ReadText(ref reader) },
+            ReadDelivery(ref reader),
             ReadHeaders(ref reader));
     }
 
@@ -83,10 +85,15 @@ internal readonly record struct SpooledRecord(
         writer.WriteLittleEndian(Timestamp);
         WriteBlob(ref writer, Key);
         WriteBlob(ref writer, Value);
-        writer.Add(Delivery.Priority);
+        writer.Add((byte)(Delivery.Priority | (Delivery.ExpiresAt == 0 ? 0 : ExpiryFlag)));
         writer.WriteLittleEndian(Delivery.NotBefore);
         WriteText(ref writer, Delivery.RoutingKey);
         WriteText(ref writer, Delivery.MessageId);
+        if (Delivery.ExpiresAt != 0)
+        {
+            writer.WriteLittleEndian(Delivery.ExpiresAt);
+        }
+
         writer.WriteLittleEndian(Headers.Length);
         foreach (var header in Headers)
         {
@@ -95,6 +102,16 @@ internal readonly record struct SpooledRecord(
         }
 
         output.Advance(writer.WrittenCount);
+    }
+
+    private static DeliveryAttributes ReadDelivery(ref SequenceReader reader)
+    {
+        var flagged = reader.ReadByte();
+        return new((byte)(flagged & ~ExpiryFlag), reader.ReadLittleEndian<long>(), ReadText(ref reader))
+        {
+            MessageId = ReadText(ref reader),
+            ExpiresAt = (flagged & ExpiryFlag) == 0 ? 0 : reader.ReadLittleEndian<long>(),
+        };
     }
 
     private static WireHeader[] ReadHeaders(ref SequenceReader reader)

@@ -129,6 +129,11 @@ internal sealed class RejectedStore
             json.WriteString("deliverAt", due);
         }
 
+        if (record.Delivery.ToExpireAt() is { } expireAt)
+        {
+            json.WriteString("expireAt", expireAt);
+        }
+
         json.WriteStartArray("headers");
         foreach (var header in record.Headers)
         {

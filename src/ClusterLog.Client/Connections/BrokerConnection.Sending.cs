@@ -20,13 +20,16 @@ internal sealed partial class BrokerConnection
     private bool _takesTraces;
 
     /// <summary>Whether the request window is full.</summary>
-    public bool IsWindowFull
+    public bool IsWindowFull => RequestCount >= _options.RequestsInFlightMax;
+
+    /// <summary>Requests that are in flight or wait to be written.</summary>
+    public int RequestCount
     {
         get
         {
             lock (_gate)
             {
-                return _inFlight.Count + _waiting.Count >= _options.RequestsInFlightMax;
+                return _inFlight.Count + _waiting.Count;
             }
         }
     }

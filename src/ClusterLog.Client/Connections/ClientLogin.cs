@@ -36,6 +36,10 @@ internal sealed class ClientLogin(ClusterLogClientOptions options, ILogger logge
             {
                 await ProvePasswordAsync(connection, user, cancellationToken).ConfigureAwait(false);
             }
+            else if (options.Credentials.IssueTicket is { } issue)
+            {
+                await StartAsync(connection, SaslMechanisms.Ticket, issue(), cancellationToken).ConfigureAwait(false);
+            }
             else if (connection.Handshake.NeedsLogin)
             {
                 // The broker says whether a certificate is missing or names no user.

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Connections;
@@ -24,6 +25,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     public ClockSkew Skew { get; }
+
+    /// <summary>Whether any broker was new enough for expiry times. Older ones would store and ignore them.</summary>
+    public bool SupportsExpiry { get; private set; }
 
     /// <summary>
     /// The connection to the broker: the one that is open, or is being made, or a new one. Fails with a transient error
@@ -151,6 +155,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
         var connection = await BrokerConnection.ConnectAsync(address, _options, _login, _logger, _closing.Token)
             .ConfigureAwait(false);
         Skew.Add(connection.Handshake.BrokerId, connection.Handshake.TimeMs, startedAt);
+        if (connection.Serves<CreateQueueRequest>())
+        {
+            SupportsExpiry = true;
+        }
+
         _hasConnected = true;
         return connection;
     }

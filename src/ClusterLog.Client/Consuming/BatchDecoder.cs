@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -83,13 +84,14 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
         return count;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ConsumedRecord ToRecord(PartitionCursor cursor, in BatchRecord record, in RecordCopies copies) => new(
         cursor.Id,
         new Offset(record.Offset),
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(record.Timestamp, TimestampMin, TimestampMax)),
         copies.Of(record.Key),
         copies.Of(record.Value),
-        ToHeaders(record.Headers, copies))
+        record.Headers.Length == 0 ? Array.Empty<RecordHeader>() : ToHeaders(record.Headers, copies))
     {
         Delivery = record.Delivery,
         TopicId = cursor.TopicId,
@@ -97,7 +99,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
 
     private static RecordHeader[] ToHeaders(Protocol.Batches.RecordHeader[] headers, in RecordCopies copies)
     {
-        var copied = headers.Length == 0 ? [] : new RecordHeader[headers.Length];
+        var copied = new RecordHeader[headers.Length];
         for (var i = 0; i < headers.Length; i++)
         {
             copied[i] = new RecordHeader(headers[i].Key, copies.Of(headers[i].Value));

@@ -68,6 +68,14 @@ internal sealed partial class FetchLoop
             return;
         }
 
+        if (cursor.Follower is not null)
+        {
+            // The leader is asked at once, and decides whether the error is final.
+            ConsumingLog.Paused(_access.Logger, cursor.Id, TimeSpan.Zero, error.Message);
+            _followers.Avoid();
+            return;
+        }
+
         if (!error.IsTransient)
         {
             throw error;

@@ -19,7 +19,7 @@ internal sealed partial class FetchLoop
             partitions[i] = new FetchPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.NextOffset, partitionBytes) { TopicId = cursor.TopicId };
         }
 
-        return new FetchRequest((int)wait.TotalMilliseconds, 1, _settings.AnswerBytesOf(_brokers.Count, underWay), partitions);
+        return new FetchRequest((int)wait.TotalMilliseconds, 1, _settings.AnswerBytesOf(_brokers.Count, underWay), partitions) { Rack = _followers.Rack };
     }
 
     private void Fetch(BrokerFetch broker, PartitionLeader leader, PartitionCursor[] cursors, FetchRequest request) =>
@@ -51,7 +51,7 @@ internal sealed partial class FetchLoop
 
     private void Ask(Question question)
     {
-        question.Trace = ClientTracing.OfCaller;
+        (question.Trace, question.AskedAt) = (ClientTracing.OfCaller, _access.Time.GetTimestamp());
         foreach (var cursor in question.Cursors)
         {
             cursor.Question = question;

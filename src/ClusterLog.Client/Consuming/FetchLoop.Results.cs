@@ -100,12 +100,16 @@ internal sealed partial class FetchLoop
 
             if (fetched.HighWatermark >= 0)
             {
-                cursor.HighWatermark = fetched.HighWatermark;
+                cursor.HighWatermark = cursor.Follower is null ? fetched.HighWatermark : Math.Max(cursor.HighWatermark, fetched.HighWatermark);
             }
 
             if (fetched.Error != ErrorCode.None)
             {
                 TakeError(cursor, question.Leader, fetched);
+            }
+            else if (fetched.Follower != 0)
+            {
+                _followers.Redirect(cursor, fetched.Follower, _access.Metadata.Current);
             }
             else
             {

@@ -20,6 +20,7 @@ internal sealed partial class FetchLoop
             RequireSameTopics(snapshot);
         }
 
+        _followers.Expire(_cursors, now);
         foreach (var cursor in _cursors)
         {
             var leader = cursor.Route.LeaderIn(snapshot);
@@ -35,12 +36,13 @@ internal sealed partial class FetchLoop
 
             if (leader is null)
             {
-                cursor.Leader = null;
+                (cursor.Leader, cursor.Follower) = (null, null);
                 Pause(cursor, NoLeader(snapshot, cursor));
                 continue;
             }
 
             (cursor.Question, cursor.Leader) = (null, leader);
+            leader = _followers.Choose(cursor, leader, IsLooking(cursor), now);
             if (!_byLeader.TryGetValue(leader, out var cursors))
             {
                 _byLeader.Add(leader, cursors = []);

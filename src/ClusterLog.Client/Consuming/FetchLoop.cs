@@ -21,6 +21,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
     private readonly Handoff _handoff = new();
     private readonly ClusterAccess _access;
     private readonly FetchSettings _settings;
+    private readonly FollowerRouting _followers;
     private readonly Action? _onFailed;
     private readonly ITimer _timer;
     private volatile Exception? _failure;
@@ -32,6 +33,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
     public FetchLoop(ClusterAccess access, FetchSettings settings, Action? onFailed = null)
     {
         (_access, _settings, _onFailed) = (access, settings, onFailed);
+        _followers = new FollowerRouting(settings.Rack, settings.FetchWaitMax, access.Time);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         _timer = access.Time.CreateTimer(
             static state => ((LoopSignal)state!).Give(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -196,6 +198,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
         var next = long.MaxValue;
         foreach (var cursor in _cursors)
         {
+            next = Math.Min(next, _followers.DeadlineOf(cursor));
             if (cursor.PausedUntil > now && !cursor.IsBusy && !cursor.IsDone)
             {
                 next = Math.Min(next, cursor.PausedUntil);

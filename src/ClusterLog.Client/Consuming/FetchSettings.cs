@@ -36,6 +36,9 @@ internal sealed record FetchSettings
     /// <summary>Whether a topic that is not there is waited for. If not, the loop fails after a while.</summary>
     public bool WaitsForTopics { get; init; }
 
+    /// <summary>Followers in this rack may serve fetches.</summary>
+    public string? Rack { get; init; }
+
     /// <summary>
     /// Of each answer and the next one of its broker. A broker reads no further from a connection whose unanswered fetches ask for too
     /// much together: so each that goes beside others asks for half of the one before, and however many wait, heartbeats and

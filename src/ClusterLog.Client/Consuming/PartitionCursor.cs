@@ -75,6 +75,12 @@ internal sealed class PartitionCursor
     /// <summary>The leader that it was last asked of; null once there was none to ask.</summary>
     public PartitionLeader? Leader { get; set; }
 
+    /// <summary>The follower that it is read from, with the term of the leader that named it; null for none.</summary>
+    public PartitionLeader? Follower { get; set; }
+
+    /// <summary>When the leader is asked again, as a timestamp.</summary>
+    public long FollowerUntil { get; set; }
+
     /// <summary>Whether <see cref="NextOffset"/> comes from records that were fetched, and so was committed once.</summary>
     public bool HasFetched { get; private set; }
 

@@ -22,6 +22,9 @@ internal abstract class Question : PendingRequest
     /// <summary>Whose records are asked for; null where none are.</summary>
     public BrokerFetch? Broker { get; init; }
 
+    /// <summary>When it was started, as a timestamp.</summary>
+    public long AskedAt { get; set; }
+
     /// <summary>Why there is no answer.</summary>
     public ClusterLogException? Error { get; protected set; }
 

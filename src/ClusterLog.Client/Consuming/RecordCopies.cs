@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace ClusterLog.Client.Consuming;
 
 /// <summary>
@@ -26,6 +28,7 @@ internal ref struct RecordCopies(ReadOnlySpan<byte> records)
     }
 
     /// <summary>The copy of a part of the record that was taken last; null of null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly ReadOnlyMemory<byte>? Of(ReadOnlyMemory<byte>? part)
     {
         if (part is not { } bytes)

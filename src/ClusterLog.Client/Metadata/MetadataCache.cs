@@ -134,6 +134,16 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         _watch.Follow(topic);
     }
 
+    /// <summary>Stops asking about a deleted topic, until it is watched again.</summary>
+    public void Unwatch(string topic)
+    {
+        lock (_gate)
+        {
+            _used.Remove(topic);
+            Forget(topic);
+        }
+    }
+
     /// <summary>
     /// The topic, which is asked about from now on. Tries until it is known, and fails if it does not exist, or with
     /// the last error after the request timeout.

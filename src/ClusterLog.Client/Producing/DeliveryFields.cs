@@ -56,10 +56,24 @@ internal static class DeliveryFields
     public static DateTimeOffset? ToDeliverAt(this in DeliveryAttributes delivery) =>
         delivery.NotBefore > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(delivery.NotBefore) : null;
 
-    /// <summary>Sets the due time of a delay by the local clock. The delay stays, to mark the record for <see cref="ToBrokerTime"/>.</summary>
+    public static DeliveryAttributes WithExpireAt(this in DeliveryAttributes delivery, DateTimeOffset? expireAt) =>
+        delivery with { ExpiresAt = expireAt is { } at ? Math.Max(1, at.ToUnixTimeMilliseconds()) : 0 };
+
+    public static DateTimeOffset? ToExpireAt(this in DeliveryAttributes delivery) =>
+        delivery.ExpiresAt > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(delivery.ExpiresAt) : null;
+
+    /// <summary>Sets the due and expiry times by the local clock. The durations stay, to mark the record for <see cref="ToBrokerTime"/>.</summary>
     /// <exception cref="ArgumentException">It has both.</exception>
     public static ProducerRecord Schedule(this in ProducerRecord record, DateTimeOffset now)
     {
+        if (record.ExpireAfter is { } lifetime)
+        {
+            var expireAt = lifetime < DateTimeOffset.MaxValue - now ? now + lifetime : DateTimeOffset.MaxValue;
+            return record.ExpireAt is null
+                ? (record with { ExpireAfter = null, ExpireAt = expireAt }).Schedule(now) with { ExpireAfter = lifetime }
+                : throw new ArgumentException("A record has either ExpireAt or ExpireAfter.", nameof(record));
+        }
+
         if (record.DeliverAfter is not { } delay)
         {
             return record;
@@ -70,11 +84,14 @@ internal static class DeliveryFields
             : throw new ArgumentException("A record has either the time at which it is due or that until then.", nameof(record));
     }
 
-    /// <summary>Converts the due time that <see cref="Schedule"/> set to the brokers' clock.</summary>
+    /// <summary>Converts the times that <see cref="Schedule"/> set to the brokers' clock.</summary>
     public static ProducerRecord ToBrokerTime(this in ProducerRecord record, long skewMilliseconds)
     {
-        var due = record.Delivery.NotBefore;
-        due = due is 0 or DeliveryAttributes.NotBeforeMax ? due : Math.Clamp(due + skewMilliseconds, 0, DeliveryAttributes.NotBeforeMax);
-        return record with { DeliverAfter = null, Delivery = record.Delivery with { NotBefore = due } };
+        var (due, expiry) = (record.Delivery.NotBefore, record.Delivery.ExpiresAt);
+        due = record.DeliverAfter is null || due is 0 or DeliveryAttributes.NotBeforeMax
+            ? due
+            : Math.Clamp(due + skewMilliseconds, 0, DeliveryAttributes.NotBeforeMax);
+        expiry = record.ExpireAfter is null ? expiry : Math.Clamp(expiry + skewMilliseconds, 1, DeliveryAttributes.NotBeforeMax);
+        return record with { DeliverAfter = null, ExpireAfter = null, Delivery = record.Delivery with { NotBefore = due, ExpiresAt = expiry } };
     }
 }

@@ -57,6 +57,7 @@ internal sealed partial class PartitionSender
         var batch = exchange.Batch;
         batch.IsSent = false;
         _outstanding--;
+        _window.OnSettled(exchange.Error is null ? _access.Time.GetElapsedTime(batch.SentAt!.Value, now) : null);
         if (exchange.Error is not { } error)
         {
             _failures = 0;

@@ -29,10 +29,9 @@ internal sealed partial class PartitionSender
     private readonly ProducerIdentitySource _identities;
     private readonly SenderLoop _loop;
     private readonly TopicPartition _partition;
-    private readonly int _inFlightMax;
+    private readonly SendWindow _window;
 
-    // Sent at least once and not settled, in the order of their sequences. Invariant: fewer than _inFlightMax batches
-    // were sealed after the first of them, and _outstanding of them have an attempt under way.
+    // Sent at least once and not settled, in the order of their sequences. _outstanding of them have an attempt under way.
     private readonly List<ProducerBatch> _inFlight = [];
     private int _outstanding;
     private long _sealedBatches;
@@ -65,9 +64,7 @@ internal sealed partial class PartitionSender
         _partition = partition;
         _route = new PartitionRoute(partition);
         Accumulator = new BatchAccumulator(options, budget, access.Time, isAlone => loop.OnAppended(this, isAlone), onBatchClosed);
-
-        // Without sequences a leader cannot tell that a batch overtook another, so only one may be under way.
-        _inFlightMax = options.Idempotent ? options.RequestsInFlightPerPartitionMax : 1;
+        _window = new SendWindow(options);
         if (!options.Idempotent)
         {
             _identity = ProducerIdentity.None;
@@ -189,14 +186,14 @@ internal sealed partial class PartitionSender
         return SendNew(now);
     }
 
-    // A leader knows only a producer's latest batches again. A batch that is stored without our knowing must stay among
-    // them until it is settled, so the window begins at the oldest such batch, whatever was settled behind it.
-    private bool HasRoom => _inFlight.Count == 0 || _sealedBatches - _inFlight[0].Number < _inFlightMax;
+    private bool HasRoom(long now) => _window.HasRoom(_inFlight, _sealedBatches)
+        || (TryGetOpenConnection(now, out var connection)
+            && _window.CanGrow(_inFlight, _sealedBatches, connection.Handshake.LargeBatches, connection.RequestCount));
 
     private long SendNew(long now)
     {
         // Over a quota, pipelined batches would only be rejected and sent again.
-        while (HasRoom && (_inFlight.Count == 0 || now >= _throttledUntil))
+        while (HasRoom(now) && (_inFlight.Count == 0 || now >= _throttledUntil))
         {
             if (_isSequenceBroken)
             {

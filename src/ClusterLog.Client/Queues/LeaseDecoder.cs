@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Protocol;
@@ -17,14 +18,14 @@ internal sealed class LeaseDecoder
         var id = new TopicPartition(answer.Topic, answer.Partition);
         var (from, end) = (answer.Leases[0].Offset, answer.Leases[^1].Offset + answer.Leases[^1].Count);
         var cursor = new PartitionCursor(id, StartPosition.AtOffset(from), end) { TopicId = answer.TopicId };
-        var records = new List<LeasedRecord>(answer.Leases.Count);
+        var records = new List<StrongBox<LeasedRecord>>(answer.Leases.Count);
         var lease = 0;
         foreach (var batch in answer.Batches)
         {
             // The frame is one array, and so is each part of it.
             var count = _decoder.DecodePrefix(new FetchedBatch(cursor, batch.First, from, end), out var damage);
             error ??= damage;
-            foreach (var record in _decoder.Records.AsSpan(0, count))
+            foreach (ref readonly var record in _decoder.Records.AsSpan(0, count))
             {
                 while (lease < answer.Leases.Count && answer.Leases[lease].Offset + answer.Leases[lease].Count <= record.Offset.Value)
                 {
@@ -33,7 +34,7 @@ internal sealed class LeaseDecoder
 
                 if (lease < answer.Leases.Count && answer.Leases[lease] is var one && one.Offset <= record.Offset.Value)
                 {
-                    records.Add(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures) { IsSuspect = one.IsSuspect });
+                    records.Add(new(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures) { IsSuspect = one.IsSuspect }));
                 }
             }
         }
@@ -45,8 +46,8 @@ internal sealed class LeaseDecoder
 
         // Answers have them by offset, also those that were chosen for their priority.
         // Of suspects, the likeliest culprit goes last.
-        return records.Exists(static record => record.Record.Priority > 0 || record.IsSuspect)
-            ? [.. records.OrderByDescending(static one => one.Record.Priority).ThenBy(static one => one.IsSuspect ? one.Failures : 0)]
-            : records;
+        return new LeasedRecordList(records.Exists(static one => one.Value.Record.Priority > 0 || one.Value.IsSuspect)
+            ? [.. records.OrderByDescending(static one => one.Value.Record.Priority).ThenBy(static one => one.Value.IsSuspect ? one.Value.Failures : 0)]
+            : records);
     }
 }

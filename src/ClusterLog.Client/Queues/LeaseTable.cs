@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 
@@ -48,20 +49,21 @@ internal sealed class LeaseTable(TimeProvider time)
         var isSooner = false;
         lock (_gate)
         {
-            foreach (var record in records)
+            for (var i = 0; i < records.Count; i++)
             {
-                var lease = new HeldLease(record, length, endsAt) { IsZero = isZero };
-                if (_held.Remove(KeyOf(record), out var earlier))
+                var lease = new HeldLease((records as LeasedRecordList)?.BoxAt(i) ?? new(records[i]), length, endsAt) { IsZero = isZero };
+                ref var held = ref CollectionsMarshal.GetValueRefOrAddDefault(_held, KeyOf(lease.Record), out _);
+                if (held is { } earlier)
                 {
                     // It comes anew, so that lease is over.
                     Drop(earlier);
                     ended.Add(earlier);
                 }
 
-                _held.Add(KeyOf(record), lease);
+                held = lease;
                 _waiting.Enqueue(lease);
                 _waitingCount++;
-                if (CheckAt(lease) < _nextCheckAt)
+                if (i == 0 && CheckAt(lease) < _nextCheckAt)
                 {
                     _nextCheckAt = CheckAt(lease);
                     isSooner = true;
@@ -167,7 +169,7 @@ internal sealed class LeaseTable(TimeProvider time)
                     lease.EndsAt = Math.Max(lease.EndsAt, endsAt);
                 }
                 else if (lease.State != LeaseState.Settling
-                    && errors[i] is ErrorCode.LeaseLost or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition)
+                    && errors[i] is ErrorCode.LeaseLost or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition or ErrorCode.UnknownSubscription)
                 {
                     Drop(lease);
                     _held.Remove(KeyOf(lease.Record));
@@ -240,6 +242,7 @@ internal sealed class LeaseTable(TimeProvider time)
     /// <summary>Which record it is. Most workers have one topic, so it is not worth a hash.</summary>
     private readonly record struct LeaseKey(TopicPartition Partition, long Offset)
     {
-        public override int GetHashCode() => HashCode.Combine(Partition.Partition, Offset);
+        // Adjacent offsets get adjacent buckets, which saves cache misses.
+        public override int GetHashCode() => (int)Offset + (Partition.Partition * 1_000_003);
     }
 }

@@ -26,16 +26,14 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
     public IReadOnlyList<SettledItem> ToItems()
     {
         _items = [];
-        for (var i = 0; i < _open.Count; i++)
+        for (var (first, end) = (0, 1); first < _open.Count; first = end++)
         {
-            if (!_isApart && i > 0 && _open[i].Continues(_open[i - 1]))
+            while (!_isApart && end < _open.Count && _open[end].Continues(_open[end - 1]))
             {
-                _items[^1] = _items[^1] with { Count = _items[^1].Count + 1 };
+                end++;
             }
-            else
-            {
-                _items.Add(_open[i].ToItem());
-            }
+
+            _items.Add(_open[first].ToItem() with { Count = end - first });
         }
 
         return _items;

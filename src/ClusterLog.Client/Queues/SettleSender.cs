@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
@@ -32,16 +33,25 @@ internal sealed class SettleSender : IAsyncDisposable
             return Task.CompletedTask;
         }
 
-        if (call.Records is [var only])
+        var parts = new Dictionary<(TopicPartition, Guid), List<SettlingRecord>>();
+        (TopicPartition, Guid) last = default;
+        List<SettlingRecord>? part = null;
+        for (var i = 0; i < call.Records.Count; i++)
         {
-            _partitions.GetOrAdd((only.Record.Partition, only.Record.TopicId), _open).Add([new SettlingRecord(call, 0)]);
-            return call.Answered;
+            var leased = call.Records[i];
+            var record = leased.Record;
+            if (part is null || last != (record.Partition, record.TopicId))
+            {
+                last = (record.Partition, record.TopicId);
+                part = CollectionsMarshal.GetValueRefOrAddDefault(parts, last, out _) ??= [];
+            }
+
+            part.Add(new SettlingRecord(call, i, leased));
         }
 
-        foreach (var part in call.Records.Select((record, i) => (Key: (record.Record.Partition, record.Record.TopicId), i))
-            .GroupBy(static one => one.Key))
+        foreach (var (id, records) in parts)
         {
-            _partitions.GetOrAdd(part.Key, _open).Add(part.Select(one => new SettlingRecord(call, one.i)));
+            _partitions.GetOrAdd(id, _open).Add(records);
         }
 
         return call.Answered;

@@ -101,7 +101,7 @@ internal sealed class TransactionInputs(ClusterAccess access, Enlistment enlistm
         worker.StopExtending(records);
         var (partition, topicId) = (records[0].Record.Partition, records[0].Record.TopicId);
         var call = new SettleCall([.. records.DistinctBy(static record => (record.Record.Offset, record.Token))], SettleVerb.Ack);
-        foreach (var items in new SettleBatch(call.Records.Select((_, i) => new SettlingRecord(call, i))).ToItems().Chunk(EntriesPerRequestMax))
+        foreach (var items in new SettleBatch(call.Records.Select((leased, i) => new SettlingRecord(call, i, leased))).ToItems().Chunk(EntriesPerRequestMax))
         {
             var request = new SettleRequest(worker.Subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items)
             {

@@ -24,6 +24,23 @@ public sealed class WorkerTests : QueueTest
     }
 
     [Fact]
+    public async Task Receive_Result_IsAlsoAReadOnlyIList()
+    {
+        await ProduceAsync(3, partitions: 1);
+        await using var worker = Client.OpenWorker("s");
+        var received = await worker.ReceiveAsync(3 * Partitions, cancellationToken: Cancelled);
+
+        var list = (IList<LeasedRecord>)received;
+        var copy = new LeasedRecord[4];
+        list.CopyTo(copy, 1);
+
+        Assert.Equal([0, 1, 2], Values(copy[1..]));
+        Assert.Equal(2, list.IndexOf(received[2]));
+        Assert.True(((System.Collections.IList)received).Contains(received[1]));
+        Assert.Throws<NotSupportedException>(list.Clear);
+    }
+
+    [Fact]
     public async Task Receive_RecordsOfAllBrokers_GivesEachOnce()
     {
         await ProduceAsync(300);

@@ -73,6 +73,11 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Fetches that were answered.</summary>
     public int ReceivedFetches { get; set; }
 
+    /// <summary>The broker to which the others redirect fetches that name a rack; 0 for none.</summary>
+    public int Follower { get; init; }
+
+    public int Redirects { get; set; }
+
     /// <summary>The topics of which fetches have arrived.</summary>
     public HashSet<string> FetchedTopics { get; } = [];
 

@@ -107,6 +107,14 @@ internal sealed partial class FakeConnection
 
     private async Task AnswerFetchAsync(uint id, FetchRequest request)
     {
+        if (request.Rack is not null && _cluster.Follower is > 0 and var follower && follower != _broker.Id)
+        {
+            _cluster.Redirects++;
+            await AnswerAsync(id, new FetchResponse(
+                [.. request.Partitions.Select(one => new FetchedPartition(one.Topic, one.Partition, ErrorCode.None, 0, 0, []) { Follower = follower })]));
+            return;
+        }
+
         lock (_cluster.Gate)
         {
             _cluster.FetchedTopics.UnionWith(request.Partitions.Select(partition => partition.Topic));

@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Push;
+
+namespace ClusterLog.Client;
+
+/// <summary>Makes brokers POST a subscription's records to an HTTP endpoint, with the subscription's backoff and dead letters. Thread safe.</summary>
+public sealed class PushAdmin
+{
+    private const string SecretPrefix = "whsec_";
+
+    private readonly CatalogAdmin _catalog;
+
+    internal PushAdmin(CatalogAdmin catalog) => _catalog = catalog;
+
+    /// <summary>Starts or changes pushing, as the calling user. Needs Alter and Read on the subscription, and Read on its topics.</summary>
+    /// <param name="secret">The signing secret: <c>whsec_</c> and 24 to 64 bytes in base64. Default: a new one.</param>
+    /// <returns>The signing secret. It cannot be read back later.</returns>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.UnknownSubscription"/>; <see cref="ErrorCode.InvalidArgument"/>: bad options, or the destination is not allowed.
+    /// </exception>
+    public async Task<string> SetAsync(string subscription, PushOptions options, string? secret = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        ArgumentNullException.ThrowIfNull(options);
+        var target = new PushTarget(options.Url, options.Concurrency, (long)options.Timeout.TotalMilliseconds, options.ForwardHeaders);
+        if (target.FindError() is { } error)
+        {
+            throw new ClusterLogException(ErrorCode.InvalidArgument, error);
+        }
+
+        secret ??= SecretPrefix + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+        await _catalog.ChangeAsync(
+            [
+                CatalogChange.Put(new(PushTarget.KeyOf(subscription), target.Encode()) { OwnerSubscription = subscription }),
+                CatalogChange.Put(new(PushTarget.SecretKeyOf(subscription), Decode(secret)) { OwnerSubscription = subscription }),
+            ],
+            cancellationToken).ConfigureAwait(false);
+        return secret;
+    }
+
+    /// <summary>Stops pushing, if it is on. The subscription and its records stay.</summary>
+    public Task RemoveAsync(string subscription, CancellationToken cancellationToken = default) => _catalog.ChangeAsync(
+        [CatalogChange.Delete(PushTarget.KeyOf(subscription)), CatalogChange.Delete(PushTarget.SecretKeyOf(subscription))], cancellationToken);
+
+    /// <summary>Lists the pushed subscriptions that the caller may describe, without their secrets.</summary>
+    public async Task<IReadOnlyList<PushDescription>> ListAsync(CancellationToken cancellationToken = default) =>
+    [
+        .. from entry in await _catalog.ListAsync(PushTarget.Kind, cancellationToken).ConfigureAwait(false)
+           let target = PushTarget.Decode(entry.Value)
+           where target is not null
+           select new PushDescription(entry.Key.Resource, entry.Writer, new(target.Url)
+           {
+               Concurrency = target.Concurrency,
+               Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs),
+               ForwardHeaders = target.ForwardHeaders,
+           }),
+    ];
+
+    private static byte[] Decode(string secret)
+    {
+        var key = new byte[64];
+        return secret.StartsWith(SecretPrefix, StringComparison.Ordinal) && Convert.TryFromBase64String(secret[SecretPrefix.Length..], key, out var length) && length >= 24
+            ? key[..length]
+            : throw new ClusterLogException(ErrorCode.InvalidArgument, $"A signing secret is '{SecretPrefix}' followed by 24 to 64 bytes in base64.");
+    }
+}

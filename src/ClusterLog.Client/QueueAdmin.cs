@@ -1,0 +1,90 @@
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Client;
+
+/// <summary>Manages queues: a topic and a subscription of one name. All methods but creation accept any subscription. Thread safe.</summary>
+public sealed class QueueAdmin
+{
+    private readonly ClusterAccess _access;
+    private readonly Admin _admin;
+
+    internal QueueAdmin(ClusterAccess access, Admin admin) => (_access, _admin) = (access, admin);
+
+    /// <summary>Creates the subscription, and the topic unless it exists, in one commit.</summary>
+    /// <exception cref="ClusterLogException"><see cref="ErrorCode.SubscriptionAlreadyExists"/>, or an error of topic creation.</exception>
+    public Task CreateAsync(string name, QueueOptions? options = null, CancellationToken cancellationToken = default) =>
+        SendCreateAsync(name, NewId(), options ?? new(), ownerTimeoutMs: 0, cancellationToken);
+
+    /// <summary>Creates a queue that is deleted when the result is disposed, or after <see cref="QueueOptions.OwnerTimeout"/> without this client.</summary>
+    public async Task<QueueAttachment> CreateTemporaryAsync(string name, QueueOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        options ??= new();
+        var (id, timeoutMs) = (NewId(), (int)Math.Clamp(options.OwnerTimeout.TotalMilliseconds, 1, int.MaxValue));
+        var created = await SendCreateAsync(name, id, options, timeoutMs, cancellationToken).ConfigureAwait(false);
+        return new QueueAttachment(_access, new(name, created.QueueId, id, AttachmentRole.Owner, timeoutMs, _access.BrokerTimeoutMs));
+    }
+
+    /// <summary>Deletes the subscription, and the topic if it was created with it and has no other subscription.</summary>
+    public Task DeleteAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var request = new DeleteSubscriptionRequest(name, _access.BrokerTimeoutMs) { WithTopic = true };
+        return _admin.ChangeAsync(
+            token => _access.CallAnyOnceAsync<DeleteSubscriptionRequest, DeleteSubscriptionResponse>(request, token),
+            ErrorCode.UnknownSubscription,
+            cancellationToken);
+    }
+
+    /// <summary>Registers a consumer until the result is disposed. Receiving does not require this, and is not restricted by it.</summary>
+    /// <exception cref="ClusterLogException"><see cref="ErrorCode.QueueInUse"/>: there is another consumer, and one of them is exclusive.</exception>
+    public async Task<QueueAttachment> AttachAsync(string name, bool isExclusive = false, CancellationToken cancellationToken = default)
+    {
+        var role = isExclusive ? AttachmentRole.ExclusiveConsumer : AttachmentRole.Consumer;
+        var request = new AttachQueueRequest(name, 0, NewId(), role, QueueAttachment.TimeoutMsDefault, _access.BrokerTimeoutMs);
+        var attached = await QueueAttachment.SendAsync(_access, request, cancellationToken).ConfigureAwait(false);
+        return new QueueAttachment(_access, request with { QueueId = attached.QueueId });
+    }
+
+    /// <summary>Resets the time that <see cref="SubscriptionSetting.IdleTimeout"/> limits.</summary>
+    public Task TouchAsync(string name, CancellationToken cancellationToken = default) =>
+        QueueAttachment.SendAsync(_access, new(name, 0, 0, AttachmentRole.None, 0, _access.BrokerTimeoutMs), cancellationToken);
+
+    /// <summary>Counts the unfinished records. The leaders first apply filters, delays, expiry and length limits, for up to 2 seconds.</summary>
+    public async Task<QueueDepth> CountAsync(string name, CancellationToken cancellationToken = default) =>
+        (await AskLeadersAsync(name, purges: false, cancellationToken).ConfigureAwait(false)).Aggregate(
+            new QueueDepth(0, 0, 0, 0, 0),
+            static (sum, one) => new(sum.Ready + one.Ready, sum.Delayed + one.Delayed, sum.Retrying + one.Retrying, sum.InFlight + one.InFlight, one.Consumers));
+
+    /// <summary>Drops all records that no worker holds, for this subscription only, and returns their number.</summary>
+    public async Task<long> PurgeAsync(string name, CancellationToken cancellationToken = default) =>
+        (await AskLeadersAsync(name, purges: true, cancellationToken).ConfigureAwait(false)).Sum(static one => one.Purged);
+
+    private static long NewId() => SecurityChange.NewId() & long.MaxValue;
+
+    private Task<CreateQueueResponse> SendCreateAsync(string name, long id, QueueOptions options, int ownerTimeoutMs, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        CatalogChange[] changes = [.. options.Entries.Select(static entry => CatalogChange.Put(entry))];
+        var request = new CreateQueueRequest(
+            name, id, options.Partitions, options.Replicas, [.. options.TopicConfig], [.. options.Settings], changes, ownerTimeoutMs, _access.BrokerTimeoutMs);
+        return _access.RetryAsync(
+            token => _access.CallAnyOnceAsync<CreateQueueRequest, CreateQueueResponse>(request, token, changedTopic: name), cancellationToken);
+    }
+
+    private async Task<CountQueueResponse[]> AskLeadersAsync(string name, bool purges, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var subscription = await new SubscriptionLookup(_access).FindAsync(name, cancellationToken).ConfigureAwait(false);
+        var topics = await _admin.FindTopicsAsync(subscription.Topic, name, cancellationToken).ConfigureAwait(false);
+        return await Task.WhenAll(
+            from topic in topics
+            from partition in Enumerable.Range(0, topic.Partitions.Count)
+            select _access.AskLeaderAsync<CountQueueRequest, CountQueueResponse>(
+                new TopicPartition(topic.Name, partition), new(name, topic.Name, partition, purges, _access.BrokerTimeoutMs), cancellationToken))
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,9 @@
+namespace ClusterLog.Client;
+
+/// <summary>The unfinished records of a subscription, over all its partitions.</summary>
+/// <param name="Ready">Due and not leased, including records that wait for an earlier one of their key.</param>
+/// <param name="Delayed">Never delivered and not due yet.</param>
+/// <param name="Retrying">Returned with a delay that has not passed.</param>
+/// <param name="InFlight">Under a lease that has not expired.</param>
+/// <param name="Consumers">Consumers attached by <see cref="QueueAdmin.AttachAsync"/>.</param>
+public sealed record QueueDepth(long Ready, long Delayed, long Retrying, long InFlight, int Consumers);
