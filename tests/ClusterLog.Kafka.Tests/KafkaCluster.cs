@@ -3,6 +3,7 @@ using System.Diagnostics;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Services;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using Confluent.Kafka;
@@ -33,6 +34,8 @@ public class KafkaCluster : IAsyncLifetime
     public IEnumerable<string> Faults => _log.Faults;
 
     internal BrokerHost[] Hosts { get; private set; } = [];
+
+    internal ConcurrentDictionary<int, ClientServices> Services { get; } = [];
 
     internal KafkaProtocol Protocol { get; private set; } = null!;
 
@@ -85,7 +88,7 @@ public class KafkaCluster : IAsyncLifetime
     }
 
     public async Task StartAsync(int broker) => Hosts[broker - 1] = await BrokerHost.StartAsync(
-        _options[broker - 1], _log, TimeProvider.System, Cancelled, kafka: services => Protocol = new(services));
+        _options[broker - 1], _log, TimeProvider.System, Cancelled, kafka: services => Protocol = new(Services[broker] = services));
 
     public async Task KillAsync(int broker) => await Hosts[broker - 1].DisposeAsync();
 

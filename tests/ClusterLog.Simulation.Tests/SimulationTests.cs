@@ -44,6 +44,7 @@ public class SimulationTests
         { 87034136655698, "an entry that a misdirected write had put in the place of another was served, and that one left out" },
         { 64131354693893, "a write that was misdirected and torn at once damaged the last block without a trace (in these faults only)" },
         { 193964692147649, "a repeated duplicate passed for new, since its id had been deleted and stored again" },
+        { 73501621546511, "a deposed leader failed a restore, because it lacked the batches that its successor had imported" },
     };
 
     [Fact]
@@ -74,5 +75,5 @@ public class SimulationTests
     private static void AssertKept(SimulationResult result) => Assert.True(
         result.Violation is null,
         $"Seed {result.Seed}: {result.Violation}. dotnet run -c Release --project tests/ClusterLog.Simulation -- "
-        + $"replay {result.Seed} --trace seed-{result.Seed}.txt");
+        + $"replay {result.Seed} --trace seed-{result.Seed}.txt" + (result.World is null ? "" : $" --world {result.World}"));
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
@@ -33,10 +34,14 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _layer = services.Options.Tls.ClientMode == TlsMode.Off ? null : certificates!.AcceptAsync;
         _services = services;
         _authenticator = services.Options.Authentication.Mode == AuthenticationMode.Off ? null : new(services);
+        Pacer = new(() => _authenticator is null || services.Metadata.HasCaughtUp, services.Time);
         _native = native;
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
         _checking = Task.Run(CheckDeadlinesAsync);
     }
+
+    /// <summary>Shared with the gateways' listeners.</summary>
+    public HandshakePacer Pacer { get; }
 
     /// <summary>Reports the connections that this broker refuses.</summary>
     public ConnectionRefusals Refusals { get; }
@@ -110,8 +115,10 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private async Task<bool> TryAddLayerAsync(ConnectionContext connection, KestrelTransport transport, StreamLayer layer)
     {
         using var timeout = new CancellationTokenSource(_services.Options.Limits.HandshakeTimeout, _services.Time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.ConnectionClosed);
         try
         {
+            await Pacer.WaitAsync(waiting.Token);
             await transport.AddLayerAsync(layer, timeout.Token);
             return true;
         }
@@ -141,6 +148,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
 
         var client = protocol.Accept(connection);
         (client.IsOneTooMany, client.TlsRefusal) = (isRefused, CheckTls(tls));
+        client.Caller.ExternalAddresses = connection.Features.Get<AddressMap>();
         client.Login = _authenticator is null ? null : new(_authenticator, _services, client.Caller, connection.Features.Get<ITlsConnectionFeature>());
         _connections.TryAdd(client, true);
         try

@@ -29,7 +29,7 @@ internal static class BrokerDescriptors
         + OtherFiles + Clients + Rejections + Http + (2 * Peers);
 
     /// <summary>Registers a gated transport for each listener.</summary>
-    public static void AddTransports(IServiceCollection services, EndPoint[] clients, EndPoint peer, EndPoint http, ConnectionRefusals refusals)
+    public static void AddTransports(IServiceCollection services, EndPoint[] clients, EndPoint peer, EndPoint http, EndPoint[] gateways, ConnectionRefusals refusals)
     {
         var budget = DescriptorBudget.Process;
         foreach (var client in clients)
@@ -43,6 +43,10 @@ internal static class BrokerDescriptors
         // Without inline scheduling, so that HTTP requests never run on a socket thread.
         var sockets = Options.Create(new SocketTransportOptions { MaxReadBufferSize = 64 << 10 });
         Add("HTTP", http, new ConnectionGate(budget, Http), new SocketTransportFactory(sockets, NullLoggerFactory.Instance));
+        foreach (var gateway in gateways)
+        {
+            Add("client", gateway, new ConnectionGate(budget, 0), new SocketTransportFactory(sockets, NullLoggerFactory.Instance));
+        }
 
         void Add(string listener, EndPoint endPoint, ConnectionGate gate, IConnectionListenerFactory? transport = null) =>
             services.AddSingleton<IConnectionListenerFactory>(provider => new GatedTransport(

@@ -69,6 +69,7 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
         new("payloads_free", parts.Payloads.FreeBytes),
         new("reads", parts.Reads.UsedBytes),
         new("reads_free", parts.Reads.FreeBytes),
+        .. parts.Tiering is { Log.Memory: var cache } ? [new("remote_cache", cache.UsedBytes + cache.FreeBytes)] : Array.Empty<MemoryGauge>(),
         new("clients", parts.Clients.BytesBuffered.Taken),
         new("peers", parts.Mesh.Status.Sum(static peer => peer.OutboundBytes)),
     ];

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
 
-/// <summary>The listeners of a broker, in one Kestrel: clients, peers, HTTP and optionally Kafka.</summary>
+/// <summary>The listeners of a broker, in one Kestrel: clients, peers, HTTP and optionally Kafka and the gateways.</summary>
 internal sealed class BrokerListeners : IAsyncDisposable
 {
     /// <summary>What is read of a connection that waits, beyond what it has looked at: the rest stays with the system and the sender.</summary>
@@ -60,11 +60,14 @@ internal sealed class BrokerListeners : IAsyncDisposable
         var builder = CreateBuilder(options, memory, loggers);
         var peerEndPoint = options.PeerListen.ToEndPoint();
         var (clientEndPoint, httpEndPoint) = (options.ClientListen.ToEndPoint(), options.HttpListen.ToEndPoint());
-        var kafkaEndPoints = new[] { options.Kafka.Alias, options.Kafka.Listen }.OfType<ListenAddress>().Select(static one => one.ToEndPoint()).ToList();
-        BrokerDescriptors.AddTransports(builder.Services, [clientEndPoint, .. kafkaEndPoints], peerEndPoint, httpEndPoint, clients.Refusals);
+        var kafkaEndPoints = options.Kafka.Addresses.Select(static one => one.ToEndPoint()).ToList();
+        var external = options.External.Enabled.ToDictionary(static one => one, static one => one.Listen!.ToEndPoint());
+        var gateways = new GatewayListeners(parts);
+        BrokerDescriptors.AddTransports(
+            builder.Services, [clientEndPoint, .. kafkaEndPoints, .. external.Values], peerEndPoint, httpEndPoint, gateways.EndPoints, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null, lastKafka = null;
         builder.Services.AddSingleton(new GatewayAccess(
-            () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port }, clients.HttpLogin));
+            () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port }, clients.HttpLogin, parts.Clients));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
@@ -72,13 +75,20 @@ internal sealed class BrokerListeners : IAsyncDisposable
             kestrel.Listen(peerEndPoint, listen => Run(peer = listen, new PeerConnectionHandler(parts.Mesh, parts.Metrics)));
             kafkaEndPoints.ForEach(endPoint =>
                 kestrel.Listen(endPoint, listen => (lastKafka = listen).Run(connection => clients.OnConnectedAsync(connection, kafka!))));
+            foreach (var (one, endPoint) in external)
+            {
+                kestrel.Listen(endPoint, listen => RunExternal(listen, AddressMap.Parse(one.Advertised)!, clients, one == options.External.Kafka ? kafka : null));
+            }
+
             kestrel.Listen(httpEndPoint, listen => HttpListenerSetup.Configure(http = listen, options.Limits, clients.Refusals));
+            gateways.Configure(kestrel);
             if (options.Tls.HttpMode != TlsMode.Off)
             {
-                HttpsSetup.Configure(http!, parts.Certificates!, options.Limits.HandshakeTimeout);
+                HttpsSetup.Configure(http!, parts.Certificates!, options.Tls.HttpMode, options.Limits.HandshakeTimeout);
             }
         });
         var application = builder.Build();
+        gateways.Map(application);
         HttpEndpoints.Map(application, parts.Health, parts.Exporter);
         options.MapHttp?.Invoke(application);
         var descriptors = BrokerDescriptors.ReserveOf(options);
@@ -129,4 +139,11 @@ internal sealed class BrokerListeners : IAsyncDisposable
 
     private static void Run(ListenOptions listen, ConnectionHandler handler) =>
         listen.Run(handler.OnConnectedAsync);
+
+    private static void RunExternal(ListenOptions listen, AddressMap addresses, ClientConnectionHandler clients, IClientProtocol? protocol) =>
+        listen.Run(connection =>
+        {
+            connection.Features.Set(addresses);
+            return protocol is null ? clients.OnConnectedAsync(connection) : clients.OnConnectedAsync(connection, protocol);
+        });
 }

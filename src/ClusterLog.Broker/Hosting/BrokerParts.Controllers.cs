@@ -5,6 +5,7 @@ using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -95,7 +96,8 @@ internal sealed partial class BrokerParts
         var admin = new AdminBootstrap(
             Options, Metadata, MetadataService, entry => AuditBuffers[(int)AuditCategory.Change].Add(entry), Time,
             loggers.CreateLogger(LogCategories.BrokerHost));
-        Registration = new BrokerRegistration(Membership, Admission, Replicas, Shards, Metadata, MetadataService, Health, admin, Fail, loggers);
+        var fence = new FenceCheck(Options.BrokerId, Storage, Mesh, PeerTls, Time);
+        Registration = new BrokerRegistration(Membership, fence, Admission, Replicas, Shards, Metadata, MetadataService, Health, admin, Fail, loggers);
         Health.Lost = () => Replicas.Manager?.Lost ?? [];
     }
 
@@ -112,7 +114,11 @@ internal sealed partial class BrokerParts
             Shards,
             Mesh,
             Leaders,
-            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards, Clients.Transactions.Link),
+            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards, Clients.Transactions.Link)
+            {
+                Tickets = Clients.Tickets,
+                Catalog = Clients.CatalogPeers,
+            },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
     }

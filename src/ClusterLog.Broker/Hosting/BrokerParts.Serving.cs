@@ -40,6 +40,8 @@ internal sealed partial class BrokerParts
     /// <summary>Memory that was not needed for so long goes back to the system.</summary>
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(1);
 
+    public StallMonitor Stalls { get; private set; } = null!;
+
     /// <summary>Brings dead letters to their topics.</summary>
     public DeadLetterCourier Courier { get; private set; } = null!;
 
@@ -54,9 +56,14 @@ internal sealed partial class BrokerParts
     /// <summary>What segments are read into.</summary>
     public ReadMemory Reads { get; } = new();
 
+    /// <summary>Null without an object store.</summary>
+    public TieringParts? Tiering { get; private set; }
+
     private AuditBuffer[] AuditBuffers { get; set; } = [];
 
     private AuditWriter AuditWriter { get; set; } = null!;
+
+    private QueueReaper Reaper { get; set; } = null!;
 
     private LetterBox Letters { get; set; } = null!;
 
@@ -83,6 +90,7 @@ internal sealed partial class BrokerParts
         var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger(LogCategories.Timetables));
         timetables.Start();
         Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger(LogCategories.QueueSorter));
+        Reaper = new QueueReaper(Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost));
         Letters = new LetterBox(
             Shards,
             () => Metadata.Snapshot,
@@ -115,7 +123,16 @@ internal sealed partial class BrokerParts
         Exporter.Prepare = Survey.RefreshAsync;
         foreach (var engine in Storage.Engines)
         {
-            engine.Counters.OnWalSynced = Metrics.WalSynced;
+            engine.Counters.OnTimed = OnStorageTimed;
+        }
+    }
+
+    private void OnStorageTimed(StallCause cause, TimeSpan elapsed)
+    {
+        Stalls.Observe(cause, elapsed);
+        if (cause == StallCause.WalFsync)
+        {
+            Metrics.WalSynced(elapsed);
         }
     }
 
@@ -146,9 +163,11 @@ internal sealed partial class BrokerParts
 
     private void OnDueSoon(GroupId group, LogIndex subscription) => Clients.ReadAhead.OnDueSoon(group, subscription);
 
-    private void TrimMemory()
+    private void Maintain()
     {
+        Stalls.Log();
         Payloads.Trim();
         Reads.Trim();
+        Tiering?.Log.Memory.Trim();
     }
 }

@@ -109,7 +109,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Keeper.Start();
             parts.Finder.Start();
             parts.AuditWriter.Start();
-            parts._trimming = Beat.Of(time).CreateTimer(_ => parts.TrimMemory(), null, TrimInterval, TrimInterval);
+            parts.Tiering?.Start();
+            parts.Reaper.Start();
+            parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
                 parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
             parts._registering = Task.Run(() => parts.Registration.JoinAsync(self, parts.Listeners.KafkaAddress, parts._stopping.Token), CancellationToken.None);
@@ -136,8 +138,10 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(_trimming);
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
+        await DisposeAsync(Reaper);
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
+        await DisposeAsync(Tiering);
         await DisposeAsync(Clients?.Transactions);
         await DisposeAsync(Mesh);
         await DisposeAsync(Listeners);
@@ -174,6 +178,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         var meters = _meters.GetRequiredService<IMeterFactory>();
         Metrics = new BrokerMetrics(meters, Options.BrokerId);
         Exporter = new PrometheusExporter(meters);
+        Stalls = new StallMonitor(Options.StallThreshold, Metrics, Time, logger);
         Certificates = Options.Tls.IsEnabled ? new CertificateStore(Options, Time, logger) : null;
         Storage = StorageSet.Open(
             Options.ToDirectories(),
@@ -206,7 +211,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         CreateClients(logger);
         CreateQueues(loggers);
         CreateSurvey(logger);
-        Balancer = NewBalancer(loggers);
+        Balancer = new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger(LogCategories.LeaderBalancer));
         Attach(events, peers, logger);
         Metrics.Observe(new BrokerGaugeReader(this, Survey, CatchUp).ReadGauges, Time);
     }
@@ -230,6 +235,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         OnToSort = OnToSort,
         OnDueSoon = OnDueSoon,
         Metrics = Metrics,
+        Stalls = Stalls,
         Time = Time,
         Raft = Options.Raft.ToRaftOptions(),
         Checkpoints = Options.Storage.ToCheckpointOptions(),
@@ -250,7 +256,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     private void CreateClients(ILogger logger)
     {
-        var coldFetches = new ColdFetches(Shards, Reads);
+        Tiering = TieringParts.Create(this, logger);
+        var coldFetches = new ColdFetches(Shards, Reads) { Remote = Tiering?.Log };
         Clients = new ClientServices
         {
             Options = Options,
@@ -262,7 +269,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Peers = Mesh,
             Storage = Storage,
             Throttle = new ReadThrottle(
-                () => WritePressure.SlowsClients(Storage), ReadThrottle.ClientPauseMax, () => Metrics.ReadPaused("client"), Time),
+                () => WritePressure.SlowsClients(Storage), ReadThrottle.ClientPauseMax, () => Metrics.ReadPaused("client"), Time, ReadThrottle.ClientsSharingMax),
             ProduceWindow = new ProduceWindow(Options.Limits.ProduceWindowBytes, () => Metrics.ProducerWaits(), Time),
             Payloads = Payloads,
             Metrics = Metrics,
@@ -284,9 +291,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         };
         ClientConnections = new ClientConnectionHandler(Clients, Certificates, new RequestDispatcher(Clients));
     }
-
-    private LeaderBalancer NewBalancer(ILoggerFactory loggers) =>
-        new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger(LogCategories.LeaderBalancer));
 
     private void Fail(Exception reason) => Failure.TrySetResult(reason);
 

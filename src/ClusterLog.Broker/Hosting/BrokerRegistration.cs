@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
@@ -18,6 +19,7 @@ namespace ClusterLog.Broker.Hosting;
 /// <param name="fail">Stops the broker.</param>
 internal sealed class BrokerRegistration(
     ClusterMembership membership,
+    FenceCheck fence,
     MetadataAdmission admission,
     ReplicaSupervisor replicas,
     ShardSet shards,
@@ -29,12 +31,22 @@ internal sealed class BrokerRegistration(
     ILoggerFactory loggers)
 {
     /// <summary>Opens the metadata replica before the listeners start, if its identity is known without asking a peer.</summary>
-    public Task OpenKnownMetadataAsync() => admission.Known is { } known && membership.Founders.Count > 0
-        ? replicas.OpenMetadataAsync(known, membership.Founders)
-        : Task.CompletedTask;
+    public async Task OpenKnownMetadataAsync()
+    {
+        fence.CheckDirectories();
+        if (admission.Known is { } known && membership.Founders.Count > 0)
+        {
+            await replicas.OpenMetadataAsync(known, membership.Founders);
+        }
+
+        await fence.CheckAtStartAsync();
+    }
 
     /// <summary>Takes part in the metadata, once it is known as whom, and makes the broker known to the cluster.</summary>
-    public async Task JoinAsync(BrokerInfo self, ListenAddress? kafka, CancellationToken cancellationToken)
+    public Task JoinAsync(BrokerInfo self, ListenAddress? kafka, CancellationToken cancellationToken) =>
+        Task.WhenAll(fence.RunAsync(fail, cancellationToken), RegisterAsync(self, kafka, cancellationToken));
+
+    private async Task RegisterAsync(BrokerInfo self, ListenAddress? kafka, CancellationToken cancellationToken)
     {
         try
         {

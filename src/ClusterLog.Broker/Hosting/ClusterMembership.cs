@@ -159,6 +159,7 @@ internal sealed class ClusterMembership(
             {
                 Members = before.Members.SetItems(_first.Select(static first => KeyValuePair.Create(first.BrokerId, first))),
                 Removed = before.Removed,
+                Recoveries = before.Recoveries,
             });
         }
     }
@@ -167,6 +168,16 @@ internal sealed class ClusterMembership(
     {
         var members = _first.Where(first => !snapshot.Removed.ContainsKey(first.BrokerId))
             .ToDictionary(static first => first.BrokerId);
+
+        // A founder lost in a recovery is unregistered until it is replaced, and brokers that joined do not have it in their settings.
+        foreach (var lost in snapshot.Recoveries.SelectMany(static recovery => recovery.Lost).Reverse())
+        {
+            if (snapshot.MetadataReplicas.ContainsKey(lost.BrokerId) && ListenAddress.TryParse(lost.PeerAddress, out var address))
+            {
+                members.TryAdd(lost.BrokerId, new PeerAddress(lost.BrokerId, address.Host, address.Port));
+            }
+        }
+
         foreach (var broker in snapshot.Brokers.Values)
         {
             if (ListenAddress.TryParse(broker.PeerAddress, out var address))
@@ -182,6 +193,7 @@ internal sealed class ClusterMembership(
         mesh.Follow(PeerMembership.Of(members.Values, known.Founders, id) with
         {
             Removed = snapshot.Removed,
+            Recoveries = snapshot.Recoveries,
             FeatureLevel = snapshot.FeatureLevel,
             FeatureLevelSince = snapshot.FeatureLevelSince,
         });

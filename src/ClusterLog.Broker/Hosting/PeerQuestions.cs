@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Growth;
@@ -31,6 +32,10 @@ internal sealed class PeerQuestions(
     IShards? shards = null,
     ParticipantLink? transactions = null)
 {
+    public LoginTickets? Tickets { get; init; }
+
+    public CatalogPeers? Catalog { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -41,10 +46,12 @@ internal sealed class PeerQuestions(
         return kind switch
         {
             FoundingQuestion.Kind when reader.Ok => ValueTask.FromResult(admission.Answer(peer, request)),
+            LoginTickets.Kind when reader.Ok && Tickets is not null => ValueTask.FromResult(Tickets.Answer(reader.ReadString())),
             LeavingNotice.Kind when reader.Ok && leaders is not null => ValueTask.FromResult(leaders.OnLeaving(peer)),
             CleanQuestion.Kind when reader.Ok && horizons is not null => horizons.AnswerAsync(peer, request),
             MembersQuestion.Kind when reader.Ok && members is not null => ValueTask.FromResult(
                 MembersQuestion.EncodeResponse(KnownMembers.Of(members.Snapshot))),
+            CatalogPeers.Kind when reader.Ok && Catalog is not null => Catalog.AnswerAsync(request, cancellationToken),
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),

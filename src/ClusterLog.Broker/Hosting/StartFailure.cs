@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Storage.Foundation;
 using Microsoft.AspNetCore.Connections;
@@ -22,18 +21,14 @@ internal static class StartFailure
     public static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 
     private static string Listener(string message, BrokerOptions options) =>
-        new (string For, ListenAddress? Address)[]
-        {
-            ("clients", options.ClientListen),
-            ("peers", options.PeerListen),
-            ("HTTP", options.HttpListen),
-            ("Kafka clients", options.Kafka.Listen),
-        }
+        ListenerList.Of(options)
         .Where(listener => listener.Address is not null && message.Contains($"{listener.Address}:", StringComparison.Ordinal))
         .Select(listener => $"for {listener.For} on {listener.Address}")
         .FirstOrDefault($"on one of its addresses ({Addresses(options)})");
 
     private static string Addresses(BrokerOptions options) =>
         $"clients {options.ClientListen}, peers {options.PeerListen}, HTTP {options.HttpListen}"
-        + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "");
+        + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "")
+        + (options.Amqp.Listen is { } amqp ? $", AMQP {amqp}" : "")
+        + (options.Aws.Listen is { } aws ? $", SQS and SNS {aws}" : "");
 }

@@ -11,8 +11,8 @@ internal static class ApiQuotas
     {
         ApiKey.Handshake or ApiKey.Authenticate => null,
         ApiKey.Produce => QuotaClass.Produce,
-        ApiKey.Fetch or ApiKey.Receive or ApiKey.Peek or ApiKey.Get => QuotaClass.Fetch,
-        ApiKey.FindCoordinator or ApiKey.GroupHeartbeat or ApiKey.CommitOffsets or ApiKey.LeaveGroup
+        ApiKey.Fetch or ApiKey.Receive or ApiKey.Peek or ApiKey.Get or ApiKey.ExportRecords => QuotaClass.Fetch,
+        ApiKey.FindCoordinator or ApiKey.GroupHeartbeat or ApiKey.CommitOffsets or ApiKey.LeaveGroup or ApiKey.AttachQueue
             or ApiKey.Settle or ApiKey.WatchMetadata or ApiKey.AlterSecurity or ApiKey.EndTransaction => QuotaClass.Essential,
         _ => QuotaClass.Request,
     };

@@ -28,13 +28,15 @@ internal sealed class ApiTable
             .. Discovery(new(services)),
             .. Records(new(services), new(services), new(services), new(services)),
             .. Groups(new(services)),
-            .. Subscriptions(new(services)),
+            .. Subscriptions(new(services), new(services)),
+            .. CatalogRoutes.Of(new(services), new(services), new(services)),
             .. Queues(new(services), new(services), new(services), new(services), new(services)),
             .. Topics(new(services), new(services)),
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
             .. TransactionRoutes.Of(new(services)),
+            .. BackupRoutes.Of(new(services), new(services), new(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);
         if (ApiRegistry.All.FirstOrDefault(api => !Routes.ContainsKey(api.Key)) is { } missing)
@@ -77,7 +79,7 @@ internal sealed class ApiTable
             FetchScratch.Clear();
             if (FetchRequest.TryReadBody(ref reader, request.Header, FetchScratch, out var body))
             {
-                fetch.Fetch(request, CollectionsMarshal.AsSpan(FetchScratch), body.MaxWaitMs, body.MinBytes, body.MaxBytes);
+                fetch.Fetch(request, CollectionsMarshal.AsSpan(FetchScratch), body.MaxWaitMs, body.MinBytes, body.MaxBytes, body.Rack);
             }
             else
             {
@@ -125,14 +127,14 @@ internal sealed class ApiTable
             groups.DeleteAsync(request, body.Group, body.TimeoutMs)),
     ];
 
-    private static ApiRoute[] Subscriptions(SubscriptionService subscriptions) =>
+    private static ApiRoute[] Subscriptions(SubscriptionService subscriptions, QueueService queues) =>
     [
         ApiRoute.Command<CreateSubscriptionRequest, CreateSubscriptionResponse>((request, body) =>
             subscriptions.CreateAsync(request, new(body.Name, body.Topic, body.Starts, body.TopicStarts, body.Settings), body.TimeoutMs)),
         ApiRoute.Async<AlterSubscriptionRequest>(async (request, body) => request.Succeed(new AlterSubscriptionResponse(
             await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs)))),
         ApiRoute.Command<DeleteSubscriptionRequest, DeleteSubscriptionResponse>((request, body) =>
-            subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
+            body.WithTopic ? queues.DeleteAsync(request, body.Name, body.TimeoutMs) : subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
         ApiRoute.Async<DescribeSubscriptionsRequest>(async (request, body) => request.Succeed(new DescribeSubscriptionsResponse(
             await subscriptions.DescribeAsync(request, body.Names)))),
     ];
@@ -142,7 +144,7 @@ internal sealed class ApiTable
         ApiRoute.Async<ReceiveRequest>(async (request, body) =>
         {
             var result = await receive.ReceiveAsync(request, new(
-                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords, body.MaxBytes, body.Isolates));
+                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords, body.MaxBytes, body.Isolates, body.PollId));
             request.Succeed(new ReceiveResponse(result.Topic, result.Partition, result.LeaseMs, result.Batches, result.Leases)
             {
                 TopicId = request.Caller.WantsIds ? result.TopicId : Guid.Empty,
@@ -244,6 +246,7 @@ internal sealed class ApiTable
             SecuritySection.Users => new(security.ListUsers(request), [], []),
             SecuritySection.Acls => new([], security.ListAcls(request), []),
             SecuritySection.Quotas => new([], [], security.ListQuotas(request)),
+            SecuritySection.AccessKeys => new([], [], []) { AccessKeys = security.ListAccessKeys(request) },
             _ => throw new BrokerException(ErrorCode.InvalidArgument, $"Section {body.Section} is unknown."),
         })),
     ];

@@ -36,6 +36,8 @@ internal sealed class ClientRequest : ServiceRequest
 
     public override string ApiName => ApiRegistry.Find(Header.Api)?.Name ?? "unknown";
 
+    public override bool ReadsForBackup => Header.Api == ApiKey.ExportRecords;
+
     /// <summary>What the request holds of its connection's window, in bytes.</summary>
     public long WindowBytes => _windowBytes;
 
@@ -116,7 +118,7 @@ internal sealed class ClientRequest : ServiceRequest
         }
 
         End(code, message);
-        var hint = Services.OtherBroker(leader.Replica) is { } broker
+        var hint = Services.OtherBroker(leader.Replica) is { } other && Caller.Advertise(other) is var broker
             ? new LeaderHint(broker.BrokerId, leader.Term.Value, broker.ClientHost, broker.ClientPort)
             : null;
         Connection.Replies.Add(new ErrorReply(this, code, message, retryAfterMs, hint));

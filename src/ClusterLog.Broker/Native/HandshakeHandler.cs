@@ -1,5 +1,7 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Native;
@@ -43,6 +45,7 @@ internal sealed class HandshakeHandler(ClientServices services)
             ApiRegistry.Ranges)
         {
             TimeMs = body.WantsIds ? services.Time.GetUtcNow().ToUnixTimeMilliseconds() : 0,
+            LargeBatches = body.WantsIds && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Distance ? LargeBatches.Remembered : 0,
         });
     }
 }

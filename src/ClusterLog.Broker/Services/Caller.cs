@@ -1,4 +1,6 @@
 using System.Net;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
@@ -42,7 +44,16 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     public CallerQuota Quota { get; } = new();
 
+    public NamedPolls Polls { get; } = new();
+
     public HeldSuspects Suspects { get; } = new();
+
+    /// <summary>The brokers' addresses for a client of an external listener; otherwise null.</summary>
+    public AddressMap? ExternalAddresses { get; set; }
+
+    /// <summary>Returns the broker with the client address that this caller can reach.</summary>
+    public BrokerInfo Advertise(BrokerInfo broker) =>
+        ExternalAddresses?.Find(broker.BrokerId) is { } external ? broker with { ClientHost = external.Host, ClientPort = external.Port } : broker;
 
     /// <summary>A connection waits for changes of the metadata once: whoever did so before is answered.</summary>
     public void HoldWatch(MetadataWatch? watch) => Interlocked.Exchange(ref _watch, watch)?.Wake();

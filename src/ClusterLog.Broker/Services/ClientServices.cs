@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Queues;
@@ -70,7 +71,12 @@ internal sealed class ClientServices
     /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
     public required ByteBudget BytesBuffered { get; init; }
 
+    public LoginTickets Tickets => LazyInitializer.EnsureInitialized(ref field, () => new(Options.BrokerId, Peers, Time));
+
     public LeaseOwners LeaseOwners { get; } = new();
+
+    /// <summary>First used while the broker is built, on one thread.</summary>
+    public CatalogPeers CatalogPeers => field ??= new(Metadata, Peers, Shards, Time);
 
     public required ColdFetches ColdFetches { get; init; }
 

@@ -10,7 +10,10 @@ internal sealed class ProduceShare(ProduceWindow window)
     /// A batch that has waited for so many periods, or twice as many, is stuck. Its connection waits no more: a wait for each batch that follows it
     /// there would keep what else its client asks back for too long.
     /// </summary>
-    public const int StuckPeriods = 10;
+    public const int StuckPeriods = 5;
+
+    /// <summary>A connection that has waited this long for its answers pauses further, if the window is still full.</summary>
+    public static readonly TimeSpan SlowCommit = TimeSpan.FromMilliseconds(40);
 
     private readonly RecentBytes _own = new();
     private readonly RecentBytes _notStuck = new();
@@ -47,6 +50,20 @@ internal sealed class ProduceShare(ProduceWindow window)
     private async Task WaitAsync()
     {
         window.OnWaiting();
+        var since = window.Time.GetTimestamp();
+        await WaitForAnswersAsync();
+
+        // With many connections, even one batch from each overfills the window. Pausing in proportion to the connection's own commit
+        // time cuts that to a third, and does not let slow partitions pace fast ones.
+        var waited = window.Time.GetElapsedTime(since);
+        if (waited >= SlowCommit && waited < ProduceWindow.Period && window.Bytes - _own.In(window.Now) > window.BytesMax)
+        {
+            await Task.Delay(TimeSpan.FromTicks(Math.Min(2 * waited.Ticks, ProduceWindow.Period.Ticks)), window.Time);
+        }
+    }
+
+    private async Task WaitForAnswersAsync()
+    {
         while (true)
         {
             // Before it looks, so that no answer is missed.
@@ -57,7 +74,7 @@ internal sealed class ProduceShare(ProduceWindow window)
                 return;
             }
 
-            await left.Task.WaitAsync(ProduceWindow.Period / 4, window.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await left.Task.WaitAsync(ProduceWindow.Period / 8, window.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Services;
 internal sealed class ProduceWindow(long bytesMax, Action onWaiting, TimeProvider time)
 {
     /// <summary>A batch counts for the rest of the period in which it has come, and for the next one.</summary>
-    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly RecentBytes _all = new();
     private readonly long _startedAt = time.GetTimestamp();

@@ -35,6 +35,12 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Whether fetches return transaction markers, for the protocol to translate, instead of holes.</summary>
     public virtual bool ReadsMarkers => false;
 
+    /// <summary>Whether a fetch may be redirected to a broker; null for any.</summary>
+    public Func<int, bool>? CanReach { get; init; }
+
+    /// <summary>Whether a fetch includes open transactions, and the deleted records that a backup holds.</summary>
+    public virtual bool ReadsForBackup => false;
+
     /// <summary>The time stamp at which its frame was complete.</summary>
     public long StartedAt { get; protected set; }
 

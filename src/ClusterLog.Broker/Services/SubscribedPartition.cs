@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Services;
 internal readonly record struct SubscribedPartition(PartitionInfo Partition, SubscriptionInfo Subscription)
 {
     /// <summary>The id of the topic that the partition belongs to.</summary>
-    public Guid TopicId { get; private init; }
+    public Guid TopicId { get; init; }
 
     /// <summary>
     /// What the tokens of clients are above the indexes of their entries. Workers may outlive a topic, and one that is

@@ -70,7 +70,7 @@ internal sealed class MetadataHandler(ClientServices services)
         return
         [
             .. from broker in all.Values
-               let address = ClusterLookup.AddressOf(services, broker.BrokerId)
+               let address = ClusterLookup.AddressOf(request, broker.BrokerId)
                where address is not null && (isCutOff || IsUp(broker.BrokerId))
                select new MetadataResponse.Node(broker.BrokerId, address.Host, address.Port, broker.Rack.Length > 0 ? broker.Rack : null),
         ];

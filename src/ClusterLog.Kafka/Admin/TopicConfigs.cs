@@ -12,6 +12,7 @@ internal static class TopicConfigs
     public const string CleanupPolicy = "cleanup.policy";
 
     private const string MinInSync = "min.insync.replicas";
+    private const long SameAsTotal = -2;
 
     /// <summary>Settings that are accepted only with the value that describes what the broker does anyway.</summary>
     private static readonly Dictionary<string, string> Fixed = new()
@@ -65,6 +66,9 @@ internal static class TopicConfigs
         new("segment.bytes", Text(config.SegmentBytes)),
         new("delete.retention.ms", Text(config.TombstoneGraceMs)),
         new("max.message.bytes", Text(config.MaxRecordBytes == TopicConfig.Unlimited ? recordBytesMax : config.MaxRecordBytes)),
+        new("remote.storage.enable", config.RemoteStorage ? "true" : "false"),
+        new("local.retention.ms", Text(config.LocalRetentionMs == TopicConfig.Unlimited ? SameAsTotal : config.LocalRetentionMs)),
+        new("local.retention.bytes", Text(config.LocalRetentionBytes == TopicConfig.Unlimited ? SameAsTotal : config.LocalRetentionBytes)),
     ];
 
     private static IEnumerable<ConfigValue> Writable(TopicConfig config, LimitOptions limits) => Shared(config, limits.RecordBytesMax).Concat(

@@ -23,6 +23,10 @@ internal static class ClusterLookup
     public static ListenAddress? AddressOf(ClientServices services, int broker) =>
         ListenAddress.TryParse(services.Metadata.Snapshot.Brokers.GetValueOrDefault(broker)?.KafkaAddress, out var address) ? address : null;
 
+    /// <summary>The address to advertise on the listener that received the request.</summary>
+    public static ListenAddress? AddressOf(KafkaRequest request, int broker) =>
+        AddressOf(request.Services, broker) is { } address ? request.Connection.Caller.ExternalAddresses?.Find(broker) ?? address : null;
+
     /// <summary>Compares the client's leader epoch with this broker's. Unknown and forbidden partitions are left to the service.</summary>
     public static KafkaError CheckEpoch(KafkaRequest request, string topic, int partition, int epoch)
     {

@@ -21,7 +21,7 @@ internal static class KafkaErrors
     public static KafkaError OfTopic(ErrorCode code) => code switch
     {
         ErrorCode.None => KafkaError.None,
-        ErrorCode.UnknownTopic or ErrorCode.UnknownPartition => KafkaError.UnknownTopicOrPartition,
+        ErrorCode.UnknownTopic or ErrorCode.UnknownPartition or ErrorCode.TopicRestoring => KafkaError.UnknownTopicOrPartition,
         ErrorCode.TopicIdMismatch or ErrorCode.TopicRecreated => KafkaError.UnknownTopicId,
         ErrorCode.TopicAlreadyExists => KafkaError.TopicAlreadyExists,
         ErrorCode.InvalidTopicName => KafkaError.InvalidTopic,

@@ -32,7 +32,7 @@ internal sealed class FetchHandler(ClientServices services)
             topic.Name,
             topic.Id,
             Array.ConvertAll(slots, slot => new FetchResponse.Partition(
-                slot.Wanted.Partition, slot.Error, slot.End, slot.Stable, slot.Start, body.IsolationLevel == 0 ? null : [], -1, slot.Records))))]);
+                slot.Wanted.Partition, slot.Error, slot.End, slot.Stable, slot.Start, body.IsolationLevel == 0 ? null : [], slot.Follower, slot.Records))))]);
     }
 
     private Slot[] Resolve(KafkaRequest request, FetchRequest.Topic topic)
@@ -46,7 +46,7 @@ internal sealed class FetchHandler(ClientServices services)
 
     private async Task ReadAsync(KafkaRequest request, FetchRequest body, Slot[] slots)
     {
-        var call = new KafkaCall(request) { ReadsUncommitted = body.IsolationLevel == 0 };
+        var call = new KafkaCall(request) { ReadsUncommitted = body.IsolationLevel == 0, CanReach = broker => ClusterLookup.AddressOf(request, broker) is not null };
         try
         {
             var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
@@ -54,7 +54,7 @@ internal sealed class FetchHandler(ClientServices services)
             // The service counts stored bytes. What it reads beyond the response's room would be read and charged again.
             var expansion = request.Connection.FetchExpansion;
             var wanted = Array.ConvertAll(slots, slot => slot.Wanted with { MaxBytes = Math.Max(1, slot.Wanted.MaxBytes / expansion) });
-            _fetch.Fetch(call, wanted, body.MaxWaitMs, Math.Min(body.MinBytes, Math.Max(1, body.MinBytes / expansion)), bytesMax / expansion);
+            _fetch.Fetch(call, wanted, body.MaxWaitMs, Math.Min(body.MinBytes, Math.Max(1, body.MinBytes / expansion)), bytesMax / expansion, body.Rack);
             await call.Done.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             Array.ForEach(slots, slot => slot.Error = KafkaErrors.OfPartition(call.Code));
             var bytesLeft = bytesMax;
@@ -62,6 +62,7 @@ internal sealed class FetchHandler(ClientServices services)
             {
                 (slot.Error, slot.Start, slot.End) = (KafkaErrors.OfPartition(fetched.Error), fetched.LogStart, fetched.HighWatermark);
                 slot.Stable = slot.Error == KafkaError.None ? fetched.StableOffset : -1;
+                slot.Follower = fetched.Follower > 0 ? fetched.Follower : -1;
                 Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
                 bytesLeft -= slot.Records.Length;
             }
@@ -115,6 +116,8 @@ internal sealed class FetchHandler(ClientServices services)
         public long End { get; set; } = -1;
 
         public long Stable { get; set; } = -1;
+
+        public int Follower { get; set; } = -1;
 
         public long StoredBytes { get; set; }
 

@@ -26,7 +26,7 @@ internal sealed class GroupAdminHandler(GroupService groups)
                 _ => throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Share groups are not supported."),
             });
             error = (error, body.KeyType) is (KafkaError.GroupAuthorizationFailed, 1) ? KafkaError.TransactionalIdAuthorizationFailed : error;
-            return ClusterLookup.AddressOf(request.Services, broker) is { } address
+            return ClusterLookup.AddressOf(request, broker) is { } address
                 ? new FoundCoordinator(key, broker, address.Host, address.Port, error, null)
                 : new FoundCoordinator(key, -1, "", -1, error is KafkaError.None or KafkaError.NotCoordinator ? KafkaError.CoordinatorNotAvailable : error, message);
         });

@@ -5,7 +5,7 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Kafka.Records;
 
-/// <summary>The headers with which a Kafka producer sets a record's priority, delay and routing key. They stay in the record.</summary>
+/// <summary>The headers with which a Kafka producer sets a record's priority, delay, expiry and routing key. They stay in the record.</summary>
 internal static class DeliveryHeaders
 {
     /// <exception cref="InvalidDataException">The value is invalid.</exception>
@@ -14,6 +14,7 @@ internal static class DeliveryHeaders
         "clusterlog.priority" => delivery with { Priority = (byte)Number(header, DeliveryAttributes.PriorityMax) },
         "clusterlog.delay.ms" => delivery with { NotBefore = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
         "clusterlog.deliver.at.ms" => delivery with { NotBefore = Number(header, DeliveryAttributes.NotBeforeMax) },
+        "clusterlog.ttl.ms" => delivery with { ExpiresAt = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
         "clusterlog.routing.key" => delivery with { RoutingKey = Text(header, DeliveryAttributes.RoutingKeyBytesMax) },
         _ => delivery,
     };

@@ -5,6 +5,7 @@ namespace ClusterLog.Broker.Tests.Native;
 
 /// <summary>What consumers that follow the end of their partitions cost the collector in a whole broker, from socket to socket.</summary>
 [Collection(AloneCollection.Name)]
+[Trait("Category", OwnProcessTests.Category)]
 public sealed class FetchGarbageTests
 {
     private const int HangsAfterMs = 60_000;

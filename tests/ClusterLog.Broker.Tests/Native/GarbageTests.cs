@@ -8,6 +8,7 @@ namespace ClusterLog.Broker.Tests.Native;
 /// sizes, so that nobody can copy a batch into memory of its own unseen.
 /// </summary>
 [Collection(AloneCollection.Name)]
+[Trait("Category", OwnProcessTests.Category)]
 public sealed class GarbageTests
 {
     private const int HangsAfterMs = 60_000;

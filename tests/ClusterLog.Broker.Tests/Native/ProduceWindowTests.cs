@@ -62,6 +62,24 @@ public sealed class ProduceWindowTests
         Assert.Equal(100 * Batch, _window.Bytes);
     }
 
+    [Fact(Timeout = HangsAfterMs)]
+    public async Task Wait_AfterASlowCommitInAFullWindow_LastsTwiceAsLongAgain()
+    {
+        var entry = _mine.Enter(Batch);
+        _other.Enter(100 * Batch);
+        var wait = _mine.WaitForTurnAsync();
+        _time.Advance(ProduceShare.SlowCommit);
+        _mine.Leave(ref entry);
+        while (!_time.HasTimerIn(2 * ProduceShare.SlowCommit))
+        {
+            Assert.False(wait.IsCompleted);
+            await Task.Yield();
+        }
+
+        _time.Advance(2 * ProduceShare.SlowCommit);
+        await wait;
+    }
+
     [Fact]
     public void Connection_WithABatchThatIsStuckForLong_WaitsNoMore_UntilThatIsAnswered()
     {

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using static ClusterLog.Protocol.ErrorCode;
@@ -46,6 +47,11 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
         Of(new SeekRequest("s", "t", 0, 0, 0, false), "Alter Subscription s,Read Topic t"),
         Of(new PeekRequest("s", "t", 0, WorkState.Ready, 1, 1000), Work),
         Of(new TraceRecordRequest("s", "t", 0, 0, 0), Work),
+        Of(new AlterCatalogRequest(5, [CatalogChange.Put(new(new("k", AclResourceType.Topic, "t", "n"), default))], 0), "Alter Topic t,Read Topic t"),
+        Of(new ListCatalogRequest("seed", new("", 0, "")), "Describe Topic t", inner: reply => reply.Body<ListCatalogResponse>().Entries.Count == 0 ? AccessDenied : None),
+        Of(new CreateQueueRequest("q", 1, 1, 1, [], [new("dead.letter.topic", "t")], [], 0, 0), "Create Subscription q,Read Topic q,Create Topic q,Write Topic t"),
+        Of(new AttachQueueRequest("s", 0, 1, AttachmentRole.Consumer, 60_000, 0), "Read Subscription s"),
+        Of(new CountQueueRequest("s", "t", 9, true, 0), "Alter Subscription s,Read Topic t", UnknownPartition),
         Of(new MovePartitionRequest("t", 0, [1], 0), Alter),
         Of(new ListMovesRequest(), Describe),
         Of(new RebalanceRequest(true, 0), Alter),
@@ -60,6 +66,12 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
         Of(new EndTransactionRequest("x", 0, 0, true), "Write TransactionalId x", ProducerFenced),
         Of(new ListTransactionsRequest(), "Describe TransactionalId x", inner: reply => reply.Body<ListTransactionsResponse>().Transactions.Count == 0 ? AccessDenied : None),
         Of(new AbortTransactionRequest("x", 1), "Write TransactionalId x"),
+        Of(new ExportClusterRequest(), Alter),
+        Of(new ExportPartitionRequest("t", 0, default, ExportStep.End, 1), "Alter Cluster *,Read Topic t"),
+        Of(new ExportRecordsRequest("t", 0, default, 0, 100), "Alter Cluster *,Read Topic t", inner: reply => reply.Body<FetchResponse>().Partitions[0].Error),
+        Of(new RestoreClusterRequest(1, default, [], "", 0, false), Alter, InvalidArgument),
+        Of(new ImportPartitionRequest("t", 0, default, 0, [], default, 0), Alter, InvalidArgument),
+        Of(new ImportOffsetsRequest([new("g", "t", 0, 0, 0, "")]), Alter, InvalidArgument),
     ];
 
     public static TheoryData<string> Apis =>
@@ -70,6 +82,7 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
     public async Task Api_NeedsEachOfItsRights(string api)
     {
         var rule = Assert.Single(Rules, rule => rule.Api.ToString() == api);
+        await broker.Root.Admin.Catalog.ChangeAsync([CatalogChange.Put(new(new("seed", AclResourceType.Topic, "t"), default))], TestContext.Current.CancellationToken);
         await using var user = await broker.OpenAsync("u");
         foreach (var missing in rule.Rights)
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
@@ -33,6 +34,12 @@ internal sealed partial class BrokerLife
         _clean,
         Time,
         loggers.CreateLogger<HorizonKeeper>());
+
+    private Rounds[] NewTiering(RemoteStore store) =>
+    [
+        new(this, BrokerStream.Compaction, new SegmentUploader(store, _broker.Id, new() { MergeFrom = 10 }, this, () => Metadata.Snapshot, new(), ReadColdAsync).RunOnceAsync),
+        new(this, BrokerStream.Horizons, new OrphanCollector(store, this, () => Metadata.Snapshot).RunOnceAsync),
+    ];
 
     /// <summary>Something that a broker does again and again in the background, as long as it goes on.</summary>
     private sealed class Rounds(BrokerLife life, BrokerStream stream, Func<CancellationToken, Task> round) : IScheduled

@@ -92,7 +92,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Repairer = new ReplicaRepairer(MetadataService, Directories.DirectoryId, Time, loggers);
         Reports = new AssignmentReports(Metadata, MetadataService, Time, loggers);
         var keeper = NewHorizonKeeper(loggers);
-        Leases = new LeaseReader(this, new(), ReadColdAsync);
+        var store = _world.Tiered?.Connect(Time, loggers.Logger);
+        Leases = new LeaseReader(this, new(), ReadColdAsync) { Remote = store is null ? null : new(store, cacheBytes: 64 << 10) };
         (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Time));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
@@ -102,8 +103,9 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         [
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
             new Rounds(this, BrokerStream.Horizons, keeper.RunOnceAsync),
+            .. store is null ? [] : NewTiering(store),
         ];
-        var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive() };
+        var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive(), LargeBatchBytesMin = 1 << 10 };
         _manager = new ReplicaManager(_broker.Id, Directories, this, RandomOf, loggers.CreateLogger<ReplicaManager>())
         {
             MachineOf = info => info.Topic == InternalTopics.Groups ? NewCoordinator(info)
@@ -243,7 +245,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Time = Time,
         Raft = _world.Settings.ToRaftOptions(),
         Checkpoints = _world.Settings.Checkpoints,
-        FeatureLevel = static () => FeatureLevel.Safeguards,
+        FeatureLevel = () => Metadata.Snapshot.FeatureLevel >= FeatureLevel.Gateways ? FeatureLevel.Gateways : FeatureLevel.Safeguards,
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
         OnDamaged = OnDamaged,

@@ -1,5 +1,6 @@
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Shrinking;
+using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
@@ -28,8 +29,10 @@ internal static class Cluster
     public static Func<ulong, TextWriter?, SimulationResult>? SelectWorld(Arguments arguments) => arguments.Option("--world") switch
     {
         null => null,
+        ExpiryWorkload.Name => ExpiryWorkload.Run,
         TransactionWorkload.Name => TransactionWorkload.Run,
-        var other => throw new UsageException($"Option --world takes {TransactionWorkload.Name}, found {other}."),
+        TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
+        var other => throw new UsageException($"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name}, found {other}."),
     };
 
     /// <summary>Runs a part of what a seed draws.</summary>
@@ -37,6 +40,18 @@ internal static class Cluster
     {
         var parts = kept.ToHashSet();
         return Simulator.Run(scenario.Seed, scenario.FaultsOf(parts), text, world => Start(world, scenario.WorkloadOf(parts)));
+    }
+
+    /// <summary>Runs a seed's main world with tiered topics.</summary>
+    public static (SimulationResult Result, bool HasOffloaded) RunTiered(ulong seed, TextWriter? text)
+    {
+        TieredWorld? tiered = null;
+        var result = Simulator.Run(seed, plan: null, text, world =>
+        {
+            world.Observe(world.Tiered = tiered = new TieredWorld(world));
+            return Start(world, TieredWorld.Tier(WorkloadPlan.Draw(seed, world.Settings)));
+        });
+        return (result with { World = TieredWorld.Name }, tiered!.HasOffloaded);
     }
 
     private static ClusterWorkload Start(World world, WorkloadPlan plan)

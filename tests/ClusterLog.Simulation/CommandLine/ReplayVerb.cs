@@ -8,7 +8,7 @@ internal sealed class ReplayVerb : IVerb
 {
     public string Name => "replay";
 
-    public string Usage => "SEED [--trace FILE] [--keep PARTS | --world transactions]: runs one seed, prints its trace's hash, and writes what happened";
+    public string Usage => "SEED [--trace FILE] [--keep PARTS | --world transactions|tiered]: runs one seed, prints its trace's hash, and writes what happened";
 
     public int Run(IReadOnlyList<string> arguments)
     {

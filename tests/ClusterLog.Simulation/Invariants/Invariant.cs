@@ -123,8 +123,20 @@ internal enum Invariant
     /// <summary>Once faults have stopped and workers go on, they get all records, and none stays outstanding.</summary>
     QueueDrains,
 
+    /// <summary>After a recovery, all metadata has the new cluster id and fences the lost brokers, and none of their directories is registered.</summary>
+    LostBrokersStayFenced,
+
+    /// <summary>A backup has whole transactions and every record that it held, and a restore reproduces it.</summary>
+    BackupsAreWhole,
+
     /// <summary>Once faults have stopped, every group has a leader that commits.</summary>
     Progress,
+
+    /// <summary>No expired record is delivered, none is dead-lettered early or twice, and none leaves its queue without a delivery or a letter.</summary>
+    ExpiryIsExact,
+
+    /// <summary>Catalog updates apply once and whole, entries have their owners, and an exclusive consumer is alone.</summary>
+    CatalogIsConsistent,
 
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
@@ -134,4 +146,7 @@ internal enum Invariant
 
     /// <summary>The product itself has seen what cannot be, or has failed otherwise than by the faults given to it.</summary>
     NoInternalError,
+
+    /// <summary>A leader's log and manifest together cover every untrimmed offset, and every object of the newest manifest exists.</summary>
+    TieredRecordsAreKept,
 }

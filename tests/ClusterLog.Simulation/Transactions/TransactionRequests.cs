@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.MessageIds;
@@ -20,7 +21,11 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
     private const int BytesMax = 4 << 10;
     private const int LeaseMs = 2_000;
 
-    private long Deadline => life.Time.GetMilliseconds() + 2_000;
+    public BrokerLife Life => life;
+
+    public PartitionInfo Partition => partition;
+
+    public long Deadline => life.Time.GetMilliseconds() + 2_000;
 
     private SubscriptionInfo Subscription => partition.Subscriptions is [var only] ? only : throw Retry();
 
@@ -47,13 +52,13 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         (await ProposeAsync(new TransactionCommand(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer))).State!.Last.IsCommitted;
 
     /// <summary>Returns the offset of the batch's only record, or null if its message id is a duplicate.</summary>
-    public Task<long?> ProduceAsync(byte[] batch)
+    public Task<long?> ProduceAsync(byte[] batch, bool isTransactional = true)
     {
         var (copy, reply) = (life.Payloads.Rent(batch.Length), new Reply());
         batch.CopyTo(copy);
         RecordBatchHeader.TryRead(batch, out var header);
         var work = ProduceWork.Of(life.ProduceWorks, partition, copy, header, Acks.All, reply);
-        (work.DeadlineMilliseconds, work.MessageIds, work.IsTransactional) = (Deadline, BatchMessageIds.TryRead(batch, header), true);
+        (work.DeadlineMilliseconds, work.MessageIds, work.IsTransactional) = (Deadline, BatchMessageIds.TryRead(batch, header), isTransactional);
         life.Post(partition.Group, work);
         return reply.Task;
     }
@@ -108,6 +113,25 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         var result = await new TransactionWork<T>(partition.Group, command).PostAsync(life, Deadline);
         Check(result.Error);
         return result;
+    }
+
+    public async Task<T> AskAsync<TMachine, T>(Func<TMachine, T> read, Action<TMachine, Proposal>? propose = null) =>
+        await new LeaderWork<TMachine, T>(partition.Group, read, propose).PostAsync(life, Deadline);
+
+    /// <summary>Batches as a backup gets them; none if the offset is gone.</summary>
+    public async Task<List<byte[]>> ExportAsync(long offset)
+    {
+        var question = new PartitionQuestion(partition, offset, BytesMax) { IsForBackup = true, IsUncommitted = true };
+        var read = await life.AskAsync(partition.Group, shard => question.ReadOn(shard, [], new()));
+        using var held = read.Held;
+        if (read.FirstOffset > offset)
+        {
+            return [];
+        }
+
+        Check(read.HighWatermark <= offset ? ErrorCode.NotLeader : read.Code);
+        var entries = read.Cold is { } cold ? await life.ReadColdAsync(partition, () => cold.ReadFromOffset(offset, read.UpTo, BytesMax)) : read.Entries;
+        return [.. entries.Where(static entry => entry.OffsetCount > 0).Select(entry => read.Aborted.Hide(entry).ToArray())];
     }
 
     private static BrokerException Retry() => new(ErrorCode.TooManyRequests, "Not ready.");

@@ -28,7 +28,7 @@ internal sealed class TransactionWorkload : IWorkload
     private const int FaultSpeedUp = 3;
 
     private static readonly string[] Topics = [Journal, Queue, Cleaned];
-    private static readonly string[] AllTopics = [.. Topics, InternalTopics.Groups, InternalTopics.Transactions];
+    private static readonly string[] AllTopics = [.. Topics, BackupClient.Restored, InternalTopics.Groups, InternalTopics.Transactions];
 
     private readonly TransactionHistory _history = new();
     private readonly Dictionary<(GroupId, LogIndex), ulong> _digests = [];
@@ -46,7 +46,10 @@ internal sealed class TransactionWorkload : IWorkload
 
     private bool Compacts => _world.Seed % 3 > 0;
 
-    public static SimulationResult Run(ulong seed, TextWriter? text)
+    public static SimulationResult Run(ulong seed, TextWriter? text) => RunShortWorld(seed, text, Name, static world => new TransactionWorkload(world));
+
+    /// <summary>Runs a workload for 30 seconds under the seed's faults, sped up.</summary>
+    public static SimulationResult RunShortWorld(ulong seed, TextWriter? text, string name, Func<World, IWorkload> workloadOf)
     {
         const long Duration = 30 * WorldSettings.Second;
         var settings = new WorldSettings(SimulatedRandom.For(seed, (ulong)RandomStream.Settings)) { SafetyTime = Duration };
@@ -55,8 +58,8 @@ internal sealed class TransactionWorkload : IWorkload
             .Select(static fault => fault with { Time = (3 * WorldSettings.Second) + (fault.Time / FaultSpeedUp), Duration = fault.Duration / FaultSpeedUp })
             .Where(static fault => fault.Time < Duration)]);
         var world = new World(seed, settings, plan, new Trace(text));
-        var violation = world.Run(new TransactionWorkload(world));
-        return new(seed, world.Trace.Hash, violation, world.Statistics, plan) { World = Name };
+        var violation = world.Run(workloadOf(world));
+        return new(seed, world.Trace.Hash, violation, world.Statistics, plan) { World = name };
     }
 
     public async void Start(World world)
@@ -65,6 +68,8 @@ internal sealed class TransactionWorkload : IWorkload
         TransactionClient[] clients = [new(0, world, _random, _calls, _history), new(1, world, _random, _calls, _history)];
         Array.ForEach(clients, client => client.Start(() => _isDrained));
         Array.ForEach(Topics, Follow);
+        var backups = new BackupClient(world, _calls, _history);
+        backups.Start();
         while (!world.IsHealed)
         {
             await _calls.PauseAsync(2_000);
@@ -75,9 +80,11 @@ internal sealed class TransactionWorkload : IWorkload
         var earlier = _history.Transactions.Count;
         await UntilAsync("an id cannot commit", () => _history.Transactions.Skip(earlier).Where(static one => one.IsCommitted == true).DistinctBy(static one => one.Id).Count() == 2);
         await UntilAsync("the queue is not drained", () => Leader(Queue) is Partition queue && queue.Queues.DoneTo == queue.HighWatermark);
+        await UntilAsync("a backup or restore is stuck", () => backups.IsDone);
         _isDrained = true;
         await UntilAsync("a transaction is stuck", () => clients.All(static client => client.Running == 0) && AllTopics.All(IsSettled));
         await JudgeAsync(clients.Length);
+        backups.Judge();
         CompareReplicas();
         (world.Statistics.Transactions, _missing) = (_history.Committed.Count(), null);
     }
@@ -124,12 +131,12 @@ internal sealed class TransactionWorkload : IWorkload
         var (service, timeout) = (life.MetadataService, TimeSpan.FromSeconds(2));
         try
         {
-            await service.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Transactions), default);
+            await service.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.ObjectStorage), default);
             foreach (var topic in AllTopics.Where(topic => TransactionCalls.Find(life, topic) is null))
             {
-                var config = TopicConfig.Default with { DeduplicationMs = 3_600_000 };
+                var config = TopicConfig.Default with { DeduplicationMs = 3_600_000, IsRestoring = topic == BackupClient.Restored };
                 config = topic == Cleaned && Compacts ? config with { Cleanup = CleanupPolicy.Compact } : config;
-                await (Topics.Contains(topic) ? (Task)service.CreateTopicAsync(topic, 1, 3, config, timeout, default) : service.MakeInternalTopicAsync(topic, 1, timeout, default));
+                await (!InternalTopics.IsReserved(topic) ? (Task)service.CreateTopicAsync(topic, 1, 3, config, timeout, default) : service.MakeInternalTopicAsync(topic, 1, timeout, default));
             }
 
             var settings = new SubscriptionSettings { FailuresMax = 0, BackoffMs = 100, BackoffMaxMs = 500, IsByKey = _world.Seed % 5 == 0 };

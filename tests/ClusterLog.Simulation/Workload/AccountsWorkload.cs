@@ -19,15 +19,18 @@ internal sealed class AccountsWorkload(World world) : IWorkload
     private const string User = "ann";
     private static readonly AclEntry Acl = new("Role:ops", AclResourceType.Topic, "t", AclOperation.Read);
 
-    private static readonly (SecurityChange Change, (bool Exists, bool MayRead, long? Limit) After)[] Cycle =
+    private static readonly (SecurityChange Change, (bool Exists, bool MayRead, long? Limit, int Keys) After)[] Cycle =
     [
-        (new(SecurityAction.CreateUser, User) { Roles = ["ops"] }, (true, false, null)),
-        (new(SecurityAction.AddAcls) { Acls = [Acl] }, (true, true, null)),
-        (new(SecurityAction.RevokeRoles, User) { Roles = ["ops"] }, (true, false, null)),
-        (new(SecurityAction.SetQuota, User) { Quota = new(7) }, (true, false, 7)),
-        (new(SecurityAction.GrantRoles, User) { Roles = ["ops"] }, (true, true, 7)),
-        (new(SecurityAction.RemoveAcls) { Acls = [Acl] }, (true, false, 7)),
-        (new(SecurityAction.DeleteUser, User), (false, false, null)),
+        (new(SecurityAction.CreateUser, User) { Roles = ["ops"] }, (true, false, null, 0)),
+        (new(SecurityAction.AddAcls) { Acls = [Acl] }, (true, true, null, 0)),
+        (new(SecurityAction.RevokeRoles, User) { Roles = ["ops"] }, (true, false, null, 0)),
+        (new(SecurityAction.SetQuota, User) { Quota = new(7) }, (true, false, 7, 0)),
+        (new(SecurityAction.GrantRoles, User) { Roles = ["ops"] }, (true, true, 7, 0)),
+        (new(SecurityAction.RemoveAcls) { Acls = [Acl] }, (true, false, 7, 0)),
+        (new(SecurityAction.CreateAccessKey, User) { KeyId = "a", KeySecret = "secret" }, (true, false, 7, 1)),
+        (new(SecurityAction.CreateAccessKey, User) { KeyId = "b", KeySecret = "secret" }, (true, false, 7, 2)),
+        (new(SecurityAction.DeleteAccessKey) { KeyId = "a" }, (true, false, 7, 1)),
+        (new(SecurityAction.DeleteUser, User), (false, false, null, 0)),
     ];
 
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
@@ -39,7 +42,7 @@ internal sealed class AccountsWorkload(World world) : IWorkload
     {
         var state = StateOf(broker);
         var steps = state.RecentChanges.Length;
-        var found = (state.Users.ContainsKey(User), state.Allows(User, "::1", Acl.ResourceType, "t", Acl.Operation), state.QuotaOf(User).ProduceBytesPerSecond);
+        var found = (state.Users.ContainsKey(User), state.Allows(User, "::1", Acl.ResourceType, "t", Acl.Operation), state.QuotaOf(User).ProduceBytesPerSecond, state.AccessKeys.Count);
         var expected = steps == 0 ? default : Cycle[(steps - 1) % Cycle.Length].After;
         if (found != expected || state.RecentChanges.LastOrDefault() != steps)
         {
@@ -76,8 +79,8 @@ internal sealed class AccountsWorkload(World world) : IWorkload
     {
         try
         {
-            MetadataCommand command = life.Metadata.Snapshot.FeatureLevel < FeatureLevel.Security
-                ? new SetFeatureLevelCommand(FeatureLevel.Security)
+            MetadataCommand command = life.Metadata.Snapshot.FeatureLevel < FeatureLevel.Gateways
+                ? new SetFeatureLevelCommand(FeatureLevel.Gateways)
                 : new AlterSecurityCommand(step + 1, Cycle[step % Cycle.Length].Change);
             await life.MetadataService.ChangeAsync(command, CancellationToken.None);
             call.Answer(() => onEnd(command is AlterSecurityCommand));

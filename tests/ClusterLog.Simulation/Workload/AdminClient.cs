@@ -84,7 +84,11 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             broker,
             async (life, answer) =>
             {
-                if (topic.Config.IsOfQueueControl)
+                if (topic.Config.RemoteStorage)
+                {
+                    await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.ObjectStorage), CancellationToken.None);
+                }
+                else if (topic.Config.IsOfQueueControl)
                 {
                     await RaiseAsync(life);
                 }

@@ -54,8 +54,8 @@ internal sealed partial class ClusterWorkload
         while (offset < end)
         {
             _read.Clear();
-            IReadOnlyList<LogEntry> entries = leader.Log.TryReadFrom(offset, leader.Applied, int.MaxValue, _read)
-                ? _read
+            IReadOnlyList<LogEntry> entries = ((Partition)leader.Machine).RemoteAt(offset) is { } manifest ? _world.Tiered!.Read(leader.Group, manifest, offset)
+                : leader.Log.TryReadFrom(offset, leader.Applied, int.MaxValue, _read) ? _read
                 : leader.Log.ColdView().ReadFromOffset(offset, leader.Applied, int.MaxValue);
             if (entries.Count == 0)
             {

@@ -1,4 +1,7 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -40,16 +43,18 @@ internal sealed class FetchAttempt(ConsumerClient consumer, InvariantChecker che
         }
 
         LeaderHint = life.Leaders.LeaderOf(partition.Group).Leader.Value;
-        var work = new FetchWork(partition, offset, bytesMax);
+
+        // All brokers have the empty rack, so every second consumer reads from any replica.
+        var work = new RackFetch(new(partition, offset, bytesMax) { Rack = consumer.Plan.Number % 2 == 0 ? default : new("", life.Metadata.Snapshot) });
         if (life.Post(partition.Group, work))
         {
-            ServeAsync(life, call, partition.Group, work);
+            ServeAsync(life, call, partition, work);
         }
     }
 
-    private async void ServeAsync(BrokerLife life, ClientCall call, GroupId group, FetchWork work)
+    private async void ServeAsync(BrokerLife life, ClientCall call, PartitionInfo partition, RackFetch work)
     {
-        var read = await work.Read;
+        var (group, read) = (partition.Group, await work.Read);
         if (read.Code != ErrorCode.None)
         {
             call.Answer(() => consumer.OnFailed(this, group, read.Code, read.FirstOffset));
@@ -57,9 +62,9 @@ internal sealed class FetchAttempt(ConsumerClient consumer, InvariantChecker che
         }
 
         var entries = read.Entries;
-        if (read.Cold is { } cold)
+        if (read.Cold is not null || read.Remote is not null)
         {
-            if (await ReadColdAsync(life, group, cold, read.UpTo) is not { } found)
+            if (await (read.Cold is { } cold ? ReadColdAsync(life, group, cold, read.UpTo) : ReadRemoteAsync(life, partition, read)) is not { } found)
             {
                 call.Answer(() => consumer.OnFailed(this, group, ErrorCode.StorageFailed, -1));
                 return;
@@ -79,6 +84,18 @@ internal sealed class FetchAttempt(ConsumerClient consumer, InvariantChecker che
             consumer.OnFetched(this, group, entries);
             read.Held?.Dispose();
         });
+    }
+
+    private async Task<IReadOnlyList<LogEntry>?> ReadRemoteAsync(BrokerLife life, PartitionInfo partition, PartitionRead read)
+    {
+        try
+        {
+            return await life.Leases.Remote!.ReadAsync(partition, read.Remote!, offset, read.UpTo, bytesMax, life.Leases.NewBuffers());
+        }
+        catch (BrokerException)
+        {
+            return null;
+        }
     }
 
     private Task<IReadOnlyList<LogEntry>?> ReadColdAsync(BrokerLife life, GroupId group, LogReadView cold, LogIndex upTo)
@@ -101,5 +118,16 @@ internal sealed class FetchAttempt(ConsumerClient consumer, InvariantChecker che
             }
         });
         return source.Task;
+    }
+
+    private sealed class RackFetch(PartitionQuestion question) : IShardWork
+    {
+        private readonly Promise<PartitionRead> _read = new();
+
+        public Task<PartitionRead> Read => _read.Task;
+
+        public void Run(Shard shard) => _read.TryGive(question.ReadOn(shard, [], new()));
+
+        public void Abandon() => _read.TryGive(question.Abandoned());
     }
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Network;
+using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Traces;
 using ClusterLog.Storage.Disk;
 
@@ -68,6 +69,9 @@ internal sealed partial class World
 
     /// <summary>True once the faults have ended.</summary>
     public bool IsHealed { get; private set; }
+
+    /// <summary>Null in a world without an object store.</summary>
+    public TieredWorld? Tiered { get; set; }
 
     public SimulatedBroker Broker(int id) => Brokers[id - 1];
 

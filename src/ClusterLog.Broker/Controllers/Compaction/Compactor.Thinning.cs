@@ -31,7 +31,7 @@ internal sealed partial class Compactor
 
     private static Thinning? FindThinning(Shard shard, GroupId group)
     {
-        if (shard.Find(group) is not { IsStopped: false, Machine: Partition partition } replica)
+        if (shard.Find(group) is not { IsStopped: false, Machine: Partition { Trimmer.Holds.IsEmpty: true } partition } replica)
         {
             return null;
         }

@@ -184,10 +184,10 @@ internal sealed partial class Compactor : IAsyncDisposable
         var horizon = _horizons.Of(group).At(
             _time.GetUtcNow().ToUnixTimeMilliseconds(), partition.Config.TombstoneGraceMs);
         var (stable, aborted) = await _shards.AskAsync(group, shard =>
-            shard.Find(group)?.Machine is Partition state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
-        if (step == CompactionStep.Compact && stable <= earlier.To)
+            shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
+        if (stable == 0 || (step == CompactionStep.Compact && stable <= earlier.To))
         {
-            PutOff(partition, "An open transaction holds it back, or its replica is still starting.");
+            PutOff(partition, "An open transaction or a backup holds it back, or its replica is still starting.");
             return;
         }
 

@@ -129,6 +129,12 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private async Task<(ErrorCode Error, string Message)> SendAsync(
         DeadRecord dead, CancellationToken cancellationToken)
     {
+        if (dead.Subscription.Settings.DeadLetterTopic.Length == 0)
+        {
+            // The dead-letter topic was set to none after the record died.
+            return (ErrorCode.None, string.Empty);
+        }
+
         if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
         {
             return (ErrorCode.UnknownTopic, "there is no such topic");

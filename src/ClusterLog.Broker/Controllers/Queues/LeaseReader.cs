@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -22,6 +23,9 @@ internal sealed class LeaseReader(
     /// as much as there is room for, and nearly all of it for nothing.
     /// </summary>
     private const int BytesPerRecord = 1 << 10;
+
+    /// <summary>Null if the broker has no object store.</summary>
+    public RemoteLog? Remote { get; init; }
 
     /// <summary>To be given to reads, and disposed when what they have brought is not needed any more.</summary>
     public ReadBuffers NewBuffers() => new(pool);
@@ -86,6 +90,11 @@ internal sealed class LeaseReader(
         if (read.Code != ErrorCode.None)
         {
             throw new BrokerException(read.Code, read.Message);
+        }
+
+        if (read.Remote is { } manifest)
+        {
+            return (read.FirstOffset, await RemoteLog.Require(Remote).ReadAsync(partition, manifest, offset, read.UpTo, bytesMax, memory));
         }
 
         return (read.FirstOffset, read.Cold is { } cold

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -24,7 +25,10 @@ internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposabl
     public bool IsCrowded => pool.UsedBytes > CrowdedBytes;
 
     /// <summary>Reads for work queues.</summary>
-    public LeaseReader Leases => field ??= new(shards, pool, ReadAsync);
+    public LeaseReader Leases => field ??= new(shards, pool, ReadAsync) { Remote = Remote };
+
+    /// <summary>Reads what has left the disk. Null if the broker has no object store.</summary>
+    public RemoteLog? Remote { get; init; }
 
     /// <inheritdoc cref="LeaseReader.NewBuffers"/>
     public ReadBuffers NewBuffers() => new(pool);

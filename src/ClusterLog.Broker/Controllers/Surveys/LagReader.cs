@@ -72,6 +72,12 @@ internal sealed class LagReader(ShardSet shards, ColdFetches coldFetches, Func<M
                 continue;
             }
 
+            if (partition.RemoteAt(first) is not null)
+            {
+                found.Add((i, new OffsetLag(records, partition.Estimator.TimeAt(first) ?? OffsetLag.Unknown), null));
+                continue;
+            }
+
             entries.Clear();
             var isInMemory = replica.Log.TryReadFrom(first, replica.Applied, 1, entries);
             found.Add(isInMemory

@@ -1,6 +1,8 @@
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
@@ -11,6 +13,8 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<PartitionTrouble> WithoutLeader)
 {
     private long OldestTransactionMs { get; set; }
+
+    private List<TieringPlan> Tiered { get; } = [];
 
     /// <summary>Looks at every replica. On the shard's thread; does no I/O.</summary>
     public static ShardSurvey Of(Shard shard)
@@ -28,6 +32,11 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
             {
                 var ageMs = replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds() - coordinator.Table.Ids.Values.Min(static id => id.Active?.StartedAt);
                 survey.OldestTransactionMs = Math.Max(survey.OldestTransactionMs, ageMs ?? 0);
+            }
+
+            if (TieringPlan.Of(replica.Machine as Partition) is { } plan)
+            {
+                survey.Tiered.Add(plan);
             }
 
             survey.TopicBytes[partition.Topic] =
@@ -54,6 +63,8 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
                 .ThenBy(static topic => topic.Topic, StringComparer.Ordinal)
                 .Take(BrokerMetrics.ShownMax),
         ],
+        RemoteBytes = shards.SelectMany(static shard => shard.Tiered).Sum(static plan => plan.Manifest.BytesWithin(0, long.MaxValue)),
+        OverdueBytes = shards.SelectMany(static shard => shard.Tiered).Sum(static plan => plan.OverdueBytes),
         OldestTransaction = TimeSpan.FromMilliseconds(shards.Select(static shard => shard.OldestTransactionMs).DefaultIfEmpty().Max()),
         WithoutLeader = [.. shards.SelectMany(static shard => shard.WithoutLeader).Take(BrokerMetrics.ShownMax)],
     };

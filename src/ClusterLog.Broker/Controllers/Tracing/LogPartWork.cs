@@ -52,6 +52,12 @@ internal sealed class LogPartWork(PartitionInfo address, LogIndex from, long off
                 $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; asked for {offset}.");
         }
 
+        if (partition.RemoteAt(offset) is not null)
+        {
+            throw new BrokerException(
+                ErrorCode.OffsetOutOfRange, $"Offset {offset} of {address} is only in the object store, which keeps no delivery history to trace.");
+        }
+
         if (partition.Queues.HasUncommitted(offset, offset + 1))
         {
             throw new BrokerException(ErrorCode.OffsetOutOfRange, $"Offset {offset} of {address} is aborted, or waits for an open transaction.");

@@ -65,6 +65,9 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
                 _events.Add(new TracedEvent(
                     entry.Value, (WorkEventKind)settle.Verb, now, settle.Token, settle.At, Deliveries: 0, settle.Reason));
                 break;
+            case DiscardChange { Reason: not DiscardReason.Purged } discard when discard.Ranges.Any(range => IsIn(range.First, range.End)):
+                _events.Add(new TracedEvent(entry.Value, WorkEventKind.Skipped, now, Token: 0, UntilMs: 0, Deliveries: 0, discard.ReasonText));
+                break;
             case CopiedChange copied when copied.Offset == offset:
                 Add(entry, WorkEventKind.DeadLettered, now);
                 break;

@@ -72,9 +72,14 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
             // Off the coordinator's shard, and out of the lock.
             await Task.Yield();
             var results = await SendAsync(decided.Participants, decided.Command, cancellationToken);
-            var complete = new TransactionWork<TransactionCommand>(coordinator, new(TransactionVerb.Complete, id, Argument: decided.Number));
+            var complete = new TransactionWork<TransactionCommand>(coordinator, new(TransactionVerb.Complete, id, Argument: decided.Number))
+            {
+                DeadlineMilliseconds = time.GetMilliseconds() + RoundMs,
+            };
+
+            // Nobody waits for this entry. The next transaction is logged behind it, and the coordinator calls again if it is lost.
             return results.All(static result => result.Error is ErrorCode.None or ErrorCode.UnknownPartition)
-                && await complete.PostAsync(shards, time.GetMilliseconds() + RoundMs).WaitAsync(cancellationToken) is { Error: ErrorCode.None };
+                && shards.Post(coordinator, complete);
         }
         catch (OperationCanceledException)
         {

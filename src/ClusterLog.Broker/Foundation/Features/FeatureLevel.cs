@@ -28,6 +28,9 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 16     Kafka clients: classic groups, deleted offsets and leader epochs of offsets (coordinator commands 9 to 13, and their state);
 ///        brokers' Kafka addresses; segment.bytes
 /// 17     transactions: their coordinators, markers, commands 20 and 21 of partitions and group coordinators, and ACLs on transactional ids
+/// 18     tiered storage, online backup and restore, and recovery from a lost majority
+/// 19     the catalog, record expiry, temporary topics, push subscriptions and access keys
+/// 20     followers serve fetches; partitions remember more large batches of a producer
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
@@ -91,6 +94,15 @@ internal static class FeatureLevel
     /// <summary>Enables transactions.</summary>
     public const int Transactions = 17;
 
+    /// <summary>Enables tiered storage, backups and recovery from a lost majority.</summary>
+    public const int ObjectStorage = 18;
+
+    /// <summary>Enables the replicated state that the AMQP and AWS gateways need.</summary>
+    public const int Gateways = 19;
+
+    /// <summary>Enables follower fetches and a wider produce window, which clients can rely on only if every replica has them.</summary>
+    public const int Distance = 20;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Transactions);
+    public static FeatureLevels Spoken { get; } = new(First, Distance);
 }

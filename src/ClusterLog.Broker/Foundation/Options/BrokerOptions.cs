@@ -84,6 +84,9 @@ internal sealed class BrokerOptions
     /// </summary>
     public TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>An fsync, GC pause or shard turn that takes this long is counted and logged; default 100 ms, from 1 ms to 1 min.</summary>
+    public TimeSpan StallThreshold { get; set; } = TimeSpan.FromMilliseconds(100);
+
     public TlsSettings Tls { get; } = new();
 
     public LimitOptions Limits { get; } = new();
@@ -109,6 +112,18 @@ internal sealed class BrokerOptions
     public AuthenticationOptions Authentication { get; } = new();
 
     public KafkaOptions Kafka { get; } = new();
+
+    public ExternalOptions External { get; } = new();
+
+    public TieredStorageOptions TieredStorage { get; } = new();
+
+    public GatewayListenerOptions Amqp { get; } = new();
+
+    public AwsSettings Aws { get; } = new();
+
+    public GatewaySettings Gateways { get; } = new();
+
+    public PushSettings Push { get; } = new();
 
     public WebSettings Web { get; } = new();
 

@@ -25,13 +25,13 @@ internal sealed class RaftTimingOptions
     public int AppendBytesMax { get; set; } = 1 << 20;
 
     /// <summary>
-    /// Most bytes of entries on the way to one follower; default 8 MiB; <see cref="AppendBytesMax"/> to 1 GiB. Full:
+    /// Most bytes of entries on the way to one follower; default 16 MiB; <see cref="AppendBytesMax"/> to 1 GiB. Full:
     /// the leader waits for the follower's answer.
     /// </summary>
-    public int InflightBytesMax { get; set; } = 8 << 20;
+    public int InflightBytesMax { get; set; } = 16 << 20;
 
-    /// <summary>Most append messages on the way to one follower; default 64; 1 to 4,096. Full: as above.</summary>
-    public int InflightMessagesMax { get; set; } = 64;
+    /// <summary>Most append messages on the way to one follower; default 256; 1 to 4,096. Full: as above.</summary>
+    public int InflightMessagesMax { get; set; } = 256;
 
     /// <summary>
     /// Most bytes of one partition that are proposed and not committed; default 64 MiB; 1 MiB to 4 GiB. Full: produce

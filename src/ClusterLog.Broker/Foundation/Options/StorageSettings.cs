@@ -47,8 +47,8 @@ internal sealed class StorageSettings
     /// <summary>The longest that committed entries wait for a segment write; default 5 s; 0 s to 1 h.</summary>
     public TimeSpan SegmentFlushInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Memory for the newest records of all groups; default 64 MiB; 0 to 1 TiB.</summary>
-    public long TailBytesMax { get; set; } = 64L << 20;
+    /// <summary>Memory for the newest records of all groups; default 48 MiB; 0 to 1 TiB.</summary>
+    public long TailBytesMax { get; set; } = 48L << 20;
 
     /// <summary>Free bytes of the disk below which storage is full; default 64 MiB; 0 to 1 TiB.</summary>
     public long MinFreeBytes { get; set; } = 64L << 20;

@@ -8,13 +8,17 @@ namespace ClusterLog.Broker.Foundation.Sockets;
 /// <param name="pauseMax">The longest wait after one read, since what is small and urgent comes on the same connections.</param>
 /// <param name="onPaused">Told when a wait begins.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Action onPaused, TimeProvider time)
+/// <param name="sharingMax">The longest wait is multiplied by the number of waiting connections, up to this, to bound their total rate.</param>
+internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Action onPaused, TimeProvider time, int sharingMax = 1)
 {
     /// <summary>A read of less never waits: it has heartbeats, answers or single records, and there was no more.</summary>
     public const int BytesMin = 16 << 10;
 
     /// <summary>A connection is read so far from one wait to the next: its heartbeats are behind all that its socket holds.</summary>
     public const int BytesPerPause = 256 << 10;
+
+    /// <summary>Many clients pause for up to half a second each, so that a full producer window is read within a request timeout.</summary>
+    public const int ClientsSharingMax = 10;
 
     /// <summary>How often a connection that waits looks again.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(2);
@@ -24,6 +28,8 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
 
     /// <summary>For a client, of which there may be many.</summary>
     public static readonly TimeSpan ClientPauseMax = TimeSpan.FromMilliseconds(50);
+
+    private int _waiting;
 
     /// <summary>Completes when a connection may read on. Never fails.</summary>
     /// <param name="takenBytes">What it has taken in with its last read.</param>
@@ -43,11 +49,13 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     private async Task PauseAsync()
     {
         onPaused();
+        Interlocked.Increment(ref _waiting);
         var since = time.GetTimestamp();
         do
         {
             await Task.Delay(Step, time);
         }
-        while (isBehind() && time.GetElapsedTime(since) < pauseMax);
+        while (isBehind() && time.GetElapsedTime(since) < pauseMax * Math.Min(Volatile.Read(ref _waiting), sharingMax));
+        Interlocked.Decrement(ref _waiting);
     }
 }

@@ -16,6 +16,7 @@ internal sealed partial class BrokerMetrics
     private Counter<long> _queueFiltered = null!;
     private Counter<long> _queueDropped = null!;
     private Counter<long> _queueShed = null!;
+    private Counter<long> _queueOutlived = null!;
 
     /// <summary>Records of a partition led here have moved on in its queues.</summary>
     public void QueuesChanged(in QueueCounts counts)
@@ -31,6 +32,7 @@ internal sealed partial class BrokerMetrics
         Add(_queueFiltered, counts.Filtered);
         Add(_queueDropped, counts.Dropped);
         Add(_queueShed, counts.Shed);
+        Add(_queueOutlived, counts.Outlived);
 
         static void Add(Counter<long> counter, long records)
         {
@@ -55,6 +57,7 @@ internal sealed partial class BrokerMetrics
             "queue.filtered", "{record}", "Records skipped by a subscription's filter or routing keys.");
         _queueDropped = Counter("queue.dropped", "{record}", "Parked records dropped to unblock their key.");
         _queueShed = Counter("queue.shed", "{record}", "Unfinished records dropped at a queue depth limit.");
+        _queueOutlived = Counter("queue.ttl_expired", "{record}", "Records dropped or dead-lettered at their expiry time or a subscription's TTL.");
     }
 
     private void ObserveQueues(GaugeCache gauges)

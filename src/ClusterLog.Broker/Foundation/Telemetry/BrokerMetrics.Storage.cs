@@ -5,6 +5,8 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// <content>Disks, and the memory before them.</content>
 internal sealed partial class BrokerMetrics
 {
+    public TieringCounters Tiering { get; }
+
     private void ObserveStorage(GaugeCache gauges)
     {
         Gauge(
@@ -28,6 +30,9 @@ internal sealed partial class BrokerMetrics
             "groups.damaged", "{group}", "Corrupt local replicas awaiting a new identity.",
             () => gauges.Read().GroupsDamaged);
         Gauge("tail.size", "By", "Memory that caches the newest records.", () => gauges.Read().TailBytes);
+        Gauge("tiered.size", "By", "Bytes in the object store, of partitions led here.", () => gauges.Read().Survey.RemoteBytes);
+        Gauge(
+            "tiered.overdue", "By", "Bytes past local retention and not uploaded, of partitions led here.", () => gauges.Read().Survey.OverdueBytes);
         ObservePayloads(gauges);
         ObserveDirectories(gauges);
     }

@@ -30,6 +30,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _connectionsAccepted;
     private readonly Counter<long> _connectionsClosed;
     private readonly Counter<long> _readsPaused;
+    private readonly Counter<long> _stalls;
+    private readonly Counter<double> _stallTime;
     private readonly Counter<long> _produceWaits;
     private readonly Counter<long> _auditDropped;
     private readonly Counter<long> _quotaExceeded;
@@ -66,6 +68,9 @@ internal sealed partial class BrokerMetrics : IDisposable
             "Connections closed by the broker, by reason.");
         _readsPaused = Counter(
             "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
+        _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
+        _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
+        Tiering = new TieringCounters(Counter);
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
         _quotaExceeded = Counter("quota.exceeded", "{request}", "Requests rejected by a user's quota, by quota.");
@@ -116,6 +121,13 @@ internal sealed partial class BrokerMetrics : IDisposable
         _requestDuration.Record(elapsed.TotalSeconds, new KeyValuePair<string, object?>("api", api));
 
     public void WalSynced(TimeSpan elapsed) => _walSync.Record(elapsed.TotalSeconds);
+
+    public void Stalled(string cause, int count, TimeSpan elapsed)
+    {
+        var tag = new KeyValuePair<string, object?>("cause", cause);
+        _stalls.Add(count, tag);
+        _stallTime.Add(elapsed.TotalSeconds, tag);
+    }
 
     /// <param name="listener">"client" or "peer".</param>
     public void ConnectionOpened(string listener)

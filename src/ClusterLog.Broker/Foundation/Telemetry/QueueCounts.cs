@@ -14,6 +14,7 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// <param name="Shed">Given up before any worker had done them, since too many waited.</param>
 /// <param name="Redelivered">Those of the delivered ones that had been before.</param>
 /// <param name="WorkedMs">For how many milliseconds workers had those that are acked, summed up.</param>
+/// <param name="Outlived">Dropped or dead-lettered at their expiry time or the subscription's TTL.</param>
 internal readonly record struct QueueCounts(
     long Delivered = 0,
     long Acked = 0,
@@ -27,7 +28,8 @@ internal readonly record struct QueueCounts(
     long Dropped = 0,
     long Shed = 0,
     long Redelivered = 0,
-    long WorkedMs = 0)
+    long WorkedMs = 0,
+    long Outlived = 0)
 {
     public static QueueCounts operator +(QueueCounts a, QueueCounts b) => new(
         a.Delivered + b.Delivered,
@@ -42,5 +44,6 @@ internal readonly record struct QueueCounts(
         a.Dropped + b.Dropped,
         a.Shed + b.Shed,
         a.Redelivered + b.Redelivered,
-        a.WorkedMs + b.WorkedMs);
+        a.WorkedMs + b.WorkedMs,
+        a.Outlived + b.Outlived);
 }

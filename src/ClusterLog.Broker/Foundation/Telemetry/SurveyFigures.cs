@@ -28,6 +28,12 @@ internal sealed record SurveyFigures
 
     /// <summary>The age of the oldest open or ending transaction that this broker coordinates.</summary>
     public TimeSpan OldestTransaction { get; init; }
+
+    /// <summary>Bytes in the object store, of the partitions led here.</summary>
+    public long RemoteBytes { get; init; }
+
+    /// <summary>Bytes of those partitions that are past local retention and not uploaded.</summary>
+    public long OverdueBytes { get; init; }
 }
 
 /// <summary>How many dead letters of a subscription to a topic were neither redriven nor purged.</summary>

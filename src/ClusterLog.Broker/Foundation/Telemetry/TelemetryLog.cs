@@ -7,4 +7,7 @@ internal static partial class TelemetryLog
 {
     [LoggerMessage(5990, LogLevel.Warning, "Sizes of topics and lags of groups could not be found out for the metrics")]
     public static partial void SurveyFailed(this ILogger logger, Exception error);
+
+    [LoggerMessage(5991, LogLevel.Information, "Stall: {Cause} took {LongestMs} ms at {LongestAt:O} (longest of {Count}, {TotalMs} ms in total)")]
+    public static partial void Stalled(this ILogger logger, string cause, long longestMs, DateTimeOffset longestAt, int count, long totalMs);
 }

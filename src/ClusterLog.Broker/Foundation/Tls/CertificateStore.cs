@@ -125,5 +125,8 @@ internal sealed class CertificateStore : IAsyncDisposable
     private string? CheckForClients(X509Certificate2 own) =>
         Settings.ClientMode == TlsMode.Off ? null
         : CertificateChecks.CheckHost(own, (_options.ClientAdvertised ?? _options.ClientListen).Host)
-            ?? (_options.Kafka.Listen is { } kafka ? CertificateChecks.CheckHost(own, (_options.Kafka.Advertised ?? kafka).Host) : null);
+            ?? (_options.Kafka.Listen is { } kafka ? CertificateChecks.CheckHost(own, (_options.Kafka.Advertised ?? kafka).Host) : null)
+            ?? _options.External.Enabled
+                .Select(listener => CertificateChecks.CheckHost(own, AddressMap.Parse(listener.Advertised)!.Find(_options.BrokerId)!.Host))
+                .FirstOrDefault(static problem => problem is not null);
 }

@@ -17,16 +17,21 @@ internal static class HttpListenerSetup
     public static void Configure(ListenOptions listen, LimitOptions limits, ConnectionRefusals? refusals = null)
     {
         listen.Protocols = HttpProtocols.Http1;
+        listen.Use(Limit("HTTP", "Limits.HttpConnectionsMax", () => limits.HttpConnectionsMax, refusals));
+    }
+
+    /// <summary>Middleware that closes connections beyond a limit. Listeners that share it share the limit.</summary>
+    public static Func<ConnectionDelegate, ConnectionDelegate> Limit(string listener, string setting, Func<int> limit, ConnectionRefusals? refusals)
+    {
         var open = 0;
-        listen.Use(next => async connection =>
+        return next => async connection =>
         {
             try
             {
-                if (Interlocked.Increment(ref open) > limits.HttpConnectionsMax)
+                if (Interlocked.Increment(ref open) > limit())
                 {
-                    refusals?.OverLimit("HTTP", "Limits.HttpConnectionsMax", limits.HttpConnectionsMax);
-                    connection.Abort(new ConnectionAbortedException(
-                        $"Limits.HttpConnectionsMax, which is {limits.HttpConnectionsMax}, is reached."));
+                    refusals?.OverLimit(listener, setting, limit());
+                    connection.Abort(new ConnectionAbortedException($"{setting}, which is {limit()}, is reached."));
                     return;
                 }
 
@@ -36,7 +41,7 @@ internal static class HttpListenerSetup
             {
                 Interlocked.Decrement(ref open);
             }
-        });
+        };
     }
 
     /// <summary>Sets the server's limits that hold for HTTP alone. A route that takes a body raises its own limit.</summary>

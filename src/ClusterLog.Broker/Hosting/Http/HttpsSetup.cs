@@ -8,13 +8,14 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace ClusterLog.Broker.Hosting.Http;
 
-/// <summary>TLS on the HTTP port, by Kestrel's middleware. Plaintext skips it in optional mode, and gets an error in required mode.</summary>
+/// <summary>TLS on the HTTP and gateway ports, by Kestrel's middleware. Plaintext skips it in optional mode, and gets an error in required mode.</summary>
 internal static class HttpsSetup
 {
     private static readonly byte[] TlsRequired =
         [.. "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nThis port requires TLS: use https://.\n"u8];
 
-    public static void Configure(ListenOptions listen, CertificateStore certificates, TimeSpan handshakeTimeout)
+    /// <param name="refusal">The answer to plaintext in required mode. Default: an HTTP error.</param>
+    public static void Configure(ListenOptions listen, CertificateStore certificates, TlsMode mode, TimeSpan handshakeTimeout, byte[]? refusal = null)
     {
         ConnectionDelegate? http = null;
         listen.Use(https => async connection =>
@@ -22,8 +23,8 @@ internal static class HttpsSetup
             if (await DetectTlsAsync(connection, handshakeTimeout) is { } isTls)
             {
                 await (isTls ? https(connection)
-                    : certificates.Settings.HttpMode == TlsMode.Optional ? http!(connection)
-                    : connection.Transport.Output.WriteAsync(TlsRequired).AsTask());
+                    : mode == TlsMode.Optional ? http!(connection)
+                    : connection.Transport.Output.WriteAsync(refusal ?? TlsRequired).AsTask());
             }
         });
         listen.UseHttps(new TlsHandshakeCallbackOptions

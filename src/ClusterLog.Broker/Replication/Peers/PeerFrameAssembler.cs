@@ -87,7 +87,7 @@ internal sealed class PeerFrameAssembler
         }
 
         _partial = type == PeerFrameType.AppendRequest && _payloads is not null
-            ? _payloads.Rent((int)length)
+            ? _payloads.Rent((int)length, isForFollower: true)
             : GC.AllocateUninitializedArray<byte>((int)length);
         (_isFilling, _filled) = (true, 0);
         buffer = buffer.Slice(_prefixBytes);

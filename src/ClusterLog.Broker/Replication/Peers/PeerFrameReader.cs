@@ -74,6 +74,7 @@ internal static class PeerFrameReader
         PeerFrameType.Response => 4,
         PeerFrameType.Join => 12,
         PeerFrameType.Joined => 5,
+        PeerFrameType.FenceQuery => 4,
         _ => 0,
     };
 
@@ -154,6 +155,7 @@ internal static class PeerFrameReader
         PeerFrameType.Refused => new PeerRefused(reader.ReadString()),
         PeerFrameType.Leaders => new PeerLeaders(ReadLeaders(ref reader)),
         PeerFrameType.Join => ReadJoin(ref reader),
+        PeerFrameType.FenceQuery => new PeerFenceQuery(reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64()),
         PeerFrameType.Joined => new PeerJoined(
             reader.ReadInt64(), reader.ReadUInt32(), reader.ReadString(), reader.ReadString()),
         // Frames with bodies are one piece (PeerFrameAssembler), so these are slices.

@@ -161,6 +161,12 @@ internal sealed class PeerFrameWriter : IDisposable
             case PeerJoin join:
                 WriteJoin(ref writer, join);
                 break;
+            case PeerFenceQuery query:
+                WriteHeader(ref writer, 4, PeerFrameType.FenceQuery);
+                writer.Write(query.BrokerId);
+                writer.Write(query.ClusterId);
+                writer.Write(query.DirectoryId);
+                break;
             case PeerJoined joined:
                 WriteHeader(ref writer, 5, PeerFrameType.Joined);
                 writer.Write(joined.ClusterId);

@@ -70,6 +70,11 @@ internal sealed record PeerHello(
                 + $"broker {BrokerId} belongs to cluster '{ClusterName}'";
         }
 
+        if (membership.IsFenced(BrokerId, ClusterId, DirectoryId))
+        {
+            return ClusterRecovery.Refusal(BrokerId);
+        }
+
         if (ReasonByCluster(own) is { } otherCluster)
         {
             return otherCluster;

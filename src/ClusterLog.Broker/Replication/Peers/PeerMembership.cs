@@ -20,6 +20,9 @@ internal sealed record PeerMembership
     /// <summary>The brokers that were removed, by id, each with the data directory that it had.</summary>
     public ImmutableSortedDictionary<int, long> Removed { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 
+    /// <summary>The recoveries from a lost majority, oldest first.</summary>
+    public ImmutableList<ClusterRecovery> Recoveries { get; init; } = [];
+
     /// <summary>The cluster's feature level.</summary>
     public int FeatureLevel { get; init; } = Foundation.Features.FeatureLevel.First;
 
@@ -42,6 +45,9 @@ internal sealed record PeerMembership
 
     /// <summary>The ids as they stand in <see cref="Founders"/>.</summary>
     public static string Join(IEnumerable<int> brokers) => string.Join(',', brokers.Order());
+
+    /// <inheritdoc cref="ClusterRecovery.Fences"/>
+    public bool IsFenced(int broker, long clusterId, long directoryId) => Recoveries.Exists(recovery => recovery.Fences(broker, clusterId, directoryId));
 
     /// <summary>Whether a broker with this directory was removed; one that has come back with another was not.</summary>
     public bool IsRemoved(int broker, long directoryId) =>

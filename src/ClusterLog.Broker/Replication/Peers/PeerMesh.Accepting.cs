@@ -98,9 +98,9 @@ internal sealed partial class PeerMesh
                 throw await RefuseAsync(connection, untrusted, either.Token);
             }
 
-            if (first is PeerJoin join)
+            if (first is PeerJoin or PeerFenceQuery)
             {
-                await AnswerAsync(connection, join);
+                await (first is PeerJoin join ? AnswerAsync(connection, join) : AnswerAsync(connection, (PeerFenceQuery)first, either.Token));
                 return null;
             }
 
@@ -131,6 +131,12 @@ internal sealed partial class PeerMesh
     {
         await PeerHandshake.SendAsync(connection, new PeerRefused(reason), cancellationToken);
         return new PeerHandshakeException(reason);
+    }
+
+    private Task AnswerAsync(ConnectionContext connection, PeerFenceQuery query, CancellationToken cancellationToken)
+    {
+        var isFenced = _membership.IsFenced(query.BrokerId, query.ClusterId, query.DirectoryId);
+        return PeerHandshake.SendAsync(connection, new PeerRefused(isFenced ? ClusterRecovery.Refusal(query.BrokerId) : "") { IsFinal = isFenced }, cancellationToken);
     }
 
     /// <summary>Answers a stranger who asks to be taken in; the connection has served its purpose then.</summary>

@@ -115,6 +115,16 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         TickSuccession();
     }
 
+    /// <summary>Campaigns without waiting for a tick, if this is the preferred leader of a group that never had an election.</summary>
+    public void CampaignIfNew()
+    {
+        if (!replica.IsStopped && IsPreferredLeader && replica.Term.Value == 0)
+        {
+            replica.Touch();
+            core.Campaign();
+        }
+    }
+
     public void NoteSuccession(bool wasBeingHandedOver)
     {
         if (wasBeingHandedOver && !replica.Leads)

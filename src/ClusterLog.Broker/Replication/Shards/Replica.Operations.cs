@@ -41,6 +41,9 @@ internal sealed partial class Replica
     /// <inheritdoc cref="LeaderHandover.PreferLeader"/>
     public void PreferLeader(ReplicaId replica) => _handover.PreferLeader(replica);
 
+    /// <inheritdoc cref="LeaderHandover.CampaignIfNew"/>
+    public void CampaignIfNew() => _handover.CampaignIfNew();
+
     /// <inheritdoc cref="LeaderHandover.TransferLeadership"/>
     public void TransferLeadership(ReplicaId target) => _handover.TransferLeadership(target);
 

@@ -51,7 +51,7 @@ internal sealed partial class Replica
         _core = new RaftCore(
             shard.Services.Raft, identity, Configuration.Of(founders), Log, hardState, restored?.Index ?? LogIndex.Zero, random)
         {
-            // Of records only the leader is asked; of the metadata every broker.
+            // Of records usually the leader is asked; of the metadata every broker.
             TellsCommitAtOnce = group == GroupId.Metadata,
             Spares = shard.Messages,
         };
@@ -137,6 +137,9 @@ internal sealed partial class Replica
     /// <summary>The leader's view of a member; of no meaning on a replica that does not lead.</summary>
     /// <exception cref="ArgumentException">It is no member.</exception>
     public FollowerProgress Progress(ReplicaId member) => _core.Progress(member);
+
+    /// <summary>Consumers read from a follower, so from now on followers learn of commits without waiting for the next append or tick.</summary>
+    public void SendCommitsAtOnce() => _core.TellsCommitAtOnce = true;
 
     /// <summary>Stops the replica for good: it neither votes nor acknowledges any more.</summary>
     public void Fail(Exception reason)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ClusterLog.Broker.Foundation.Threads;
 using Microsoft.Extensions.Logging;
 
@@ -89,7 +90,7 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
     /// <param name="isBorrowed">Whether the thread is a socket's, or the log's: long works are not for it.</param>
     private void TakeTurn(bool isBorrowed)
     {
-        var works = 0;
+        var (works, started, paused) = (0, Stopwatch.GetTimestamp(), GC.GetTotalPauseDuration());
         while (works < WorksPerTurnMax && !(isBorrowed && _shard.Inbox.HasLongWork) && _shard.Inbox.TryTake(out var work))
         {
             _shard.Run(work);
@@ -100,6 +101,7 @@ internal sealed class ShardLoop : IThreadPoolWorkItem, IAsyncDisposable
         {
             _shard.EndTurn();
             NoteRest();
+            _shard.Services.Stalls?.ObserveTurn(Stopwatch.GetElapsedTime(started), paused, GC.GetTotalPauseDuration());
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed class ShardServices
 
     public required BrokerMetrics Metrics { get; init; }
 
+    /// <summary>Null if stalls are not measured.</summary>
+    public StallMonitor? Stalls { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required RaftOptions Raft { get; init; }

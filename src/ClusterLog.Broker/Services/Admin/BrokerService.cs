@@ -55,7 +55,7 @@ internal sealed class BrokerService(ClientServices services)
             (long)snapshot.Version.Value,
             [.. snapshot.Brokers.Values.Select(broker => Describe(
                 snapshot,
-                broker,
+                request.Caller.Advertise(broker),
                 replicas.GetValueOrDefault(broker.BrokerId),
                 leaders.GetValueOrDefault(broker.BrokerId)))],
             snapshot.FeatureLevel);

@@ -31,13 +31,13 @@ internal sealed class DiscoveryService(ClientServices services)
 
             return SubscribedTopics.TryFind(snapshot, subscription, out var found) is { } refusal
                 ? throw refusal
-                : Describe(snapshot, snapshot.Brokers.Values, found.Where(topic => CanSee(request, topic.Name))
+                : Describe(request, snapshot, snapshot.Brokers.Values, found.Where(topic => CanSee(request, topic.Name))
                     .Select(topic => Describe(request, topic, topic.Partitions)));
         }
 
         // Each name once, however often it is asked for: a short request must not make a huge answer.
         var names = topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot).Where(name => CanSee(request, name));
-        return Describe(snapshot, snapshot.Brokers.Values, names.Select(name =>
+        return Describe(request, snapshot, snapshot.Brokers.Values, names.Select(name =>
             topics is not null && request.Access.Refuse(AclResourceType.Topic, name, AclOperation.Describe) is not null ? Denied(name)
             : snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name)));
     }
@@ -53,6 +53,7 @@ internal sealed class DiscoveryService(ClientServices services)
         }
 
         return (services.Watches.Source, changes.Version, changes.IsWhole, Describe(
+            request,
             changes.Snapshot,
             changes.HasBrokers ? changes.Snapshot.Brokers.Values : [],
             changes.Topics.Where(change => watch.Topics is not null || CanSee(request, change.Name)).Select(change =>
@@ -87,11 +88,11 @@ internal sealed class DiscoveryService(ClientServices services)
     }
 
     private ClusterView Describe(
-        MetadataSnapshot snapshot, IEnumerable<BrokerInfo> brokers, IEnumerable<MetadataTopic> topics) => new(
+        ServiceRequest request, MetadataSnapshot snapshot, IEnumerable<BrokerInfo> brokers, IEnumerable<MetadataTopic> topics) => new(
             snapshot.ClusterId,
             services.Metadata.Leader.Value,
             (long)snapshot.Version.Value,
-            [.. brokers.Select(static broker => new MetadataBroker(broker.BrokerId, broker.ClientHost, broker.ClientPort))],
+            [.. brokers.Select(request.Caller.Advertise).Select(static broker => new MetadataBroker(broker.BrokerId, broker.ClientHost, broker.ClientPort))],
             [.. topics]);
 
     private static IEnumerable<string> NamesOf(MetadataSnapshot snapshot) => snapshot.Topics.Values

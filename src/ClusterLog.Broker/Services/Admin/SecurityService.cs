@@ -7,7 +7,7 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Admin;
 
-/// <summary>Administers users, roles, ACLs and quotas. Verifiers are never returned.</summary>
+/// <summary>Administers users, roles, ACLs and quotas. Verifiers and secrets are never returned.</summary>
 internal sealed class SecurityService(ClientServices services)
 {
     public async Task AlterAsync(ServiceRequest request, long changeId, SecurityChange change, int timeoutMs)
@@ -31,8 +31,11 @@ internal sealed class SecurityService(ClientServices services)
 
     public IReadOnlyList<KeyValuePair<string, Quota>> ListQuotas(ServiceRequest request) => [.. Read(request).Quotas];
 
+    public IReadOnlyList<AccessKey> ListAccessKeys(ServiceRequest request) =>
+        [.. Read(request).AccessKeys.Values.Select(static key => key with { Secret = null })];
+
     // Enforced in every authorization mode once an admin can log in: otherwise anyone could take over any account.
-    private void AuthorizeChange(ServiceRequest request)
+    public void AuthorizeChange(ServiceRequest request)
     {
         services.RequireCaughtUp();
         var login = services.Options.Authentication;

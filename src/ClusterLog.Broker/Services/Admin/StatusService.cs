@@ -21,7 +21,7 @@ internal sealed class StatusService(ClientServices services)
         var snapshot = services.Metadata.Snapshot;
         return new BrokerStatus(
             services.Metadata.Leader.Value,
-            [.. snapshot.Brokers.Values.Select(Describe)],
+            [.. snapshot.Brokers.Values.Select(request.Caller.Advertise).Select(Describe)],
             [.. replicas.SelectMany(list => list).OrderBy(replica => replica.GroupId)],
             services.Health?.Describe(),
             [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)]);

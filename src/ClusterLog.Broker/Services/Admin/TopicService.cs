@@ -18,6 +18,7 @@ internal sealed class TopicService(ClientServices services)
         request.Access.CreateTopic(name);
         request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} {AuditLog.Describe(settings)}");
         var config = TopicConfigText.Parse(settings);
+        TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
         TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
         return await services.MetadataService.CreateTopicAsync(
             name,
@@ -34,6 +35,7 @@ internal sealed class TopicService(ClientServices services)
         request.Access.Topic(name, AclOperation.AlterConfigs);
         request.AuditChange($"topic:{name}", AuditLog.Describe(settings));
         var change = TopicConfigText.ParseChange(settings);
+        TopicConfigText.RequireStore(change.RemoteStorage, services.Options.TieredStorage.Location);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
         services.RequireCaughtUp();
         if (name == InternalTopics.Audit && services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false })

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
@@ -91,6 +92,22 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
         return user is SecurityNames.Admin or SecurityNames.Anonymous or SecurityNames.Any || account is { Verifiers.IsEmpty: false }
             ? throw new AuthenticationException("a token cannot log in as a reserved user or a user who has a password")
             : new(user, SaslMechanisms.OAuthBearer) { CredentialVersion = account?.CredentialVersion, ExpiresAt = expiresAt };
+    }
+
+    /// <summary>The user for whom a broker issued a ticket to its gateways.</summary>
+    public async Task<Principal> CheckTicketAsync(string ticket, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var holder = await services.Tickets.RedeemAsync(ticket, cancellationToken)
+                ?? throw new AuthenticationException("the ticket is unknown, used or expired");
+            var principal = new Principal(holder.User, SaslMechanisms.Ticket) { CredentialVersion = holder.CredentialVersion };
+            return IsValid(principal) ? principal : throw new BrokerException(ErrorCode.MetadataNotAvailable, "The accounts changed during the login.", RetryMs);
+        }
+        catch (PeerUnavailableException)
+        {
+            throw new BrokerException(ErrorCode.MetadataNotAvailable, "The broker that issued the ticket cannot be reached.", RetryMs);
+        }
     }
 
     /// <summary>The subject's common name; empty unless there is exactly one.</summary>

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace ClusterLog.Broker.Services.Authentication;
 
-/// <summary>Checks the credentials of HTTP callers, throttled and audited by their own address. Thread safe.</summary>
+/// <summary>Checks the credentials of the gateways' callers, throttled and audited by their own address. Thread safe.</summary>
 internal sealed class HttpLogin(Authenticator authenticator, ClientServices services)
 {
     /// <summary>Checks a password, or a token if there is no user. The function turns false when the login is revoked.</summary>
@@ -20,6 +22,22 @@ internal sealed class HttpLogin(Authenticator authenticator, ClientServices serv
     }
 
     public void CheckThrottle(IPAddress address, string user) => authenticator.Throttle(CallerAt(address, CancellationToken.None), user, hasFailed: false);
+
+    /// <summary>The key's user; null for an unknown key. Not throttled, because secrets are too long to guess.</summary>
+    /// <exception cref="BrokerException">AuthenticationFailed: <paramref name="isProof"/> rejects the secret.</exception>
+    public string? CheckAccessKey(IPAddress address, string keyId, Func<string, bool> isProof)
+    {
+        authenticator.RequireReady();
+        if (services.Metadata.Snapshot.Security.AccessKeys.TryGetValue(keyId, out var key) && isProof(key.Secret!))
+        {
+            return key.User;
+        }
+
+        // An unknown id is not recorded: it may be a secret in the wrong field.
+        var detail = key is null ? "unknown access key" : $"access key {keyId}: wrong signature";
+        services.Audit.Record(CallerAt(address, CancellationToken.None), AuditLog.Login, $"user:{key?.User}", AuditOutcome.Failed, detail);
+        return key is null ? null : throw new BrokerException(ErrorCode.AuthenticationFailed, "The signature does not match.");
+    }
 
     private Caller CallerAt(IPAddress address, CancellationToken closed) =>
         new(new IPEndPoint(address, 0), services.ProduceWindow, closed) { ClientName = "http" };

@@ -141,6 +141,8 @@ internal sealed class LoginSession(Authenticator authenticator, ClientServices s
                 var bearer = await authenticator.CheckTokenAsync(token, caller.Closed);
                 SaslText.RequireSelf(actAs, bearer.Name);
                 return (string.Empty, bearer);
+            case SaslMechanisms.Ticket:
+                return (string.Empty, await authenticator.CheckTicketAsync(message, caller.Closed));
             case SaslMechanisms.External:
                 var certificate = tls?.ClientCertificate ?? throw Deny(AuditLog.Login);
                 Claim(Authenticator.UserOf(certificate));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
@@ -35,6 +36,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     private readonly FetchAnswer _answer = new();
     private readonly ReadBuffers _coldMemory;
     private ServiceRequest? _request;
+    private string? _rack;
     private Step _step;
     private int _minBytes;
     private int _bytesMax;
@@ -58,14 +60,14 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     }
 
     /// <summary>Begins to serve a request.</summary>
-    public void Start(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, int maxWaitMs, int minBytes, int maxBytes)
+    public void Start(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, int maxWaitMs, int minBytes, int maxBytes, string? rack)
     {
         _wanted.AddRange(partitions);
         var limits = _services.Options.Limits;
         var wait = TimeSpan.FromMilliseconds(Math.Max(0, maxWaitMs));
         _wait = wait < limits.FetchWaitMax ? wait : limits.FetchWaitMax;
         _bytesMax = Math.Clamp(maxBytes, 1, limits.FetchBytesMax);
-        (_minBytes, _request, _step) = (minBytes, request, Step.Begin);
+        (_minBytes, _rack, _request, _step) = (minBytes, rack, request, Step.Begin);
         Execute();
     }
 
@@ -103,6 +105,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
 
         ClearAnswer();
         _wanted.Clear();
+        _rack = null;
         long bytes = EmptyBytes;
         foreach (var place in _places)
         {
@@ -158,6 +161,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
 
         _answer.Reset(_bytesMax);
         var snapshot = _services.Metadata.Snapshot;
+        var rack = _rack is { Length: > 0 } && snapshot.FeatureLevel >= FeatureLevel.Distance ? new ConsumerRack(_rack, snapshot, _request!.CanReach) : default;
         var wait = _waiter.Begin();
 
         // One more than there are places: the next step must not come while this one still asks, nor once it has thrown.
@@ -171,7 +175,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
                 continue;
             }
 
-            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait, _request);
+            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait, rack, _request);
         }
 
         Answered();
@@ -205,10 +209,11 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
             }
 
             _answer.Add(place);
+            _minBytes = place.WasRemote ? 0 : _minBytes;
         }
 
         var left = _wait - _services.Time.GetElapsedTime(request.StartedAt);
-        if (_answer.BytesLeft <= 0 || _answer.Bytes >= _minBytes || _answer.HasError || left <= TimeSpan.Zero || _services.IsStopping)
+        if (_answer.BytesLeft <= 0 || _answer.Bytes >= _minBytes || _answer.IsUrgent || left <= TimeSpan.Zero || _services.IsStopping)
         {
             Answer(request);
             return;

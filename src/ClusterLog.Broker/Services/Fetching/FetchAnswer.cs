@@ -25,14 +25,14 @@ internal sealed class FetchAnswer
     /// <summary>For further batches; none, or less, once it is full.</summary>
     public int BytesLeft => _bytesLeft;
 
-    /// <summary>Whether any of its partitions has an error.</summary>
-    public bool HasError { get; private set; }
+    /// <summary>Whether any of its partitions has an error or a redirect.</summary>
+    public bool IsUrgent { get; private set; }
 
     /// <summary>Empties it, and makes room for so many bytes of batches.</summary>
     public void Reset(int bytesMax)
     {
         _partitions.Clear();
-        (_bytesMax, _bytesLeft, Bytes, HasError) = (bytesMax, bytesMax, 0, false);
+        (_bytesMax, _bytesLeft, Bytes, IsUrgent) = (bytesMax, bytesMax, 0, false);
     }
 
     /// <summary>Adds the next partition, with as many of its batches as fit.</summary>
@@ -41,7 +41,7 @@ internal sealed class FetchAnswer
         var partition = place.Fill(ref _bytesLeft, isFirst: _bytesLeft == _bytesMax);
         _partitions.Add(partition);
         Bytes += SizeBytes(partition.Batches);
-        HasError |= partition.Error != ErrorCode.None;
+        IsUrgent |= partition.Error != ErrorCode.None || partition.Follower != 0;
     }
 
     /// <summary>It is full: further partitions get no batches.</summary>

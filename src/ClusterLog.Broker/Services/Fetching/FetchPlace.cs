@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -39,15 +40,18 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private Exception? _failure;
     private bool _keepsMarkers;
 
-    /// <summary>Whether its records are on disk only, and not read yet.</summary>
-    public bool IsCold => _read.Cold is not null;
+    /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
+    public bool IsCold => _read.Cold is not null || _read.Remote is not null;
+
+    /// <summary>Whether it has read from the object store. Such a read ends with its block, although more records exist.</summary>
+    public bool WasRemote { get; private set; }
 
     /// <summary>About how much memory it keeps when it is clear.</summary>
     public long RoomBytes => EmptyBytes + ((long)EntryBytes * Math.Max(_entries.Capacity, _batches.Capacity));
 
     /// <summary>Posts the question to the partition's shard.</summary>
     /// <param name="partition">Null where there is no such partition.</param>
-    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ServiceRequest request)
+    public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ConsumerRack rack, ServiceRequest request)
     {
         (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
         if (partition is null)
@@ -58,7 +62,12 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
             return;
         }
 
-        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait) { IsUncommitted = request.ReadsUncommitted };
+        _question = new PartitionQuestion(partition, wanted.Offset, Math.Clamp(wanted.MaxBytes, 1, bytesMax), minBytes, wait)
+        {
+            IsUncommitted = request.ReadsUncommitted || request.ReadsForBackup,
+            IsForBackup = request.ReadsForBackup,
+            Rack = rack,
+        };
         if (!services.Shards.Post(partition.Group, this))
         {
             throw new BrokerException(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
@@ -86,13 +95,19 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     /// <param name="memory">Gets the memory that the entries lie in.</param>
     public async Task ReadColdAsync(int bytesLeft, ReadBuffers memory)
     {
-        var cold = _read.Cold!;
-        _read = _read with { Cold = null };
+        var (cold, remote, bytes) = (_read.Cold!, _read.Remote, Math.Min(bytesLeft, _wanted.MaxBytes));
+        _read = _read with { Cold = null, Remote = null };
         try
         {
-            var entries = await services.ColdFetches.ReadAsync(
-                _partition!, () => cold.ReadFromOffset(_wanted.Offset, _read.UpTo, Math.Min(bytesLeft, _wanted.MaxBytes), memory));
-            _read = _read with { Entries = entries };
+            var entries = remote is not null
+                ? await RemoteLog.Require(services.ColdFetches.Remote).ReadAsync(_partition!, remote, _wanted.Offset, _read.UpTo, bytes, memory)
+                : await services.ColdFetches.ReadAsync(_partition!, () => cold.ReadFromOffset(_wanted.Offset, _read.UpTo, bytes, memory));
+            (_read, WasRemote) = (_read with { Entries = entries }, remote is not null && entries.Count > 0);
+        }
+        catch (BrokerException error) when (remote is not null)
+        {
+            // An outage of the store does not fail the request's other partitions.
+            _read = _read with { Code = error.Code, Message = error.Message };
         }
         catch (Exception exception)
         {
@@ -136,6 +151,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
         {
             StableOffset = _read.StableOffset,
+            Follower = _read.Follower,
         };
     }
 
@@ -145,6 +161,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         _held.Clear();
         _entries.Clear();
         _batches.Clear();
+        WasRemote = false;
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
     }
 

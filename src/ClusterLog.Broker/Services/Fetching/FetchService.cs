@@ -14,6 +14,6 @@ internal sealed class FetchService(ClientServices services)
     private readonly SizedSpares<Fetch> _spares = new(SparesBytesMax, SpareBytesMax);
 
     /// <summary>Copies the partitions before it returns. Ends the request with Complete or Fail, on any thread.</summary>
-    public void Fetch(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, int maxWaitMs, int minBytes, int maxBytes) =>
-        (_spares.Take() ?? new Fetch(services, _spares)).Start(request, partitions, maxWaitMs, minBytes, request.Caller.Quota.LimitFetch(maxBytes));
+    public void Fetch(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, int maxWaitMs, int minBytes, int maxBytes, string? rack = null) =>
+        (_spares.Take() ?? new Fetch(services, _spares)).Start(request, partitions, maxWaitMs, minBytes, request.Caller.Quota.LimitFetch(maxBytes), rack);
 }

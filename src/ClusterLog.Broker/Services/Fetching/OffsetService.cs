@@ -1,7 +1,9 @@
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -47,10 +49,23 @@ internal sealed class OffsetService(ClientServices services)
             var found = await services.Shards.AskAsync(partition.Group, shard => Look(shard, partition, wanted.Timestamp, from, isUncommitted));
             using var held = found.Held;
 
-            // What is on disk is older than what is only in memory, so the first of the two is the one.
-            var entry = found.Cold is { } cold
-                ? await services.ColdFetches.ReadAsync(partition, () => cold.FindByTimestamp(wanted.Timestamp, found.FirstOffset, found.UpTo)) ?? found.InMemory
-                : null;
+            LogEntry? entry;
+            try
+            {
+                entry = await FindStoredAsync(partition, found, wanted.Timestamp);
+            }
+            catch (BrokerException error) when (found.Remote is not null)
+            {
+                return Answer(wanted, error.Code, NoneFound, NoneFound);
+            }
+
+            if (entry is null && found.Cold is { IsTrimmed: true })
+            {
+                // The record may have moved to the object store during the search.
+                continue;
+            }
+
+            entry ??= found.InMemory;
             if (entry is null)
             {
                 return Answer(wanted, found.Code, found.Offset, NoneFound);
@@ -63,6 +78,20 @@ internal sealed class OffsetService(ClientServices services)
 
             from = entry.NextOffset;
         }
+    }
+
+    /// <summary>Searches the object store and then the disk, which is oldest first.</summary>
+    private async Task<LogEntry?> FindStoredAsync(PartitionInfo partition, Found found, long timestamp)
+    {
+        if (found.Remote is { } manifest
+            && await RemoteLog.Require(services.ColdFetches.Remote).FindAsync(partition, manifest, timestamp, found.FirstOffset, found.LocalStart) is { } entry)
+        {
+            return entry.Index <= found.UpTo ? entry : null;
+        }
+
+        return found.Cold is { } cold
+            ? await services.ColdFetches.ReadAsync(partition, () => cold.FindByTimestamp(timestamp, found.FirstOffset, found.UpTo))
+            : null;
     }
 
     /// <summary>One past the last record, all that were acknowledged before the request included.</summary>
@@ -105,6 +134,8 @@ internal sealed class OffsetService(ClientServices services)
         return new Found(ErrorCode.None, NoneFound)
         {
             Cold = replica.Log.ColdView(),
+            Remote = partition.RemoteAt(first),
+            LocalStart = replica.Log.FirstOffset,
             InMemory = inMemory,
             Held = held,
             FirstOffset = first,
@@ -140,6 +171,10 @@ internal sealed class OffsetService(ClientServices services)
         public PayloadHold? Held { get; init; }
 
         public LogReadView? Cold { get; init; }
+
+        public RemoteManifest? Remote { get; init; }
+
+        public long LocalStart { get; init; }
 
         public AbortedOffsets Aborted { get; init; }
 

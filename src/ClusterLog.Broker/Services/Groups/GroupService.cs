@@ -37,7 +37,7 @@ internal sealed partial class GroupService(ClientServices services)
             var (leader, term) = services.Leaders.LeaderOf(coordinator.Group);
             if (services.Metadata.Snapshot.Brokers.TryGetValue(leader.Value, out var broker))
             {
-                return (coordinator.Partition, coordinators.Partitions.Length, broker, term);
+                return (coordinator.Partition, coordinators.Partitions.Length, request.Caller.Advertise(broker), term);
             }
 
             if (services.Time.GetElapsedTime(request.StartedAt) >= timeout)

@@ -33,10 +33,19 @@ internal static class DeliveryCheck
                 + FeatureGate.WhoHoldsBack(snapshot, FeatureLevel.QueueControl));
         }
 
+        if (snapshot.FeatureLevel < FeatureLevel.Gateways && DeliveryBlock.MayHaveMessageIds(batch, header)
+            && DeliveryBlock.TryRead(batch, header, out var block, out _) && block.HasExpiries)
+        {
+            return new(
+                ErrorCode.FeatureLevelTooLow,
+                $"the cluster's feature level is {snapshot.FeatureLevel}, and expiry times need {FeatureLevel.Gateways}: "
+                + FeatureGate.WhoHoldsBack(snapshot, FeatureLevel.Gateways));
+        }
+
         return topic.Cleanup.Has(CleanupPolicy.Compact)
             ? new(
                 ErrorCode.InvalidBatch,
-                "the topic is compacted, and keeps the latest record of each key: key hashes, message ids, priorities, delays and routing "
+                "the topic is compacted, and keeps the latest record of each key: expiry times, key hashes, message ids, priorities, delays and routing "
                 + "keys are for topics that keep all records")
             : BatchValidation.Valid;
     }

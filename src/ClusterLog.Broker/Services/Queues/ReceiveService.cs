@@ -5,7 +5,6 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
@@ -32,12 +31,14 @@ internal sealed class ReceiveService(ClientServices services)
     private static readonly ReceiveResult Nothing = new(string.Empty, -1, 0, [], []);
 
     private readonly LeaseReader _reader = services.ColdFetches.Leases;
+    private readonly UndeliveredLeases _undelivered = new(services.Shards, services.Time, services.RandomOf);
 
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
     {
         request.Access.Subscription(body.Subscription, AclOperation.Read);
         body = Check(body with { MaxBytes = request.Caller.Quota.LimitFetch(body.MaxBytes) });
         request.Weigh(body.MaxBytes);
+        using var poll = body.PollId == 0 ? null : request.Caller.Polls.Begin(request, body.PollId);
         List<AskedPartition> partitions =
             [.. body.Partitions.SelectMany(static topic => topic.Partitions.Select(partition => new AskedPartition(topic.Topic, partition)))];
         ReceiveResult? result = null;
@@ -45,6 +46,7 @@ internal sealed class ReceiveService(ClientServices services)
         {
             var goesOn = false;
             var waiter = new ReceiveWaiter();
+            body = poll?.TryWait(waiter) == false ? body with { MaxWaitMs = 0 } : body;
             try
             {
                 (result, var pause) = await TryAnswerAsync(request, body, partitions, waiter);
@@ -62,7 +64,8 @@ internal sealed class ReceiveService(ClientServices services)
                 if (waiter.LeaseOf(wokenBy) is { } lease && await lease.Answer is { Leases.Count: > 0 } received)
                 {
                     // Also where the client has gone: they are released then.
-                    result = await TryGiveAsync(request, body, new(lease.Address, lease.Subscription), received.Leases);
+                    var topicId = partitions.Find(one => one.Found.Partition?.Group == lease.Address.Group)?.Found.TopicId ?? Guid.Empty;
+                    result = await TryGiveAsync(request, body, new(lease.Address, lease.Subscription) { TopicId = topicId }, received);
                 }
                 else
                 {
@@ -133,12 +136,14 @@ internal sealed class ReceiveService(ClientServices services)
                 continue;
             }
 
+            partition.Found = asked;
+            services.CatalogPeers.Activity.Touch(asked.Subscription, (long)left.TotalMilliseconds);
             var received = await AskAsync(body, asked, HolderOf(request), holdsSuspect, isLast ? null : waiter);
             if (received.Code != ErrorCode.None)
             {
                 refusal ??= new BrokerException(received.Code, received.Message) { Leader = received.Leader };
             }
-            else if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received.Leases) is { } given)
+            else if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received) is { } given)
             {
                 return (given, default);
             }
@@ -146,6 +151,7 @@ internal sealed class ReceiveService(ClientServices services)
             // Where retention has deleted what was leased, there may be more.
             nextDueAt = Math.Min(nextDueAt, received.Leases.Count > 0 ? 0 : received.NextDueAt);
             isBeingSorted |= received.Unsorted is { } unsorted && partition.HadBefore(unsorted);
+            isBeingSorted |= received.Leases.Count > 0 && received.Expiry != default;
         }
 
         if (refusal is not null)
@@ -182,11 +188,11 @@ internal sealed class ReceiveService(ClientServices services)
         return await work.Answer;
     }
 
-    /// <summary>Reads the records of these leases; null where retention has deleted them all.</summary>
+    /// <summary>Reads the records of these leases; null where retention has deleted them all, or they have expired.</summary>
     private async Task<ReceiveResult?> TryGiveAsync(
-        ServiceRequest request, ReceiveArguments body, SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
+        ServiceRequest request, ReceiveArguments body, SubscribedPartition asked, Received received)
     {
-        var memory = _reader.NewBuffers();
+        var (memory, leases) = (_reader.NewBuffers(), received.Leases);
         var (isGiven, unread) = (false, leases);
         try
         {
@@ -206,6 +212,7 @@ internal sealed class ReceiveService(ClientServices services)
 
             var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
             var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory, ahead);
+            read = _undelivered.RemoveExpired(asked, read, received.Expiry);
             if (read.Leases.Count > 0)
             {
                 request.Caller.Closed.ThrowIfCancellationRequested();
@@ -224,7 +231,7 @@ internal sealed class ReceiveService(ClientServices services)
                 memory.Dispose();
             }
 
-            Release(asked, unread);
+            _undelivered.Release(asked, unread);
         }
     }
 
@@ -245,22 +252,6 @@ internal sealed class ReceiveService(ClientServices services)
         };
     }
 
-    /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>
-    private void Release(SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
-    {
-        if (leases.Count > 0)
-        {
-            var (partition, subscription) = asked;
-            var released = leases.Select(static lease => new SettledItem(
-                lease.First, lease.Count, lease.Token, SettleVerb.Release, DelayMs: 0, Reason: string.Empty));
-            services.Shards.Post(partition.Group, new SettleWork(
-                partition, subscription, [.. released], services.RandomOf(partition.Group))
-            {
-                DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
-            });
-        }
-    }
-
     /// <summary>Who asks, as it is noted for those who trace records; empty where other brokers could not read that.</summary>
     private string HolderOf(ServiceRequest request) => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueControl
         ? request.Caller.Holder
@@ -268,7 +259,8 @@ internal sealed class ReceiveService(ClientServices services)
 
     // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
     private static IsolationMode IsolationOf(ReceiveArguments body, SubscriptionInfo subscription, bool holdsSuspect = false) =>
-        body.Isolates ? IsolationMode.ByClient
+        subscription.Settings.Policy.SkipsIsolation is true ? IsolationMode.Off
+        : body.Isolates ? IsolationMode.ByClient
         : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
         : holdsSuspect ? IsolationMode.Deferred
         : IsolationMode.ByBroker;
@@ -284,6 +276,8 @@ internal sealed class ReceiveService(ClientServices services)
         public string Topic => topic;
 
         public int Partition => partition;
+
+        public SubscribedPartition Found { get; set; }
 
         /// <summary>Whether the log is yet to be read for records that were there when this was first asked: more may always come.</summary>
         public bool HadBefore((long First, long HighWatermark) unsorted)

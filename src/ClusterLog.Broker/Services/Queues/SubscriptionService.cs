@@ -48,11 +48,18 @@ internal sealed class SubscriptionService(ClientServices services)
         // A filter's match count reveals record contents. A subscription that this broker does not know yet may be on any topic.
         request.Access.ReadTopics(services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name)?.Topic ?? "*");
         request.AuditChange($"subscription:{name}", AuditLog.Describe(changes));
-        var settings = await services.MetadataService.AlterSubscriptionAsync(
-            name,
-            SubscriptionSettingsText.ParseChange(name, changes),
-            services.AdminTimeout(timeoutMs),
-            request.Caller.Closed);
+        var change = SubscriptionSettingsText.ParseChange(name, changes);
+        if (change.DeadLetterTopic is { Length: > 0 } deadLetters)
+        {
+            request.Access.Topic(deadLetters, AclOperation.Write);
+        }
+
+        if (change.Policy is { IdleMs: > 0 } or { AutoDeletes: true })
+        {
+            QueueService.AuthorizeDeletion(request, services.Metadata.Snapshot, name);
+        }
+
+        var settings = await services.MetadataService.AlterSubscriptionAsync(name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed);
         return SubscriptionSettingsText.Format(settings);
     }
 

@@ -14,6 +14,10 @@ internal sealed record SecuritySnapshot
     public ImmutableSortedDictionary<string, UserAccount> Users { get; init; } =
         ImmutableSortedDictionary.Create<string, UserAccount>(StringComparer.Ordinal);
 
+    /// <summary>By id. Invariant: each belongs to one of <see cref="Users"/>.</summary>
+    public ImmutableSortedDictionary<string, AccessKey> AccessKeys { get; init; } =
+        ImmutableSortedDictionary.Create<string, AccessKey>(StringComparer.Ordinal);
+
     public AclSet Acls { get; init; } = new([]);
 
     /// <summary>By user; <see cref="SecurityNames.Any"/> holds the default.</summary>

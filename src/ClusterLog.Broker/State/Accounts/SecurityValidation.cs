@@ -13,7 +13,7 @@ internal static class SecurityValidation
         ?? First(change.Acls, CheckAcl)
         ?? change.Action switch
         {
-            SecurityAction.AddAcls or SecurityAction.RemoveAcls or SecurityAction.DeleteRoles =>
+            SecurityAction.AddAcls or SecurityAction.RemoveAcls or SecurityAction.DeleteRoles or SecurityAction.DeleteAccessKey =>
                 change.User.Length > 0 ? $"{change.Action} takes no user." : null,
             not (SecurityAction.SetQuota or SecurityAction.ClearQuota) when change.User is SecurityNames.Any or SecurityNames.Anonymous =>
                 $"The user name '{change.User}' is reserved.",
@@ -22,7 +22,13 @@ internal static class SecurityValidation
 
     private static string? CheckShape(SecurityChange change) => change switch
     {
-        { Action: < SecurityAction.CreateUser or > SecurityAction.ClearQuota } => $"Action {(int)change.Action} is not available to clients.",
+        { Action: < SecurityAction.CreateUser or > SecurityAction.DeleteAccessKey } => $"Action {(int)change.Action} is not available to clients.",
+        { Action: SecurityAction.CreateAccessKey or SecurityAction.DeleteAccessKey } when !IsToken(change.KeyId, AccessKey.IdLength) =>
+            $"An access key id has {AccessKey.IdLength} letters or digits.",
+        { Action: SecurityAction.CreateAccessKey } when !IsToken(change.KeySecret, AccessKey.SecretLength) =>
+            $"A secret access key has {AccessKey.SecretLength} letters or digits.",
+        { Action: < SecurityAction.CreateAccessKey, KeyId.Length: > 0 } or { Action: not SecurityAction.CreateAccessKey, KeySecret.Length: > 0 } =>
+            $"{change.Action} takes no access key.",
         { Acls.Count: > SecurityLimits.AclsPerChangeMax } => $"One change takes at most {SecurityLimits.AclsPerChangeMax} ACLs.",
         { Roles.Count: > SecurityLimits.RolesPerUserMax } => $"One change takes at most {SecurityLimits.RolesPerUserMax} roles.",
         _ when change.Quota.Limits().Any(static limit => limit < 0) => "A quota cannot be negative.",
@@ -30,6 +36,8 @@ internal static class SecurityValidation
             "A user has at most one verifier per mechanism.",
         _ => null,
     };
+
+    private static bool IsToken(string text, int length) => text.Length == length && text.All(char.IsAsciiLetterOrDigit);
 
     private static string? CheckVerifier(ScramVerifier verifier) =>
         Enum.IsDefined(verifier.Mechanism)

@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.State.Accounts;
 /// <param name="CredentialVersion">The index of the entry that created the user or last changed the password.</param>
 internal sealed record UserAccount(string Name, ImmutableArray<ScramVerifier> Verifiers, ImmutableArray<string> Roles, long CredentialVersion)
 {
+    /// <summary>The index of the entry that created the user; 0 if that was below the gateways' feature level.</summary>
+    public long CreatedVersion { get; init; }
+
     public bool IsAdmin => Roles.Contains(SecurityNames.Admin);
 
     public ScramVerifier? FindVerifier(ScramMechanism mechanism) => Verifiers.FirstOrDefault(verifier => verifier.Mechanism == mechanism);

@@ -116,8 +116,10 @@ internal static class BrokerRules
     {
         if (!before.Brokers.TryGetValue(id, out var broker))
         {
-            // It was done before: who asks again is told the same.
-            return before.Removed.ContainsKey(id) ? Done(before) : RefuseUnknownBroker(before, id);
+            // It was done before: who asks again is told the same. A member without a registration is a founder lost in a recovery.
+            return before.Removed.ContainsKey(id) ? Done(before)
+                : before.MetadataMembers.Contains(id) ? Done(before with { MetadataReplicas = before.MetadataReplicas.Remove(id), Removed = before.Removed.Add(id, 0) })
+                : RefuseUnknownBroker(before, id);
         }
 
         if (before.ClusterId == 0)
@@ -166,7 +168,9 @@ internal static class BrokerRules
                 + $"texts of at most {MetadataLimits.BrokerTextLengthMax}.");
         }
 
-        return RefuseLevels(before, broker);
+        return before.Recoveries.Exists(recovery => recovery.Fences(broker.BrokerId, clusterId: 0, broker.DirectoryId))
+            ? Refuse(before, ErrorCode.BrokerRemoved, $"The registration is refused, because {ClusterRecovery.Refusal(broker.BrokerId)}.")
+            : RefuseLevels(before, broker);
     }
 
     private static int LongestText(BrokerInfo broker) => Math.Max(

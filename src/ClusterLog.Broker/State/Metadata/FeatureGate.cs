@@ -35,7 +35,7 @@ internal static class FeatureGate
 
     /// <summary>Whether every broker speaks the level that a command needs, so that the cluster comes to it by itself.</summary>
     public static bool IsAboutToRise(MetadataCommand command, MetadataSnapshot snapshot) =>
-        WhoDoesNotSpeak(snapshot, Needed(command).Level).Length == 0;
+        snapshot.Brokers.IsEmpty || WhoDoesNotSpeak(snapshot, Needed(command).Level).Length == 0;
 
     /// <summary>Why the cluster has not come to a level yet, in words.</summary>
     public static string WhoHoldsBack(MetadataSnapshot snapshot, int level) =>
@@ -58,6 +58,7 @@ internal static class FeatureGate
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
     public static (int Level, string What) Needed(MetadataCommand command) => command switch
     {
+        FinishRestoreCommand or CreateTopicCommand { Config.IsRestoring: true } => (FeatureLevel.ObjectStorage, "a restore"),
         NameClusterCommand => (FeatureLevel.Joining, "giving the cluster an id"),
         JoinBrokerCommand => (FeatureLevel.Joining, "taking a broker in"),
         RemoveBrokerCommand => (FeatureLevel.Joining, "removing a broker"),
@@ -65,6 +66,7 @@ internal static class FeatureGate
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Transactions } => (FeatureLevel.Transactions, "a transaction"),
         CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
+        CreateTopicCommand { Config.RemoteStorage: true } or AlterTopicCommand { Change.HasTiering: true } => (FeatureLevel.ObjectStorage, "tiered storage"),
         CreateTopicCommand { Config.SegmentBytes: not TopicConfig.Unlimited } or AlterTopicCommand { Change.SegmentBytes: not null } =>
             (FeatureLevel.Kafka, "segment.bytes"),
         CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
@@ -74,6 +76,10 @@ internal static class FeatureGate
         CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (FeatureLevel.Settings, "max.record.bytes"),
         AlterTopicCommand { IsWide: true } => (FeatureLevel.Settings, "changing durability or max.record.bytes"),
         ReachDurabilityCommand => (FeatureLevel.Settings, "changing durability"),
+        CatalogCommand => (FeatureLevel.Gateways, "using the catalog or managing queues"),
+        CreateSubscriptionCommand { Settings.Policy.IsSet: true } or CreatePatternSubscriptionCommand { Settings.Policy.IsSet: true }
+            or AlterSubscriptionCommand { Change.Policy.IsSet: true } =>
+            (FeatureLevel.Gateways, "ttl, discards, requeue, crash.isolation, idle.timeout or auto.delete"),
         CreatePatternSubscriptionCommand => (FeatureLevel.QueueControl, "a subscription to a pattern of topics"),
         CreateSubscriptionCommand { Settings.Depth.IsSet: true } or AlterSubscriptionCommand { Change.Depth: not null } =>
             (FeatureLevel.QueueControl, "limits of depth"),
@@ -81,6 +87,7 @@ internal static class FeatureGate
             (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
         CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
         RegisterBrokerCommand { Broker.KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
+        AlterSecurityCommand { Change.KeyId.Length: > 0 } => (FeatureLevel.Gateways, "managing access keys"),
         AlterSecurityCommand alter when alter.Change.Acls.Any(static acl => acl.ResourceType == AclResourceType.TransactionalId) =>
             (FeatureLevel.Transactions, "an ACL on transactional ids"),
         AlterSecurityCommand => (FeatureLevel.Security, "managing users, ACLs and quotas"),

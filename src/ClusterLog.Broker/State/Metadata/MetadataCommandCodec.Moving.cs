@@ -88,6 +88,15 @@ internal static partial class MetadataCommandCodec
         _ => new SetRebalancingCommand(reader.ReadBoolean()),
     };
 
+    private static void WriteReplace(ref WireWriter writer, ReplaceReplicaCommand replace)
+    {
+        WriteHeader(ref writer, ReplaceReplica, 5);
+        writer.Write(replace.Group.Value);
+        writer.Write(replace.Lost.Value);
+        writer.Write(replace.Lost.Incarnation);
+        writer.Write(replace.DirectoryId);
+    }
+
     private static void WriteAssign(ref WireWriter writer, AssignReplicasCommand assign)
     {
         var isLong = assign.Expected != LogIndex.Zero || assign.AskedAt != 0;

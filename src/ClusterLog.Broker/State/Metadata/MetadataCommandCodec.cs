@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -30,6 +31,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// 50 to 53: about subscriptions, in MetadataCommandCodec.Subscriptions.cs
 /// 60 Guarded             [60, topic, topicId, command]     the command is not a Guarded one
 /// 70 AlterSecurity       [70, changeId, change]     change: <see cref="SecurityFields"/>
+/// 90 to 93: in <see cref="CatalogCodec"/>; never guarded or nested
 /// </code>
 /// </summary>
 internal static partial class MetadataCommandCodec
@@ -44,6 +46,7 @@ internal static partial class MetadataCommandCodec
     private const int SetFeatureLevel = 45;
     private const int Guarded = 60;
     private const int AlterSecurity = 70;
+    private const int FinishRestore = 83;
 
     /// <summary>Encodes a command.</summary>
     public static ReadOnlyMemory<byte> Encode(MetadataCommand command)
@@ -87,26 +90,22 @@ internal static partial class MetadataCommandCodec
             case CreateTopicCommand create:
                 WriteCreateTopic(ref writer, create);
                 break;
+            case CatalogCommand catalog:
+                CatalogCodec.Write(ref writer, catalog);
+                break;
             case DeleteTopicCommand delete:
-                writer.WriteArrayHeader(2);
-                writer.Write(DeleteTopic);
+                WriteHeader(ref writer, DeleteTopic, 2);
                 writer.Write(delete.Name);
                 break;
             case AllocateProducerIdsCommand allocate:
-                writer.WriteArrayHeader(2);
-                writer.Write(AllocateProducerIds);
+                WriteHeader(ref writer, AllocateProducerIds, 2);
                 writer.Write(allocate.Count);
                 break;
             case AssignReplicasCommand assign:
                 WriteAssign(ref writer, assign);
                 break;
             case ReplaceReplicaCommand replace:
-                writer.WriteArrayHeader(5);
-                writer.Write(ReplaceReplica);
-                writer.Write(replace.Group.Value);
-                writer.Write(replace.Lost.Value);
-                writer.Write(replace.Lost.Incarnation);
-                writer.Write(replace.DirectoryId);
+                WriteReplace(ref writer, replace);
                 break;
             case AlterTopicCommand or ReachDurabilityCommand:
                 WriteSettings(ref writer, command);
@@ -122,6 +121,11 @@ internal static partial class MetadataCommandCodec
                 WriteHeader(ref writer, AlterSecurity, 3);
                 writer.Write(alter.ChangeId);
                 SecurityFields.Write(ref writer, alter.Change);
+                break;
+            case FinishRestoreCommand finish:
+                WriteHeader(ref writer, FinishRestore, 3);
+                writer.Write(finish.RestoreId);
+                SecurityCodec.Write(ref writer, finish.Accounts);
                 break;
             default:
                 if (!TryWriteBrokerCommand(ref writer, command))
@@ -144,7 +148,7 @@ internal static partial class MetadataCommandCodec
         }
 
         var known = FieldCount(kind);
-        if (known == 0 || (isGuarded && kind == Guarded))
+        if (known == 0 || (isGuarded && kind is Guarded or (>= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue)))
         {
             reader.Fail("a metadata command of a known kind", $"kind {kind}");
             return null;
@@ -191,6 +195,7 @@ internal static partial class MetadataCommandCodec
     {
         RegisterBroker => 8,
         CreateTopic => 6,
+        >= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue => CatalogCodec.FieldCount(kind),
         DeleteTopic => 2,
         AllocateProducerIds => 2,
         AssignReplicas => 3,
@@ -198,7 +203,7 @@ internal static partial class MetadataCommandCodec
         AlterTopic or AlterTopicWide or ReachDurability => 3,
         SetFeatureLevel => 2,
         Guarded => 4,
-        AlterSecurity => 3,
+        AlterSecurity or FinishRestore => 3,
         >= CreateSubscription and not AddPartitionsEmpty => SubscriptionCommandFieldCount(kind),
         _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
     };
@@ -208,9 +213,11 @@ internal static partial class MetadataCommandCodec
         RegisterBroker => new RegisterBrokerCommand(ReadBroker(ref reader)),
         CreateTopic => new CreateTopicCommand(
             reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), ReadPlacement(ref reader)),
+        >= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue => CatalogCodec.Read(ref reader, kind),
         DeleteTopic => new DeleteTopicCommand(reader.ReadString()),
         AssignReplicas => new AssignReplicasCommand(new GroupId(reader.ReadUInt64()), ReadBrokers(ref reader)),
         SetFeatureLevel => new SetFeatureLevelCommand(reader.ReadInt32()),
+        FinishRestore => new FinishRestoreCommand(reader.ReadInt64(), SecurityCodec.Read(ref reader)),
         AlterSecurity => new AlterSecurityCommand(reader.ReadInt64(), SecurityFields.ReadChange(ref reader)),
         AlterTopic or AlterTopicWide or ReachDurability => ReadSettings(ref reader, kind),
         >= CreateSubscription and not AddPartitionsEmpty => ReadSubscriptionCommand(ref reader, kind),

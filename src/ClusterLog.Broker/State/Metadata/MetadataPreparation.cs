@@ -18,6 +18,9 @@ internal static class MetadataPreparation
         {
             CreateTopicCommand { CreationId: InternalTopics.CreationId } create => PrepareInternal(create, snapshot, options),
             CreateTopicCommand create => PrepareCreate(create, snapshot, options),
+            CreateQueueCommand { Topic: { } topic } queue when snapshot.Topics.ContainsKey(topic.Name) => (queue with { Topic = null }, null),
+            CreateQueueCommand { Topic: { } topic } queue when PrepareCreate(topic, snapshot, options) is var (placed, refusal) =>
+                (placed is CreateTopicCommand ready ? queue with { Topic = ready } : null, refusal),
             DeleteTopicCommand delete when CheckOwner(delete.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
 
             // The controller sets the audit topic's retention. TopicService rejects such a request from a client.

@@ -77,7 +77,10 @@ internal sealed class MetadataProposer
             }
 
             outcomeUnknown |= last.OutcomeUnknown;
-            if (timeout - _time.GetElapsedTime(started) <= _options.RetryDelay)
+
+            // An outdated move can never succeed, and its retries would hold up all other moves.
+            var isOutdated = command is AssignReplicasCommand && last.Code == ErrorCode.AssignmentChanged;
+            if (isOutdated || timeout - _time.GetElapsedTime(started) <= _options.RetryDelay)
             {
                 break;
             }

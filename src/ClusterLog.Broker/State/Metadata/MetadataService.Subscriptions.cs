@@ -75,6 +75,19 @@ internal sealed partial class MetadataService
         await WaitUntilKnownAsync(result, $"Subscription '{name}' is deleted", Left(timeout, started), cancellationToken);
     }
 
+    /// <summary>Commits a catalog command and waits until this broker has applied it.</summary>
+    /// <exception cref="BrokerException">Why it was rejected, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
+    public async Task<MetadataResult> CommitAsync(CatalogCommand command, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var started = _time.GetTimestamp();
+        var result = await ProposeWhenRisenAsync(command, timeout, cancellationToken);
+
+        // Also after a conflict, so that the caller finds what it conflicted with.
+        await WaitUntilKnownAsync(result, "The change is decided", Left(timeout, started), cancellationToken);
+        ThrowUnlessOk(result);
+        return result;
+    }
+
     private async Task CreateAsync(
         MetadataCommand command,
         string name,

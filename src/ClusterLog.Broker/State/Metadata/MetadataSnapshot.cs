@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -59,6 +60,9 @@ internal sealed record MetadataSnapshot
     /// <summary>The brokers that were removed, each with the data directory that it had.</summary>
     public ImmutableSortedDictionary<int, long> Removed { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 
+    /// <summary>The recoveries from a lost majority, oldest first.</summary>
+    public ImmutableList<ClusterRecovery> Recoveries { get; init; } = [];
+
     /// <summary>What the cluster may make use of; never falls.</summary>
     public int FeatureLevel { get; init; } = Foundation.Features.FeatureLevel.First;
 
@@ -67,6 +71,12 @@ internal sealed record MetadataSnapshot
 
     /// <summary>Users, ACLs and quotas.</summary>
     public SecuritySnapshot Security { get; init; } = SecuritySnapshot.Empty;
+
+    /// <summary>The gateways' definitions and the attachments of queues.</summary>
+    public CatalogSnapshot Catalog { get; init; } = CatalogSnapshot.Empty;
+
+    /// <summary>The latest catalog updates, oldest first, by which retries are recognized.</summary>
+    public ImmutableList<(long Id, long Version)> CatalogUpdates { get; init; } = [];
 
     /// <summary>
     /// The brokers that are to hold the metadata, and so all of the cluster: its founders, and those that have joined;
@@ -124,7 +134,7 @@ internal sealed record MetadataSnapshot
 
     /// <summary>The partition of records; null where topic or partition are unknown, or the topic is one of the brokers' own.</summary>
     public PartitionInfo? FindPartition(string topic, int partition, Guid topicId = default) =>
-        FindPlaced(topic, partition, topicId) is { IsCoordinator: false } found ? found : null;
+        FindPlaced(topic, partition, topicId) is { IsCoordinator: false, Config.IsRestoring: false } found ? found : null;
 
     /// <summary>The partition, whatever it holds; null where topic or partition are unknown.</summary>
     public PartitionInfo? FindPlaced(string topic, int partition, Guid topicId = default) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
 
@@ -7,19 +8,22 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <content>
 /// Who belongs to the metadata group itself.
 /// <code>
-/// cluster: [clusterId, [founder ...], [voter ...], [[removed brokerId, directoryId] ...]]
+/// cluster: [clusterId, [founder ...], [voter ...], [[removed brokerId, directoryId] ...], [recovery ...]?]
+/// recovery: [formerClusterId, [survivor ...], [lost brokerId, directoryId, peerAddress, ...]]
 /// </code>
 /// </content>
 internal static partial class MetadataSnapshotCodec
 {
     private const int ClusterFieldCount = 4;
     private const int MetadataReplicaFieldCount = 3;
+    private const int RecoveryFieldCount = 3;
+    private const int LostBrokerFieldCount = 3;
 
     private static bool HasCluster(MetadataSnapshot snapshot) => snapshot.ClusterId != 0 || !snapshot.Removed.IsEmpty;
 
     private static void WriteCluster(ref WireWriter writer, MetadataSnapshot snapshot)
     {
-        writer.WriteArrayHeader(ClusterFieldCount);
+        writer.WriteArrayHeader(ClusterFieldCount + (snapshot.Recoveries.IsEmpty ? 0 : 1));
         writer.Write(snapshot.ClusterId);
         WriteIds(ref writer, snapshot.Founders);
         WriteIds(ref writer, snapshot.MetadataVoters);
@@ -29,6 +33,11 @@ internal static partial class MetadataSnapshotCodec
             writer.WriteArrayHeader(2);
             writer.Write(broker);
             writer.Write(directory);
+        }
+
+        if (!snapshot.Recoveries.IsEmpty)
+        {
+            WriteRecoveries(ref writer, snapshot.Recoveries);
         }
     }
 
@@ -42,9 +51,48 @@ internal static partial class MetadataSnapshotCodec
             Founders = ReadIds(ref reader),
             MetadataVoters = ReadIds(ref reader),
             Removed = ReadRemoved(ref reader),
+            Recoveries = count > ClusterFieldCount ? ReadRecoveries(ref reader) : [],
         };
-        StateFields.SkipRest(ref reader, count, ClusterFieldCount);
+        StateFields.SkipRest(ref reader, count, ClusterFieldCount + 1);
         return snapshot;
+    }
+
+    private static void WriteRecoveries(ref WireWriter writer, ImmutableList<ClusterRecovery> recoveries)
+    {
+        writer.WriteArrayHeader(recoveries.Count);
+        foreach (var recovery in recoveries)
+        {
+            writer.WriteArrayHeader(RecoveryFieldCount);
+            writer.Write(recovery.FormerClusterId);
+            WriteIds(ref writer, recovery.Survivors);
+            writer.WriteArrayHeader(LostBrokerFieldCount * recovery.Lost.Length);
+            foreach (var lost in recovery.Lost)
+            {
+                writer.Write(lost.BrokerId);
+                writer.Write(lost.DirectoryId);
+                writer.Write(lost.PeerAddress);
+            }
+        }
+    }
+
+    private static ImmutableList<ClusterRecovery> ReadRecoveries(ref WireReader reader)
+    {
+        var recoveries = ImmutableList.CreateBuilder<ClusterRecovery>();
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
+        {
+            var count = reader.ReadArrayHeader();
+            StateFields.Require(ref reader, count, RecoveryFieldCount, "a recovery");
+            var (formerId, survivors, lost) = (reader.ReadInt64(), ReadIds(ref reader), new List<LostBroker>());
+            for (var fields = reader.ReadArrayHeader(); fields > 0 && reader.Ok; fields -= LostBrokerFieldCount)
+            {
+                lost.Add(new(reader.ReadInt32(), reader.ReadInt64(), reader.ReadString()));
+            }
+
+            StateFields.SkipRest(ref reader, count, RecoveryFieldCount);
+            recoveries.Add(new(formerId, survivors, [.. lost]));
+        }
+
+        return recoveries.ToImmutable();
     }
 
     private static void WriteIds(ref WireWriter writer, ImmutableSortedSet<int> ids)

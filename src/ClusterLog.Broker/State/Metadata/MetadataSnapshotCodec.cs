@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Serialization;
@@ -22,7 +21,8 @@ namespace ClusterLog.Broker.State.Metadata;
 ///  cluster?,                                      in MetadataSnapshotCodec.Members.cs; absent in a cluster without an id
 ///  featureLevelSince?,                            absent at the first level
 ///  [subscription ...]?,                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
-///  security?]                                     <see cref="SecurityCodec"/>; absent until it first changes
+///  security?,                                     <see cref="SecurityCodec"/>; absent until it first changes
+///  catalog?]                                      <see cref="CatalogCodec"/>; absent while it is unused
 ///  config: <see cref="TopicConfigCodec"/>; absent where it is the default; partition: <see cref="PartitionInfoCodec"/>
 /// </code>
 /// </summary>
@@ -38,22 +38,14 @@ internal static partial class MetadataSnapshotCodec
     private const int FieldCountWithLevel = 9;
     private const int FieldCountWithSubscriptions = 10;
     private const int FieldCountWithSecurity = 11;
-    private const int BrokerFieldCount = 8;
-    private const int BrokerFieldCountWithRack = 10;
-    private const int BrokerFieldCountWithKafka = 11;
+    private const int FieldCountWithCatalog = 12;
     private const int TopicFieldCount = 5;
 
     public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        var fields = snapshot.Security != SecuritySnapshot.Empty ? FieldCountWithSecurity
-            : !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
-            : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel
-            : HasCluster(snapshot) ? FieldCountWithCluster
-            : snapshot.IsRebalancing ? FieldCountWithRebalancing
-            : snapshot.MetadataReplicas.IsEmpty ? FieldCount
-            : FieldCountWithReplicas;
+        var fields = FieldCountOf(snapshot);
         writer.WriteArrayHeader(fields);
         writer.Write(snapshot.Version.Value);
         writer.Write(snapshot.NextGroupId.Value);
@@ -61,7 +53,7 @@ internal static partial class MetadataSnapshotCodec
         writer.WriteArrayHeader(snapshot.Brokers.Count);
         foreach (var broker in snapshot.Brokers.Values)
         {
-            WriteBroker(ref writer, broker);
+            BrokerInfoCodec.WriteBroker(ref writer, broker);
         }
 
         writer.WriteArrayHeader(snapshot.Topics.Count);
@@ -100,6 +92,11 @@ internal static partial class MetadataSnapshotCodec
             SecurityCodec.Write(ref writer, snapshot.Security);
         }
 
+        if (fields >= FieldCountWithCatalog)
+        {
+            CatalogCodec.WriteState(ref writer, snapshot);
+        }
+
         writer.Flush();
         return output.Seal(StateEnvelope.Metadata, checked((byte)snapshot.FeatureLevel));
     }
@@ -122,7 +119,7 @@ internal static partial class MetadataSnapshotCodec
             Version = new LogIndex(reader.ReadUInt64()),
             NextGroupId = new GroupId(reader.ReadUInt64()),
             NextProducerId = reader.ReadInt64(),
-            Brokers = ReadBrokers(ref reader),
+            Brokers = BrokerInfoCodec.ReadBrokers(ref reader),
             FeatureLevel = level,
         };
         snapshot = ReadTopics(ref reader, snapshot);
@@ -134,7 +131,8 @@ internal static partial class MetadataSnapshotCodec
             ? SubscriptionCodec.Read(ref reader, snapshot)
             : snapshot.Subscriptions;
         snapshot = count >= FieldCountWithSecurity ? snapshot with { Security = SecurityCodec.Read(ref reader) } : snapshot;
-        StateFields.SkipRest(ref reader, count, FieldCountWithSecurity);
+        snapshot = count >= FieldCountWithCatalog ? CatalogCodec.ReadState(ref reader, snapshot) : snapshot;
+        StateFields.SkipRest(ref reader, count, FieldCountWithCatalog);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the metadata", $"{reader.Remaining} more bytes");
@@ -150,30 +148,15 @@ internal static partial class MetadataSnapshotCodec
         $"The cluster is at feature level {level}, and does not go back; this version speaks {FeatureLevel.Spoken}: a "
         + $"version that speaks level {level} is needed");
 
-    private static void WriteBroker(ref WireWriter writer, BrokerInfo broker)
-    {
-        var hasKafka = broker.KafkaAddress.Length > 0;
-        var isPlain = broker.State == BrokerState.Active && broker.Rack.Length == 0 && !hasKafka;
-        writer.WriteArrayHeader(isPlain ? BrokerFieldCount : hasKafka ? BrokerFieldCountWithKafka : BrokerFieldCountWithRack);
-        writer.Write(broker.BrokerId);
-        writer.Write(broker.ClientHost);
-        writer.Write(broker.ClientPort);
-        writer.Write(broker.PeerAddress);
-        writer.Write(broker.HttpAddress);
-        writer.Write(broker.Version);
-        writer.Write(broker.DirectoryId);
-        writer.Write(broker.DirectorySince.Value);
-        if (!isPlain)
-        {
-            writer.Write((int)broker.State);
-            writer.Write(broker.Rack);
-        }
-
-        if (hasKafka)
-        {
-            writer.Write(broker.KafkaAddress);
-        }
-    }
+    private static int FieldCountOf(MetadataSnapshot snapshot) =>
+        CatalogCodec.HasState(snapshot) ? FieldCountWithCatalog
+        : snapshot.Security != SecuritySnapshot.Empty ? FieldCountWithSecurity
+        : !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
+        : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel
+        : HasCluster(snapshot) ? FieldCountWithCluster
+        : snapshot.IsRebalancing ? FieldCountWithRebalancing
+        : snapshot.MetadataReplicas.IsEmpty ? FieldCount
+        : FieldCountWithReplicas;
 
     private static void WriteTopic(ref WireWriter writer, TopicInfo topic)
     {
@@ -200,41 +183,6 @@ internal static partial class MetadataSnapshotCodec
             writer.Write(topic.WasReplicaCountLowered);
             writer.Write(topic.WasEmptyAtResize);
         }
-    }
-
-    private static ImmutableSortedDictionary<int, BrokerInfo> ReadBrokers(ref WireReader reader)
-    {
-        var brokers = ImmutableSortedDictionary.CreateBuilder<int, BrokerInfo>();
-        var left = reader.ReadArrayHeader();
-        for (; left > 0 && reader.Ok; left--)
-        {
-            var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, BrokerFieldCount, "a broker");
-            var broker = new BrokerInfo(
-                reader.ReadInt32(),
-                reader.ReadString(),
-                reader.ReadInt32(),
-                reader.ReadString(),
-                reader.ReadString(),
-                reader.ReadString(),
-                reader.ReadInt64())
-            {
-                DirectorySince = new LogIndex(reader.ReadUInt64()),
-            };
-            if (count >= BrokerFieldCountWithRack)
-            {
-                broker = broker with { State = (BrokerState)reader.ReadInt32(), Rack = reader.ReadString() };
-                broker = count >= BrokerFieldCountWithKafka ? broker with { KafkaAddress = reader.ReadString() } : broker;
-            }
-
-            StateFields.SkipRest(ref reader, count, count >= BrokerFieldCountWithRack ? Math.Min(count, BrokerFieldCountWithKafka) : BrokerFieldCount);
-            if (reader.Ok && !brokers.TryAdd(broker.BrokerId, broker))
-            {
-                reader.Fail("each broker once", $"broker {broker.BrokerId} twice");
-            }
-        }
-
-        return brokers.ToImmutable();
     }
 
     private static MetadataSnapshot ReadTopics(ref WireReader reader, MetadataSnapshot snapshot)

@@ -80,9 +80,14 @@ internal sealed class MetadataState
         SetFeatureLevelCommand set => ClusterRules.SetLevel(before, set.Level),
 
         CreateTopicCommand create => TopicRules.Create(before, create),
-        DeleteTopicCommand delete => TopicRules.Delete(before, delete.Name),
+        DeleteTopicCommand delete => CatalogRules.RemoveOrphans(TopicRules.Delete(before, delete.Name)),
         AddPartitionsCommand add => TopicRules.AddPartitions(before, add),
         SetReplicaCountCommand set => TopicRules.SetReplicaCount(before, set),
+
+        AlterCatalogCommand alter => CatalogRules.Alter(before, alter),
+        CreateQueueCommand create => QueueRules.Create(before, create),
+        AttachQueueCommand attach => QueueRules.Attach(before, attach),
+        DeleteQueueCommand delete => QueueRules.Delete(before, delete),
 
         AlterTopicCommand alter => TopicConfigRules.Alter(before, alter),
         ReachDurabilityCommand reach => TopicConfigRules.Reach(before, reach),
@@ -95,7 +100,8 @@ internal sealed class MetadataState
         CreateSubscriptionCommand create => SubscriptionRules.Create(before, create),
         CreatePatternSubscriptionCommand create => SubscriptionRules.Create(before, create),
         AlterSubscriptionCommand alter => SubscriptionRules.Alter(before, alter),
-        DeleteSubscriptionCommand delete => SubscriptionRules.Delete(before, delete),
+        FinishRestoreCommand finish => finish.ApplyTo(before),
+        DeleteSubscriptionCommand delete => CatalogRules.RemoveOrphans(SubscriptionRules.Delete(before, delete)),
         AlterSecurityCommand alter => SecurityRules.Alter(before, alter),
 
         _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),

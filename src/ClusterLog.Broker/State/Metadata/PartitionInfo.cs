@@ -64,7 +64,7 @@ internal sealed record PartitionInfo(
     /// have them from the first record on once that has changed.
     /// </summary>
     public ImmutableArray<SubscriptionInfo> ServedSubscriptions =>
-        IsDurabilityPending || Config.RefuseQueues() is not null ? [] : Subscriptions;
+        IsDurabilityPending || Config.IsRestoring || Config.RefuseQueues() is not null ? [] : Subscriptions;
 
     /// <summary>
     /// The metadata entry as of which <see cref="Subscriptions"/> are all there are: one that is not among them, and has no higher

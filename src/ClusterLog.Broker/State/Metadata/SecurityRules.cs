@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
@@ -19,11 +20,14 @@ internal static class SecurityRules
         {
             case (SecurityAction.CreateUser, true):
                 return Applied.Refuse(before, ErrorCode.UserAlreadyExists, $"User '{change.User}' already exists.");
+            case (SecurityAction.DeleteAccessKey, _) when !state.AccessKeys.ContainsKey(change.KeyId):
+                return Applied.Refuse(before, ErrorCode.UnknownUser, $"Access key {change.KeyId} does not exist.");
+            case (SecurityAction.CreateAccessKey, false):
             case (SecurityAction.SetPassword or SecurityAction.DeleteUser or SecurityAction.GrantRoles or SecurityAction.RevokeRoles, false):
                 return Applied.Refuse(before, ErrorCode.UnknownUser, $"User '{change.User}' does not exist.");
         }
 
-        var next = Change(state, change, (long)before.Version.Value) with
+        var next = Change(state, change, (long)before.Version.Value, before.FeatureLevel) with
         {
             RecentChanges = [.. state.RecentChanges.TakeLast(SecurityLimits.RecentChangesMax - 1), command.ChangeId],
         };
@@ -32,10 +36,10 @@ internal static class SecurityRules
             : Applied.Done(before with { Security = next });
     }
 
-    private static SecuritySnapshot Change(SecuritySnapshot state, SecurityChange change, long version)
+    private static SecuritySnapshot Change(SecuritySnapshot state, SecurityChange change, long version, int level)
     {
         var name = change.User;
-        var user = state.Users.GetValueOrDefault(name) ?? new UserAccount(name, [], [], version);
+        var user = state.Users.GetValueOrDefault(name) ?? new UserAccount(name, [], [], version) { CreatedVersion = level >= FeatureLevel.Gateways ? version : 0 };
         var withPassword = user with { Verifiers = [.. change.Verifiers], CredentialVersion = version };
         return change.Action switch
         {
@@ -50,6 +54,8 @@ internal static class SecurityRules
             SecurityAction.RemoveAcls => state with { Acls = new([.. state.Acls.Entries.Except(change.Acls)]) },
             SecurityAction.SetQuota => state with { Quotas = state.Quotas.SetItem(name, change.Quota.Or(state.Quotas.GetValueOrDefault(name))) },
             SecurityAction.ClearQuota => state with { Quotas = state.Quotas.Remove(name) },
+            SecurityAction.CreateAccessKey => state with { AccessKeys = state.AccessKeys.SetItem(change.KeyId, new(change.KeyId, name, change.KeySecret)) },
+            SecurityAction.DeleteAccessKey => state with { AccessKeys = state.AccessKeys.Remove(change.KeyId) },
             _ => state,
         };
     }
@@ -62,6 +68,9 @@ internal static class SecurityRules
         SecurityAction.SetPassword when change.Verifiers.Count == 0 && state.IsAdmin(change.User)
             && state.Users.Values.Count(static user => user.IsAdmin) == 1 => "The last admin's password cannot be removed.",
         SecurityAction.CreateUser when next.Users.Count > SecurityLimits.UsersMax => $"A cluster has at most {SecurityLimits.UsersMax} users.",
+        SecurityAction.CreateAccessKey when state.AccessKeys.ContainsKey(change.KeyId) => $"Access key {change.KeyId} already exists.",
+        SecurityAction.CreateAccessKey when next.AccessKeys.Count > SecurityLimits.AccessKeysMax =>
+            $"A cluster has at most {SecurityLimits.AccessKeysMax} access keys.",
         SecurityAction.AddAcls when next.Acls.Entries.Length > SecurityLimits.AclsMax => $"A cluster has at most {SecurityLimits.AclsMax} ACLs.",
         SecurityAction.SetQuota when next.Quotas.Count > SecurityLimits.QuotasMax => $"A cluster has at most {SecurityLimits.QuotasMax} quotas.",
         SecurityAction.GrantRoles when next.Users[change.User].Roles.Length > SecurityLimits.RolesPerUserMax =>
@@ -76,6 +85,7 @@ internal static class SecurityRules
     private static SecuritySnapshot DeleteUser(SecuritySnapshot state, string name) => state with
     {
         Users = state.Users.Remove(name),
+        AccessKeys = state.AccessKeys.RemoveRange(state.AccessKeys.Values.Where(key => key.User == name).Select(static key => key.Id)),
         Quotas = state.Quotas.Remove(name),
         Acls = new(state.Acls.Entries.RemoveAll(acl => !acl.IsDeny && acl.Principal == SecurityNames.UserPrefix + name)),
     };

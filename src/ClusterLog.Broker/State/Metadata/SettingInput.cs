@@ -19,6 +19,12 @@ internal static class SettingInput
         ("retention.ms", var value) => (TopicSetting.RetentionTime, InMilliseconds(value)),
         ("delete.retention.ms", var value) => (TopicSetting.TombstoneGrace, InMilliseconds(value)),
         ("max.message.bytes", var value) => (TopicSetting.MaxRecordBytes, value),
+        ("remote.storage.enable", var value) => (TopicSetting.RemoteStorage, value),
+
+        // Kafka's -2 means the same as the total retention, which applies in any case.
+        (TopicSetting.LocalRetentionBytes, "-2") => (TopicSetting.LocalRetentionBytes, "-1"),
+        ("local.retention.ms", "-2" or "9223372036854775807") => (TopicSetting.LocalRetentionTime, "-1"),
+        ("local.retention.ms", var value) => (TopicSetting.LocalRetentionTime, InMilliseconds(value)),
         var other => other,
     };
 

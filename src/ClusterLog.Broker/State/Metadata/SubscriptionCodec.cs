@@ -16,7 +16,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// settings      [leaseMs, failuresMax, backoffMs, backoffMaxMs, jitterMs, deadLetterTopic, inFlightMax,
 ///                isByKey?, isWeighted?, routingKeys?, filter?, isParking?,     these five absent where all have their defaults,
 ///                                                                              unless more follows
-///                depth?]                                                       a <see cref="DepthLimitsCodec"/>'s; absent for none
+///                depth?,                                                       a <see cref="DepthLimitsCodec"/>'s; absent for none
+///                policy?]                                                      a <see cref="QueuePolicy"/>; absent for none
 /// change        the same, with nil for what stays; what is optional is absent where it stays, unless more follows
 /// </code>
 /// </summary>
@@ -27,6 +28,7 @@ internal static class SubscriptionCodec
     private const int SettingsFieldCount = 7;
     private const int WideSettingsFieldCount = 12;
     private const int DepthSettingsFieldCount = 13;
+    private const int PolicySettingsFieldCount = 14;
 
     public static void Write(ref WireWriter writer, ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
     {
@@ -115,8 +117,8 @@ internal static class SubscriptionCodec
 
     public static void Write(ref WireWriter writer, SubscriptionSettings settings)
     {
-        var hasDepth = settings.Depth.IsSet;
-        writer.WriteArrayHeader(FieldCountOf(settings.IsWide, hasDepth));
+        var hasDepth = settings.Depth.IsSet || settings.Policy.IsSet;
+        writer.WriteArrayHeader(FieldCountOf(settings.IsWide, hasDepth, settings.Policy));
         writer.Write(settings.LeaseMs);
         writer.Write(settings.FailuresMax);
         writer.Write(settings.BackoffMs);
@@ -136,6 +138,11 @@ internal static class SubscriptionCodec
         if (hasDepth)
         {
             DepthLimitsCodec.Write(ref writer, settings.Depth);
+        }
+
+        if (settings.Policy.IsSet)
+        {
+            settings.Policy.Write(ref writer);
         }
     }
 
@@ -167,14 +174,16 @@ internal static class SubscriptionCodec
             Filter = reader.ReadString(),
             IsParking = reader.ReadBoolean(),
             Depth = count >= DepthSettingsFieldCount ? DepthLimitsCodec.Read(ref reader) : DepthLimits.None,
+            Policy = count >= PolicySettingsFieldCount ? QueuePolicy.Read(ref reader) : QueuePolicy.None,
         };
-        StateFields.SkipRest(ref reader, count, Math.Min(count, DepthSettingsFieldCount));
+        StateFields.SkipRest(ref reader, count, Math.Min(count, PolicySettingsFieldCount));
         return settings;
     }
 
     public static void Write(ref WireWriter writer, SubscriptionSettingsChange change)
     {
-        writer.WriteArrayHeader(FieldCountOf(change.IsWide, change.Depth is not null));
+        change = change.Policy.IsSet ? change with { Depth = change.Depth ?? new() } : change;
+        writer.WriteArrayHeader(FieldCountOf(change.IsWide, change.Depth is not null, change.Policy));
         OptionalField.Write(ref writer, change.LeaseMs);
         OptionalField.Write(ref writer, change.FailuresMax);
         OptionalField.Write(ref writer, change.BackoffMs);
@@ -194,6 +203,11 @@ internal static class SubscriptionCodec
         if (change.Depth is { } depth)
         {
             DepthLimitsCodec.Write(ref writer, depth);
+        }
+
+        if (change.Policy.IsSet)
+        {
+            change.Policy.Write(ref writer);
         }
     }
 
@@ -225,11 +239,12 @@ internal static class SubscriptionCodec
             Filter = reader.ReadStringOrNil(),
             IsParking = OptionalField.ReadBoolean(ref reader),
             Depth = count >= DepthSettingsFieldCount ? DepthLimitsCodec.ReadChange(ref reader) : null,
+            Policy = count >= PolicySettingsFieldCount ? QueuePolicy.Read(ref reader) : QueuePolicy.None,
         };
-        StateFields.SkipRest(ref reader, count, Math.Min(count, DepthSettingsFieldCount));
+        StateFields.SkipRest(ref reader, count, Math.Min(count, PolicySettingsFieldCount));
         return change;
     }
 
-    private static int FieldCountOf(bool isWide, bool hasDepth) =>
-        hasDepth ? DepthSettingsFieldCount : isWide ? WideSettingsFieldCount : SettingsFieldCount;
+    private static int FieldCountOf(bool isWide, bool hasDepth, QueuePolicy policy) =>
+        policy.IsSet ? PolicySettingsFieldCount : hasDepth ? DepthSettingsFieldCount : isWide ? WideSettingsFieldCount : SettingsFieldCount;
 }

@@ -72,12 +72,22 @@ internal static class SubscriptionRules
             return RefuseUnknownSubscription(before, command.Name);
         }
 
-        if (command.Change.RefuseOver(subscription.Settings) is { } problem)
+        // A pattern excludes its dead-letter topic, and the topics that it includes must never change.
+        var mayRedirect = before.FeatureLevel >= FeatureLevel.Gateways && subscription.Patterns is null;
+        if ((command.Change.RefuseOver(subscription.Settings, mayRedirect) ?? RefuseRedirect(before, subscription, command.Change.DeadLetterTopic)) is { } problem)
         {
             return Refuse(before, ErrorCode.InvalidArgument, $"Subscription '{command.Name}' cannot be altered: {problem}.");
         }
 
         var settings = command.Change.ApplyTo(subscription.Settings);
+        if (settings.DeadLetterTopic != subscription.Settings.DeadLetterTopic
+            && before.Subscriptions.GetValueOrDefault(RedriveSubscription.NameOf(command.Name)) is { IsOfLetters: true } redrive
+            && redrive.Topic == subscription.Settings.DeadLetterTopic)
+        {
+            // It tracks the old topic. The next redrive creates it for the new one.
+            before = CatalogRules.RemoveOrphans(Delete(before, new(redrive.Name))).Snapshot;
+        }
+
         return Done(settings == subscription.Settings
             ? before
             : before.With(before.Subscriptions.SetItem(subscription.Name, subscription with { Settings = settings })));
@@ -144,6 +154,12 @@ internal static class SubscriptionRules
             : settings.Refuse()
                 ?? (before.Topics.TryGetValue(settings.DeadLetterTopic, out var deadLetters) ? RefuseQueues(deadLetters) : null);
 
+    private static string? RefuseRedirect(MetadataSnapshot before, SubscriptionInfo subscription, string? deadLetters) =>
+        string.IsNullOrEmpty(deadLetters) || deadLetters == subscription.Settings.DeadLetterTopic ? null
+        : deadLetters == subscription.Topic ? "its dead letters would be work again in the same topic"
+        : before.Topics.TryGetValue(deadLetters, out var topic) ? RefuseQueues(topic)
+        : $"dead.letter.topic '{deadLetters}' does not exist";
+
     private static string? RefuseQueues(TopicInfo topic) =>
         topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not go with subscriptions: {problem}"
         : topic.Partitions.Any(static partition => partition.IsDurabilityPending)
@@ -155,6 +171,6 @@ internal static class SubscriptionRules
         ErrorCode.TooManySubscriptions,
         $"Topic '{topic}' has {count} subscriptions, and may have {DescribeSubscriptionsMax(before)}.");
 
-    private static Applied RefuseUnknownSubscription(MetadataSnapshot before, string name) =>
+    public static Applied RefuseUnknownSubscription(MetadataSnapshot before, string name) =>
         Refuse(before, ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
 }

@@ -81,6 +81,9 @@ internal sealed record SubscriptionSettings
     /// <summary>How many records may wait for a worker in each partition, and what happens beyond.</summary>
     public DepthLimits Depth { get; init; } = DepthLimits.None;
 
+    /// <summary>Expiry, requeue order and lifetime.</summary>
+    public QueuePolicy Policy { get; init; } = QueuePolicy.None;
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
@@ -110,6 +113,7 @@ internal sealed record SubscriptionSettings
         { InFlightMax: < 0 } => $"in.flight.max must be at least 0; found {InFlightMax}",
         { IsParking: true, IsByKey: false } => "dead.keys must be skip unless order is key; found park",
         { IsParking: true, DeadLetterTopic: "" } => "dead.keys must be skip without a dead.letter.topic; found park",
+        { Policy.DeadLettersDiscards: true, DeadLetterTopic: "" } => "discards must be drop without a dead.letter.topic; found dead-letter",
         _ => Depth.Refuse() ?? RecordFilter.Refuse(RoutingKeys, Filter),
     };
 

@@ -29,6 +29,8 @@ internal sealed record SubscriptionSettingsChange
 
     public DepthLimitsChange? Depth { get; init; }
 
+    public QueuePolicy Policy { get; init; } = QueuePolicy.None;
+
     /// <summary>Whether it names settings that only brokers of <see cref="Foundation.Features.FeatureLevel.Deliveries"/> know.</summary>
     public bool IsWide => (IsByKey ?? IsWeighted ?? IsParking) is not null || (RoutingKeys ?? Filter) is not null;
 
@@ -48,6 +50,7 @@ internal sealed record SubscriptionSettingsChange
         Filter = Filter ?? settings.Filter,
         IsParking = IsParking ?? settings.IsParking,
         Depth = Depth?.ApplyTo(settings.Depth) ?? settings.Depth,
+        Policy = Policy.ApplyTo(settings.Policy),
     };
 
     /// <summary>
@@ -55,10 +58,10 @@ internal sealed record SubscriptionSettingsChange
     /// machine.
     /// </summary>
     /// <remarks>A dead letter that is on its way while its topic changes could come to be in both.</remarks>
-    public string? RefuseOver(SubscriptionSettings settings)
+    public string? RefuseOver(SubscriptionSettings settings, bool mayChangeDeadLetters = false)
     {
         var after = ApplyTo(settings);
-        return after.DeadLetterTopic == settings.DeadLetterTopic
+        return mayChangeDeadLetters || after.DeadLetterTopic == settings.DeadLetterTopic
             ? after.Refuse()
             : $"dead.letter.topic is decided when a subscription is created; found a change from '{settings.DeadLetterTopic}' to "
                 + $"'{after.DeadLetterTopic}'";

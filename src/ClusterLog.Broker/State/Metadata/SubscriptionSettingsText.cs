@@ -16,6 +16,12 @@ internal static class SubscriptionSettingsText
     private const string Weighted = "weighted";
     private const string Skip = "skip";
     private const string Park = "park";
+    private const string Drop = "drop";
+    private const string DeadLetter = "dead-letter";
+    private const string ByTime = "time";
+    private const string ByOffset = "offset";
+    private const string True = "true";
+    private const string False = "false";
 
     /// <summary>Reads a new subscription's settings; what is not named has its default.</summary>
     /// <exception cref="BrokerException">InvalidArgument: a name is unknown or comes twice, or a value is not allowed.</exception>
@@ -62,6 +68,12 @@ internal static class SubscriptionSettingsText
         new(SubscriptionSetting.Filter, OrNone(settings.Filter)),
         new(SubscriptionSetting.DeadKeys, settings.IsParking ? Park : Skip),
         .. DepthLimitsText.Format(settings.Depth),
+        new(SubscriptionSetting.Ttl, settings.Policy.TtlMs is { } ttl ? SettingText.FormatTime(ttl) : None),
+        new(SubscriptionSetting.Discards, settings.Policy.DeadLettersDiscards is true ? DeadLetter : Drop),
+        new(SubscriptionSetting.Requeue, settings.Policy.RequeuesByOffset is true ? ByOffset : ByTime),
+        new(SubscriptionSetting.CrashIsolation, settings.Policy.SkipsIsolation is true ? False : True),
+        new(SubscriptionSetting.IdleTimeout, settings.Policy.IdleMs is { } idle ? SettingText.FormatTime(idle) : None),
+        new(SubscriptionSetting.AutoDelete, settings.Policy.AutoDeletes is true ? True : False),
     ];
 
     private static SubscriptionSettings DefaultOf(string subscription) => new() { DeadLetterTopic = subscription + SubscriptionInfo.DeadLetterSuffix };
@@ -87,6 +99,12 @@ internal static class SubscriptionSettingsText
         SubscriptionSetting.RoutingKeys => change with { RoutingKeys = ParseRoutingKeys(value) },
         SubscriptionSetting.Filter => change with { Filter = ForeignSyntax.ToSqlOperators(OrEmpty(value)) },
         SubscriptionSetting.DeadKeys => change with { IsParking = ParseChoice(name, value, Skip, Park) },
+        SubscriptionSetting.Ttl => change with { Policy = change.Policy with { TtlMs = ParseLimit(name, value) } },
+        SubscriptionSetting.Discards => change with { Policy = change.Policy with { DeadLettersDiscards = ParseChoice(name, value, Drop, DeadLetter) } },
+        SubscriptionSetting.Requeue => change with { Policy = change.Policy with { RequeuesByOffset = ParseChoice(name, value, ByTime, ByOffset) } },
+        SubscriptionSetting.CrashIsolation => change with { Policy = change.Policy with { SkipsIsolation = ParseChoice(name, value, True, False) } },
+        SubscriptionSetting.IdleTimeout => change with { Policy = change.Policy with { IdleMs = ParseLimit(name, value) } },
+        SubscriptionSetting.AutoDelete => change with { Policy = change.Policy with { AutoDeletes = ParseChoice(name, value, False, True) } },
         _ => DepthLimitsText.With(change.Depth, name, value, expected => Refused(name, expected, value)) is { } depth
             ? change with { Depth = depth }
             : throw Refusal($"A subscription has the settings {string.Join(", ", SubscriptionSetting.All)}; found '{name}'."),
@@ -96,6 +114,9 @@ internal static class SubscriptionSettingsText
         SettingText.TryParseTime(value, out var milliseconds)
             ? milliseconds
             : throw Refused(name, $"{besides}a time, such as 500ms, 30s, 5m or 2h{DurationParser.NoteFor(value)}", value);
+
+    private static long ParseLimit(string name, string value) =>
+        value == None ? 0 : ParseTime(name, value, $"{None} or ") is > 0 and var limit ? limit : throw Refused(name, $"{None} or at least 1ms", value);
 
     private static string ParseRoutingKeys(string value) => ForeignSyntax.FindWildcard(value) is { } wildcard
         ? throw Refusal(

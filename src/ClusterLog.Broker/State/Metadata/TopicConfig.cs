@@ -48,6 +48,15 @@ internal sealed record TopicConfig
     /// <summary>The size at which a segment is closed at the latest.</summary>
     public long SegmentBytes { get; init; } = Unlimited;
 
+    /// <summary>Whether records are uploaded to the object store. The retention limits then apply to both tiers together.</summary>
+    public bool RemoteStorage { get; init; }
+
+    /// <summary>Bytes that each replica keeps on disk of what is uploaded.</summary>
+    public long LocalRetentionBytes { get; init; } = Unlimited;
+
+    /// <summary>Milliseconds that an uploaded record stays on disk, from when it was appended.</summary>
+    public long LocalRetentionMs { get; init; } = Unlimited;
+
     /// <summary>
     /// Milliseconds for which a message id is remembered; default five minutes, at most seven days. 0 for not at all.
     /// </summary>
@@ -60,6 +69,9 @@ internal sealed record TopicConfig
     /// Whether it gave up <c>cleanup=acked</c> when records could be freed: some replicas may hold records that others do not. No setting.
     /// </summary>
     public bool WasAcked { get; init; }
+
+    /// <summary>Set until a restore finishes. Clients cannot read or write the topic, and retention waits.</summary>
+    public bool IsRestoring { get; init; }
 
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
     public bool DeletesAcked => Cleanup.Has(CleanupPolicy.Acked);
@@ -111,6 +123,10 @@ internal sealed record TopicConfig
         { TombstoneGraceMs: < 0 } => $"tombstone.grace must be at least 0; found {TombstoneGraceMs} ms",
         { Depth.IsLimited: true } when Cleanup.Has(CleanupPolicy.Compact) =>
             "depth.records, depth.bytes and depth.age do not go with cleanup=compact, which decides by keys what stays",
+        { RemoteStorage: false } when (LocalRetentionBytes, LocalRetentionMs) != (Unlimited, Unlimited) =>
+            "local.retention.bytes and local.retention.time need remote.storage=true",
+        { RemoteStorage: true, Durability: Durability.Memory } => "remote.storage cannot be combined with durability=memory",
+        { RemoteStorage: true } when Cleanup.Has(CleanupPolicy.Compact) => "remote.storage cannot be combined with cleanup=compact",
         _ => Depth.Refuse(),
     };
 }

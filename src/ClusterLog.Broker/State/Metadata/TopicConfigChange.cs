@@ -20,6 +20,15 @@ internal sealed record TopicConfigChange
 
     public long? SegmentBytes { get; init; }
 
+    public bool? RemoteStorage { get; init; }
+
+    public long? LocalRetentionBytes { get; init; }
+
+    public long? LocalRetentionMs { get; init; }
+
+    /// <summary>Whether it names a setting of tiered storage.</summary>
+    public bool HasTiering => RemoteStorage is not null || (LocalRetentionBytes ?? LocalRetentionMs) is not null;
+
     public DepthLimitsChange? Depth { get; init; }
 
     public long? DeduplicationMs { get; init; }
@@ -41,6 +50,9 @@ internal sealed record TopicConfigChange
         TombstoneGraceMs = TombstoneGraceMs ?? config.TombstoneGraceMs,
         MaxRecordBytes = MaxRecordBytes ?? config.MaxRecordBytes,
         SegmentBytes = SegmentBytes ?? config.SegmentBytes,
+        RemoteStorage = RemoteStorage ?? config.RemoteStorage,
+        LocalRetentionBytes = LocalRetentionBytes ?? config.LocalRetentionBytes,
+        LocalRetentionMs = LocalRetentionMs ?? config.LocalRetentionMs,
         Depth = Depth?.ApplyTo(config.Depth) ?? config.Depth,
         DeduplicationMs = DeduplicationMs ?? config.DeduplicationMs,
     };
@@ -63,6 +75,7 @@ internal sealed record TopicConfigChange
                 ? $"durability is decided when a topic is created; found a change from {config.Durability} to {after.Durability}"
             : config.Cleanup.HasFlag(CleanupPolicy.Compact) && !after.Cleanup.HasFlag(CleanupPolicy.Compact)
                 ? $"a topic that is compacted stays so: expected cleanup compact or compact,delete; found {after.Cleanup}"
+            : config.RemoteStorage && !after.RemoteStorage ? "remote.storage cannot be turned off, since records may exist only in the object store"
             : after.Refuse()
                 ?? (config.Cleanup.HasFlag(CleanupPolicy.Compact) && isDurabilityKept ? null : after.RefuseNew());
     }

@@ -6,8 +6,9 @@ namespace ClusterLog.Broker.State.Metadata;
 /// A topic's settings in metadata commands and in captured metadata. Fields are appended at the end, with a default for
 /// those who do not have them; a reader skips those that it does not know.
 /// <code>
-/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?, wasAcked?, segmentBytes?]
-/// change: the same without wasAcked, with nil for what stays. What is optional is absent where it is the default, or stays, unless more follows
+/// [cleanup, retentionBytes, retentionMs, durability, tombstoneGraceMs, maxRecordBytes?, depth?, deduplicationMs?, wasAcked?, segmentBytes?,
+///  (remoteStorage, localRetentionBytes, localRetentionMs)?, isRestoring?]
+/// change: the same without wasAcked and isRestoring, with nil for what stays. What is optional is absent where it is the default, or stays, unless more follows
 /// </code>
 /// </summary>
 internal static class TopicConfigCodec
@@ -19,14 +20,19 @@ internal static class TopicConfigCodec
     private const int FieldCountWithWasAcked = 9;
     private const int FieldCountWithSegments = 10;
     private const int ChangeFieldCountWithSegments = 9;
+    private const int FieldCountWithTiering = 13;
+    private const int FieldCountWithRestoring = 14;
+    private const int ChangeFieldCountWithTiering = 12;
 
     public static void Write(ref WireWriter writer, TopicConfig config)
     {
-        var hasSegments = config.SegmentBytes != TopicConfig.Unlimited;
+        var hasSegments = config.IsRestoring || config.RemoteStorage || config.SegmentBytes != TopicConfig.Unlimited;
         var hasDeduplication = hasSegments || config.WasAcked || config.DeduplicationMs != TopicConfig.DeduplicationMsDefault;
         var hasDepth = hasDeduplication || config.Depth.IsSet;
         var hasRecordBytes = hasDepth || config.MaxRecordBytes != TopicConfig.Unlimited;
-        writer.WriteArrayHeader(hasSegments ? FieldCountWithSegments
+        writer.WriteArrayHeader(config.IsRestoring ? FieldCountWithRestoring
+            : config.RemoteStorage ? FieldCountWithTiering
+            : hasSegments ? FieldCountWithSegments
             : config.WasAcked ? FieldCountWithWasAcked : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
         writer.Write((int)config.Cleanup);
         writer.Write(config.RetentionBytes);
@@ -56,6 +62,18 @@ internal static class TopicConfigCodec
         if (hasSegments)
         {
             writer.Write(config.SegmentBytes);
+        }
+
+        if (config.RemoteStorage || config.IsRestoring)
+        {
+            writer.Write(config.RemoteStorage);
+            writer.Write(config.LocalRetentionBytes);
+            writer.Write(config.LocalRetentionMs);
+        }
+
+        if (config.IsRestoring)
+        {
+            writer.Write(config.IsRestoring);
         }
     }
 
@@ -96,16 +114,23 @@ internal static class TopicConfigCodec
         }
 
         config = count >= FieldCountWithSegments ? config with { SegmentBytes = reader.ReadInt64() } : config;
-        SkipFrom(FieldCountWithSegments, count, ref reader);
+        if (count >= FieldCountWithTiering)
+        {
+            config = config with { RemoteStorage = reader.ReadBoolean(), LocalRetentionBytes = reader.ReadInt64(), LocalRetentionMs = reader.ReadInt64() };
+        }
+
+        config = count >= FieldCountWithRestoring ? config with { IsRestoring = reader.ReadBoolean() } : config;
+        SkipFrom(count >= FieldCountWithTiering ? FieldCountWithRestoring : FieldCountWithSegments, count, ref reader);
         return config;
     }
 
     public static void Write(ref WireWriter writer, TopicConfigChange change)
     {
-        var hasDeduplication = (change.DeduplicationMs ?? change.SegmentBytes) is not null;
+        var hasDeduplication = change.HasTiering || (change.DeduplicationMs ?? change.SegmentBytes) is not null;
         var hasDepth = hasDeduplication || change.Depth is not null;
         var hasRecordBytes = hasDepth || change.MaxRecordBytes is not null;
-        writer.WriteArrayHeader(change.SegmentBytes is not null ? ChangeFieldCountWithSegments : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
+        writer.WriteArrayHeader(change.HasTiering ? ChangeFieldCountWithTiering
+            : change.SegmentBytes is not null ? ChangeFieldCountWithSegments : FieldCountOf(hasRecordBytes, hasDepth, hasDeduplication));
         OptionalField.Write(ref writer, (long?)change.Cleanup);
         OptionalField.Write(ref writer, change.RetentionBytes);
         OptionalField.Write(ref writer, change.RetentionMs);
@@ -130,7 +155,14 @@ internal static class TopicConfigCodec
             OptionalField.Write(ref writer, change.DeduplicationMs);
         }
 
-        if (change.SegmentBytes is { } segmentBytes)
+        if (change.HasTiering)
+        {
+            OptionalField.Write(ref writer, change.SegmentBytes);
+            OptionalField.Write(ref writer, change.RemoteStorage);
+            OptionalField.Write(ref writer, change.LocalRetentionBytes);
+            OptionalField.Write(ref writer, change.LocalRetentionMs);
+        }
+        else if (change.SegmentBytes is { } segmentBytes)
         {
             writer.Write(segmentBytes);
         }
@@ -168,7 +200,17 @@ internal static class TopicConfigCodec
         }
 
         change = count >= ChangeFieldCountWithSegments ? change with { SegmentBytes = OptionalField.ReadInt64(ref reader) } : change;
-        SkipFrom(ChangeFieldCountWithSegments, count, ref reader);
+        if (count >= ChangeFieldCountWithTiering)
+        {
+            change = change with
+            {
+                RemoteStorage = OptionalField.ReadBoolean(ref reader),
+                LocalRetentionBytes = OptionalField.ReadInt64(ref reader),
+                LocalRetentionMs = OptionalField.ReadInt64(ref reader),
+            };
+        }
+
+        SkipFrom(count >= ChangeFieldCountWithTiering ? ChangeFieldCountWithTiering : ChangeFieldCountWithSegments, count, ref reader);
         return change;
     }
 

@@ -51,7 +51,7 @@ internal static class TopicConfigRules
         ? "a topic that has had cleanup=acked cannot be compacted, since its replicas may differ in which records that are done they still hold"
         : null;
 
-    private static MetadataSnapshot WithConfig(MetadataSnapshot before, TopicInfo topic, TopicConfig config)
+    public static MetadataSnapshot WithConfig(MetadataSnapshot before, TopicInfo topic, TopicConfig config)
     {
         var isDurabilityKept = config.Durability == topic.Config.Durability;
         var partitions = ImmutableArray.CreateRange(

@@ -54,6 +54,8 @@ internal static class TopicConfigText
         .. DepthLimitsText.Format(config.Depth),
         new(TopicSetting.DeduplicationWindow, SettingText.FormatTime(config.DeduplicationMs)),
         .. config.SegmentBytes == TopicConfig.Unlimited ? [] : new[] { KeyValuePair.Create(TopicSetting.SegmentBytes, SettingText.FormatBytes(config.SegmentBytes)) },
+        .. config.RemoteStorage ? FormatTiering(config) : [],
+        .. config.IsRestoring ? new[] { KeyValuePair.Create("restoring", "true") } : [],
     ];
 
     /// <summary>Refuses what a broker would never take anyway: to set it would promise what does not hold.</summary>
@@ -70,6 +72,22 @@ internal static class TopicConfigText
         }
     }
 
+    /// <summary>Refuses to turn tiered storage on through a broker that has no object store.</summary>
+    public static void RequireStore(bool? remoteStorage, string location)
+    {
+        if (remoteStorage == true && location.Length == 0)
+        {
+            throw Refusal($"{TopicSetting.RemoteStorage}=true needs an object store: set TieredStorage.Location on every broker.");
+        }
+    }
+
+    private static KeyValuePair<string, string>[] FormatTiering(TopicConfig config) =>
+    [
+        new(TopicSetting.RemoteStorage, config.RemoteStorage ? "true" : "false"),
+        new(TopicSetting.LocalRetentionBytes, FormatOrUnlimited(config.LocalRetentionBytes, SettingText.FormatBytes)),
+        new(TopicSetting.LocalRetentionTime, FormatOrUnlimited(config.LocalRetentionMs, SettingText.FormatTime)),
+    ];
+
     private static TopicConfigChange With(TopicConfigChange change, string name, string value) => name switch
     {
         TopicSetting.Cleanup => change with { Cleanup = ParseCleanup(value) },
@@ -82,6 +100,12 @@ internal static class TopicConfigText
         TopicSetting.TombstoneGrace => change with { TombstoneGraceMs = ParseTime(name, value, min: 0, "") },
         TopicSetting.MaxRecordBytes => change with { MaxRecordBytes = ParseBytes(name, value) },
         TopicSetting.SegmentBytes => change with { SegmentBytes = ParseBytes(name, value) },
+        TopicSetting.RemoteStorage => change with { RemoteStorage = bool.TryParse(value, out var isOn) ? isOn : throw Refused(name, "true or false", value) },
+        TopicSetting.LocalRetentionBytes => change with { LocalRetentionBytes = ParseBytes(name, value) },
+        TopicSetting.LocalRetentionTime => change with
+        {
+            LocalRetentionMs = value == UnlimitedText ? TopicConfig.Unlimited : ParseTime(name, value, min: 1, "-1 (no limit) or "),
+        },
         TopicSetting.DeduplicationWindow => change with { DeduplicationMs = ParseTime(name, value, min: 0, "") },
         _ => DepthLimitsText.With(change.Depth, name, value, expected => Refused(name, expected, value)) is { } depth
             ? change with { Depth = depth }
@@ -90,7 +114,7 @@ internal static class TopicConfigText
 
     // An unknown name is refused whatever its value.
     public static string DefaultOf(string name) =>
-        Format(TopicConfig.Default).FirstOrDefault(setting => setting.Key == name).Value ?? UnlimitedText;
+        Format(TopicConfig.Default).Concat(FormatTiering(TopicConfig.Default)).FirstOrDefault(setting => setting.Key == name).Value ?? UnlimitedText;
 
     private static CleanupPolicy ParseCleanup(string value)
     {

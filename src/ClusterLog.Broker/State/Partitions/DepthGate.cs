@@ -32,7 +32,8 @@ internal sealed class DepthGate(Partition partition)
             .. subscriptions.Where(static known => known.Settings.Depth.Guards).Select(known => Limit(known.Settings.Depth, known)),
             .. topic.Guards ? [Limit(topic, null)] : Array.Empty<Limited>(),
         ];
-        if (subscriptions.Any(static known => known.Settings.Depth.Sheds))
+        if (subscriptions.Any(static known => known.Settings.Depth.Sheds || known.Settings.Policy.TtlMs is not null)
+            || partition.ExistingQueues is { Table.ExpiriesEnd: > 0 })
         {
             // Also where no worker has ever come.
             partition.Queues.LookForExcess();

@@ -1,6 +1,8 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -37,7 +39,8 @@ internal sealed partial class Partition
 
         CountArrivals(header.Attributes.IsControl ? 0 : header.OffsetCount, header.MaxTimestamp);
         Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
-        SizeBytes += CompactedBatch.WriteIdentity(batch, header, identity);
+        var producedBytes = CompactedBatch.WriteIdentity(batch, header, identity);
+        SizeBytes += producedBytes;
         Checksum = Crc32C.Append(Checksum, identity);
         _retention.Count(batch.Length);
         Delays.OnApplied(entry, header);
@@ -50,10 +53,12 @@ internal sealed partial class Partition
 
         if (header.ProducerId >= 0 && !header.Attributes.IsControl)
         {
-            _appender.OnCommitted(
-                header.ProducerId,
-                header.ProducerEpoch,
-                new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset, producedCount - header.OffsetCount));
+            var appended = new AppendedBatch(header.BaseSequence, producedCount, entry.BaseOffset, producedCount - header.OffsetCount);
+            _appender.OnCommitted(header.ProducerId, header.ProducerEpoch, appended);
+            if (producedBytes >= _largeBatchBytesMin)
+            {
+                _appender.Producers.AppendLarge(header.ProducerId, appended);
+            }
         }
     }
 
@@ -75,6 +80,11 @@ internal sealed partial class Partition
         if (block.IsAboutDelivery)
         {
             DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
+        }
+
+        if (block.HasExpiries)
+        {
+            Queues.Table.ExpiriesEnd = entry.NextOffset;
         }
 
         if (block.HasMessageIds)
@@ -99,7 +109,7 @@ internal sealed partial class Partition
         {
             case TrimCommand trim:
                 Trimmer.Apply(trim);
-                Transactions?.TrimTo(Math.Min(StartOffset, MessageIdsFrom));
+                Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));
                 break;
             case CleanedCommand cleaned:
                 Tombstones.Apply(cleaned);
@@ -130,6 +140,28 @@ internal sealed partial class Partition
             case ExpireCommand expire:
                 Trimmer.Apply(expire);
                 break;
+            case var other:
+                ApplyOtherCommand(entry, other, error);
+                break;
+        }
+    }
+
+    private void ApplyOtherCommand(LogEntry entry, IPartitionCommand? command, string? error)
+    {
+        switch (command)
+        {
+            case BackupHoldCommand backup:
+                Trimmer.Apply(backup);
+                break;
+            case ImportCommand import:
+                ApplyImport(import);
+                break;
+            case UploadedCommand uploaded:
+                Trimmer.Apply(uploaded);
+                break;
+            case LocalStartCommand local:
+                Trimmer.Apply(local);
+                break;
             case ParticipantCommand transaction:
                 (Transactions ??= new()).Apply(this, entry, transaction);
                 break;
@@ -145,5 +177,18 @@ internal sealed partial class Partition
                 throw new InvalidDataException(
                     $"{Address}: entry {entry.Index} is no command that this version knows: {error}");
         }
+    }
+
+    private void ApplyImport(ImportCommand import)
+    {
+        Trimmer.Apply(new TrimCommand(import.StartOffset));
+        Trimmer.Apply(new ExpireCommand(LogIndex.Zero, import.ExpiredTo, []));
+        import.Queues.TrimTo(StartOffset);
+        import.Queues.ExpiriesEnd = _queues?.Table.ExpiriesEnd ?? 0;
+        RestoreQueues(import.Queues is { Count: 0, ExpiriesEnd: 0, Freed.IsEmpty: true } ? null : import.Queues);
+
+        // Queues estimate record sizes from this, over all offsets.
+        SizeBytes = Math.Max(SizeBytes, import.SizeBytes);
+        DeliveriesFrom = import.SortedFrom < HighWatermark ? Math.Min(DeliveriesFrom, import.SortedFrom) : DeliveriesFrom;
     }
 }

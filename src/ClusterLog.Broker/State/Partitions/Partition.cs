@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -21,13 +22,14 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     private readonly PartitionDurability _durability;
     private readonly BatchAppender _appender;
     private readonly IMessageIdArchive? _archive;
+    private readonly int _largeBatchBytesMin;
     private (long End, long Stable) _announced;
     private LogIndex _notedAssignment;
 
     public Partition(PartitionInfo address, PartitionServices services)
     {
         Address = address;
-        _archive = services.MessageIdArchive;
+        (_archive, _largeBatchBytesMin) = (services.MessageIdArchive, services.LargeBatchBytesMin);
         _retention = new PartitionRetention(this);
         _durability = new PartitionDurability(this);
         _appender = new BatchAppender(this);
@@ -107,7 +109,16 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     /// The oldest offset that workers can read. On a replica that began with another's snapshot the log itself may start
     /// later than what it has applied says, until it has applied the command that trimmed the other's log.
     /// </summary>
-    public long FirstWorkOffset => Math.Max(StartOffset, Replica.Log.FirstOffset);
+    public long FirstWorkOffset => Math.Max(StartOffset, FirstStoredOffset);
+
+    /// <summary>The oldest offset on this replica's disk or in the object store, trimmed or not.</summary>
+    public long FirstStoredOffset => Math.Min(Replica.Log.FirstOffset, Remote?.FirstOffset ?? long.MaxValue);
+
+    /// <inheritdoc cref="PartitionTrimmer.Remote"/>
+    public RemoteManifest? Remote => Trimmer.Remote;
+
+    /// <inheritdoc/>
+    public RemoteManifest? RemoteAt(long offset) => Remote is { } remote && offset < Replica.Log.FirstOffset ? remote : null;
 
     /// <summary>
     /// CRC32C over what identifies every applied batch (<see cref="CompactedBatch.WriteIdentity"/>), chained. Equal on all
@@ -165,6 +176,8 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             _messageIds?.Span)
         {
             ExpiredTo = ExpiredTo,
+            Remote = Remote,
+            Holds = Trimmer.Holds.IsEmpty ? null : Trimmer.Holds,
             AppendTimes = Ages.Times,
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
@@ -181,7 +194,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         }
 
         (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
-        Trimmer.Restore(state.StartOffset, state.ExpiredTo);
+        Trimmer.Restore(state);
         _durability.Restore(state.Durability);
         Transactions = state.Transactions;
         RestoreQueues(state.Queues);
@@ -212,6 +225,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         _appender.OnLeaderChanged();
         Transactions?.OnLeaderChanged();
         _retention.OnLeaderChanged(leads);
+        Trimmer.WatchHolds();
         Ages.OnLeaderChanged();
         _durability.LookSoon();
         Waits.WakeAll();
@@ -224,6 +238,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     {
         Ages.OnDue(nowMilliseconds);
         _retention.OnDue(nowMilliseconds);
+        Trimmer.ReleaseExpiredHolds();
         _durability.OnDue(nowMilliseconds);
         _queues?.OnDue(nowMilliseconds);
         _messageIds?.OnDue(nowMilliseconds);

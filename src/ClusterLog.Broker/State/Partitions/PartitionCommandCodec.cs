@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -22,6 +23,8 @@ namespace ClusterLog.Broker.State.Partitions;
 /// 6 MessageIdClock <see cref="MessageIdClockCodec"/>
 /// 7 Duplicates [7, producerId, epoch, baseSequence, recordCount, baseOffset]
 /// 8, 11, 12    <see cref="RetentionCodec"/>
+/// 22, 23       <see cref="TieringCodec"/>
+/// 26, 27       <see cref="BackupHoldCommand"/>, <see cref="ImportCommand"/>
 /// </code>
 /// </summary>
 internal static class PartitionCommandCodec
@@ -75,15 +78,8 @@ internal static class PartitionCommandCodec
             return queues;
         }
 
-        if (kind is MessageIdClockCodec.Kind or Duplicates or ParticipantCommand.Kind or HoldAcksCommand.Kind
-            or RetentionCodec.FreeKind or RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind)
+        if (ReadByOwnCodec(ref reader, kind, count) is { } command)
         {
-            IPartitionCommand command = kind == MessageIdClockCodec.Kind ? MessageIdClockCodec.Read(ref reader, count)
-                : kind == ParticipantCommand.Kind ? ParticipantCommand.Read(ref reader, count)
-                : kind == HoldAcksCommand.Kind ? HoldAcksCommand.Read(ref reader, count)
-                : kind == Duplicates ? ReadDuplicates(ref reader, count)
-                : kind == RetentionCodec.FreeKind ? RetentionCodec.ReadFree(ref reader, count)
-                : RetentionCodec.ReadCommand(ref reader, kind, count);
             error = reader.Error;
             return reader.Ok ? command : null;
         }
@@ -122,6 +118,20 @@ internal static class PartitionCommandCodec
             : kind == DurabilityKind ? new DurabilityCommand(new LogIndex((ulong)first), (Durability)second)
             : new TrimCommand(first);
     }
+
+    private static IPartitionCommand? ReadByOwnCodec(ref WireReader reader, int kind, int count) => kind switch
+    {
+        MessageIdClockCodec.Kind => MessageIdClockCodec.Read(ref reader, count),
+        ParticipantCommand.Kind => ParticipantCommand.Read(ref reader, count),
+        HoldAcksCommand.Kind => HoldAcksCommand.Read(ref reader, count),
+        TieringCodec.UploadedKind or TieringCodec.LocalStartKind => TieringCodec.ReadCommand(ref reader, kind, count),
+        BackupHoldCommand.Kind => BackupHoldCommand.Read(ref reader, count),
+        ImportCommand.Kind => ImportCommand.Read(ref reader, count),
+        Duplicates => ReadDuplicates(ref reader, count),
+        RetentionCodec.FreeKind => RetentionCodec.ReadFree(ref reader, count),
+        RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind => RetentionCodec.ReadCommand(ref reader, kind, count),
+        _ => null,
+    };
 
     private static DuplicatesCommand ReadDuplicates(ref WireReader reader, int count)
     {

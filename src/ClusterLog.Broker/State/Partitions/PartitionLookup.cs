@@ -13,7 +13,9 @@ internal static class PartitionLookup
             ? (ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the topics yet.")
             : metadata.Snapshot.Topics.TryGetValue(topic, out var info) && info.Partitions[0].IsCoordinator
             ? (ErrorCode.InvalidTopicName, $"Topic \"{topic}\" is the brokers' own: it has no records for clients.")
-            : info?.Matches(topicId) == false
+            : info is { Config.IsRestoring: true } && info.Matches(topicId)
+            ? (ErrorCode.TopicRestoring, $"Topic \"{topic}\" is being restored from a backup. If that was interrupted, run the restore again.")
+        : info?.Matches(topicId) == false
                 ? (ErrorCode.TopicIdMismatch, $"Topic \"{topic}\" has id {info.Id} on this broker; asked for {topicId}.")
             : info is not null
             ? (ErrorCode.UnknownPartition, $"Topic \"{topic}\" has partitions 0 to {info.Partitions.Length - 1}; asked for {partition}.")

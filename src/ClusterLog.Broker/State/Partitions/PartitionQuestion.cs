@@ -18,6 +18,11 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     /// <summary>Whether it also reads open and aborted transactions.</summary>
     public bool IsUncommitted { get; init; }
 
+    /// <summary>Reads deleted records that a backup holds, and always hides aborted ones.</summary>
+    public bool IsForBackup { get; init; }
+
+    public ConsumerRack Rack { get; init; }
+
     /// <summary>The answer where the shard has stopped.</summary>
     public PartitionRead Abandoned() => PartitionRead.Failed(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
@@ -32,7 +37,10 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         }
 
         var partition = (Partition)replica.Machine;
-        if (!replica.IsReadyToServe)
+
+        // A follower may be behind, so only the leader reports an offset as out of range.
+        var isFollowerRead = Rack.CanReadFrom(replica) && offset >= partition.FirstOffset && offset <= replica.Log.NextOffset;
+        if (!replica.IsReadyToServe && !isFollowerRead)
         {
             return PartitionRead.Failed(
                 replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
@@ -40,13 +48,20 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         }
 
         var (first, end) = (IsForWork ? partition.FirstWorkOffset : partition.FirstOffset, partition.HighWatermark);
-        if (offset < first || offset > end)
+        first = IsForBackup ? Math.Max(partition.Trimmer.KeptFrom, partition.FirstStoredOffset) : first;
+        if (offset < first || (offset > end && !isFollowerRead))
         {
             return PartitionRead.Failed(
                 ErrorCode.OffsetOutOfRange, $"{address} holds offsets {first} to {end - 1}; asked for {offset}.", end, first);
         }
 
         var stable = Math.Max(first, partition.StableOffset);
+        if (!isFollowerRead && Rack.ChooseFollower(replica, offset) is > 0 and var follower)
+        {
+            replica.SendCommitsAtOnce();
+            return new PartitionRead(ErrorCode.None, "", end, first, [], null, LogIndex.Zero) { StableOffset = stable, Follower = follower };
+        }
+
         if (offset >= (IsUncommitted ? end : stable))
         {
             Wait(partition);
@@ -54,7 +69,8 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         }
 
         var upTo = IsUncommitted ? replica.Applied : partition.StableIndex;
-        var cold = replica.Log.TryReadFrom(offset, upTo, bytesMax, entries) ? null : replica.Log.ColdView();
+        var remote = partition.RemoteAt(offset);
+        var cold = remote is not null || replica.Log.TryReadFrom(offset, upTo, bytesMax, entries) ? null : replica.Log.ColdView();
         if (cold is not null || SizeBytes(entries) < minBytes)
         {
             Wait(partition);
@@ -63,7 +79,8 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         return new PartitionRead(ErrorCode.None, "", end, first, held.AddForLong(entries), cold, upTo, held)
         {
             StableOffset = stable,
-            Aborted = IsUncommitted ? default : partition.Aborted,
+            Remote = remote,
+            Aborted = IsUncommitted && !IsForBackup ? default : partition.Aborted,
         };
     }
 

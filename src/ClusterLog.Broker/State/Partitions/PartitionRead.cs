@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -26,6 +27,12 @@ internal readonly record struct PartitionRead(
 
     /// <summary>The entries include aborted batches and markers, which this hides.</summary>
     public AbortedOffsets Aborted { get; init; }
+
+    /// <summary>Not null when the records are only in the object store. <see cref="Cold"/> is null then.</summary>
+    public RemoteManifest? Remote { get; init; }
+
+    /// <summary>The broker to read from instead; 0 for none.</summary>
+    public int Follower { get; init; }
 
     public static PartitionRead Failed(ErrorCode code, string message, long highWatermark = -1, long firstOffset = -1) =>
         new(code, message, highWatermark, firstOffset, [], null, LogIndex.Zero);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -10,4 +11,7 @@ internal sealed class PartitionServices
 
     /// <summary>Holds the message ids that do not fit in memory; null keeps all in memory.</summary>
     public IMessageIdArchive? MessageIdArchive { get; init; }
+
+    /// <summary>The same on every broker. Only the simulator, whose batches are small, changes it.</summary>
+    public int LargeBatchBytesMin { get; init; } = LargeBatches.BytesMin;
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -41,4 +42,10 @@ internal readonly record struct PartitionState(
 
     /// <summary>Null if the partition has had none.</summary>
     public PartitionTransactions? Transactions { get; init; }
+
+    /// <summary>Null before the first upload.</summary>
+    public RemoteManifest? Remote { get; init; }
+
+    /// <summary>Null unless a backup is running.</summary>
+    public BackupHolds? Holds { get; init; }
 }

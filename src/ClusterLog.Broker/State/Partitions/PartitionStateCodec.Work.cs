@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -36,10 +37,25 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithRetention)
         {
-            RetentionCodec.WriteState(ref writer, state.ExpiredTo, state.AppendTimes);
+            RetentionCodec.WriteState(ref writer, state.ExpiredTo, state.AppendTimes, state.Queues?.ExpiriesEnd ?? 0);
         }
 
         state.Transactions?.Write(ref writer);
+        if (state.Transactions is null && count > FieldCountWithTransactions)
+        {
+            writer.WriteNil();
+        }
+
+        if (state.Remote is { } remote)
+        {
+            TieringCodec.Write(ref writer, remote);
+        }
+        else if (count > FieldCountWithRemote)
+        {
+            writer.WriteNil();
+        }
+
+        state.Holds?.Write(ref writer);
     }
 
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
@@ -80,15 +96,31 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithRetention)
         {
-            var (expiredTo, times) = RetentionCodec.ReadState(ref reader, state.HighWatermark);
-            state = state with { ExpiredTo = expiredTo, AppendTimes = times };
+            var (expiredTo, times, expiriesEnd) = RetentionCodec.ReadState(ref reader, state.HighWatermark);
+            state = state with { ExpiredTo = expiredTo, AppendTimes = times, Queues = state.Queues ?? (expiriesEnd > 0 ? new QueueTable() : null) };
+            state.Queues?.ExpiriesEnd = expiriesEnd;
             known = FieldCountWithRetention;
         }
 
+        return ReadExtensions(ref reader, count, state, ref known);
+    }
+
+    private static PartitionState ReadExtensions(ref WireReader reader, int count, PartitionState state, ref int known)
+    {
         if (count >= FieldCountWithTransactions)
         {
-            state = state with { Transactions = PartitionTransactions.Read(ref reader, state.HighWatermark) };
+            state = state with { Transactions = reader.TryReadNil() ? null : PartitionTransactions.Read(ref reader, state.HighWatermark) };
             known = FieldCountWithTransactions;
+        }
+
+        if (count >= FieldCountWithRemote)
+        {
+            (state, known) = (state with { Remote = reader.TryReadNil() ? null : TieringCodec.ReadManifest(ref reader) }, FieldCountWithRemote);
+        }
+
+        if (count >= FieldCountWithHolds)
+        {
+            (state, known) = (state with { Holds = BackupHolds.Read(ref reader) }, FieldCountWithHolds);
         }
 
         return state;

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -11,8 +12,8 @@ namespace ClusterLog.Broker.State.Partitions;
 /// producer whose last batch lies furthest back comes first, of each producer the oldest batch, so that equal states
 /// have equal bytes. Fields are appended at the end; a reader skips those that it does not know.
 /// <code>
-/// [highWatermark, startOffset, checksum, sizeBytes, [[producerId, epoch, [[baseSequence, recordCount, baseOffset, skippedCount] ...]] ...],
-///                                                           skippedCount is absent where it is 0
+/// [highWatermark, startOffset, checksum, sizeBytes, [[producerId, epoch, [[baseSequence, recordCount, baseOffset, skippedCount] ...], large] ...],
+///                                                           skippedCount is absent where it is 0; large is a second list of batches, absent if empty
 ///  effectiveHorizon, pendingHorizon, pendingHorizonAt,      these three or none of them, which means 0
 ///  assignedAt,                                              absent where it is 0, unless more follows
 ///  durabilityAt, durability,                                these two or none of them, where the first is 0 and no more follows
@@ -23,7 +24,9 @@ namespace ClusterLog.Broker.State.Partitions;
 ///                                                           where more follows
 ///  [gap, count ...],                                        <see cref="QueueTable.Freed"/>; absent where none are, unless more follows
 ///  retention,                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty, unless more follows
-///  transactions]                                            <see cref="PartitionTransactions"/>; absent if there were none
+///  transactions,                                            <see cref="PartitionTransactions"/>; absent if there were none, or nil where more follows
+///  manifest,                                                <see cref="Tiering.TieringCodec"/>; absent before the first upload, or nil where more follows
+///  holds]                                                   <see cref="BackupHolds"/>; absent unless a backup is running
 /// </code>
 /// </summary>
 internal static partial class PartitionStateCodec
@@ -41,6 +44,8 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithFreed = 15;
     private const int FieldCountWithRetention = 16;
     private const int FieldCountWithTransactions = 17;
+    private const int FieldCountWithRemote = 18;
+    private const int FieldCountWithHolds = 19;
     private const int ProducerFieldCount = 3;
     private const int BatchFieldCount = 3;
     private const int BatchFieldCountWithSkipped = 4;
@@ -49,14 +54,17 @@ internal static partial class PartitionStateCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        var hasRetention = state.Transactions is not null || state.ExpiredTo > 0 || state.AppendTimes is not null;
+        var hasRetention = state.Holds is not null || state.Remote is not null || state.Transactions is not null || state.ExpiredTo > 0 || state.AppendTimes is not null
+            || state.Queues is { ExpiriesEnd: > 0 };
         var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        var count = state.Transactions is not null ? FieldCountWithTransactions
+        var count = state.Holds is not null ? FieldCountWithHolds
+            : state.Remote is not null ? FieldCountWithRemote
+            : state.Transactions is not null ? FieldCountWithTransactions
             : hasRetention ? FieldCountWithRetention
             : hasFreed ? FieldCountWithFreed
             : hasMessageIds ? FieldCountWithMessageIds
@@ -143,21 +151,34 @@ internal static partial class PartitionStateCodec
 
     private static void WriteProducer(ref WireWriter writer, ProducerState producer)
     {
-        writer.WriteArrayHeader(ProducerFieldCount);
+        writer.WriteArrayHeader(ProducerFieldCount + (producer.Large is null ? 0 : 1));
         writer.Write(producer.ProducerId);
         writer.Write(producer.Epoch);
         writer.WriteArrayHeader(producer.BatchCount);
         for (var i = 0; i < producer.BatchCount; i++)
         {
-            var batch = producer.Batch(i);
-            writer.WriteArrayHeader(batch.SkippedCount > 0 ? BatchFieldCountWithSkipped : BatchFieldCount);
-            writer.Write(batch.BaseSequence);
-            writer.Write(batch.RecordCount);
-            writer.Write(batch.BaseOffset);
-            if (batch.SkippedCount > 0)
+            WriteBatch(ref writer, producer.Batch(i));
+        }
+
+        if (producer.Large is { } large)
+        {
+            writer.WriteArrayHeader(large.Count);
+            foreach (var batch in large)
             {
-                writer.Write(batch.SkippedCount);
+                WriteBatch(ref writer, batch);
             }
+        }
+    }
+
+    private static void WriteBatch(ref WireWriter writer, AppendedBatch batch)
+    {
+        writer.WriteArrayHeader(batch.SkippedCount > 0 ? BatchFieldCountWithSkipped : BatchFieldCount);
+        writer.Write(batch.BaseSequence);
+        writer.Write(batch.RecordCount);
+        writer.Write(batch.BaseOffset);
+        if (batch.SkippedCount > 0)
+        {
+            writer.Write(batch.SkippedCount);
         }
     }
 
@@ -218,17 +239,22 @@ internal static partial class PartitionStateCodec
                 reader.Fail("a producer's id that is not negative and has not come before", $"{id}");
             }
 
-            ReadBatches(ref reader, state, id, epoch);
-            StateFields.SkipRest(ref reader, count, ProducerFieldCount);
+            ReadBatches(ref reader, state, id, epoch, areLarge: false);
+            if (count > ProducerFieldCount)
+            {
+                ReadBatches(ref reader, state, id, epoch, areLarge: true);
+            }
+
+            StateFields.SkipRest(ref reader, count, Math.Min(count, ProducerFieldCount + 1));
         }
     }
 
-    private static void ReadBatches(ref WireReader reader, in PartitionState state, long id, int epoch)
+    private static void ReadBatches(ref WireReader reader, in PartitionState state, long id, int epoch, bool areLarge)
     {
-        var batches = reader.ReadArrayHeader();
-        if (reader.Ok && batches is < 1 or > ProducerState.BatchesRemembered)
+        var (batches, batchesMax) = (reader.ReadArrayHeader(), areLarge ? LargeBatches.Remembered : ProducerState.BatchesRemembered);
+        if (reader.Ok && (batches < 1 || batches > batchesMax))
         {
-            reader.Fail($"1 to {ProducerState.BatchesRemembered} batches of producer {id}", $"{batches}");
+            reader.Fail($"1 to {batchesMax} batches of producer {id}", $"{batches}");
         }
 
         for (var i = 0; i < batches && reader.Ok; i++)
@@ -244,7 +270,11 @@ internal static partial class PartitionStateCodec
                 reader.Fail($"a batch of producer {id} up to offset {state.HighWatermark}", batch.ToString());
             }
 
-            if (reader.Ok)
+            if (reader.Ok && areLarge)
+            {
+                state.Producers.AppendLarge(id, batch);
+            }
+            else if (reader.Ok)
             {
                 state.Producers.Append(id, epoch, batch);
             }

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -11,6 +12,8 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <summary>Owns a partition's start offset: proposes and applies trims, and cuts the log. Owned by the group's shard.</summary>
 internal sealed class PartitionTrimmer(Partition partition)
 {
+    private const long HoldCheckMs = 10_000;
+
     private bool _isTrimDue;
 
     /// <summary>The oldest offset that has not been trimmed. Replicated: the same on all replicas at the same entry.</summary>
@@ -21,11 +24,20 @@ internal sealed class PartitionTrimmer(Partition partition)
     /// </summary>
     public long ExpiredTo { get; private set; }
 
+    /// <summary>What is in the object store; null before the first upload. Replicated.</summary>
+    public RemoteManifest? Remote { get; private set; }
+
+    public BackupHolds Holds { get; private set; } = BackupHolds.None;
+
+    /// <summary>The offset from which records must stay in storage, local or remote. Replicated.</summary>
+    public long KeptFrom => Math.Min(StartOffset, Holds.From);
+
     private Replica Replica => partition.Replica;
 
     private PartitionInfo Address => partition.Address;
 
-    public void Restore(long startOffset, long expiredTo) => (StartOffset, ExpiredTo) = (startOffset, expiredTo);
+    public void Restore(in PartitionState state) =>
+        (StartOffset, ExpiredTo, Remote, Holds) = (state.StartOffset, state.ExpiredTo, state.Remote, state.Holds ?? BackupHolds.None);
 
     /// <summary>Judges a trim and proposes it.</summary>
     public void ProposeTrim(TrimWork work)
@@ -66,7 +78,11 @@ internal sealed class PartitionTrimmer(Partition partition)
     /// </remarks>
     public void TrimLog(PartitionLog log)
     {
-        if (StartOffset > 0)
+        if (Remote is { } remote && remote.LocalStart > KeptFrom)
+        {
+            log.TrimToOffset(remote.LocalStart);
+        }
+        else if (StartOffset > 0)
         {
             // Message ids are read from the log after a restart, so their batches stay on disk as far as retention.bytes allows.
             var config = Address.Config;
@@ -76,7 +92,7 @@ internal sealed class PartitionTrimmer(Partition partition)
                 idsFrom = Math.Max(idsFrom, log.OffsetOfLastBytes(config.RetentionBytes));
             }
 
-            log.TrimToOffset(Math.Min(StartOffset, idsFrom));
+            log.TrimToOffset(Math.Min(KeptFrom, idsFrom));
         }
     }
 
@@ -86,6 +102,7 @@ internal sealed class PartitionTrimmer(Partition partition)
         if (start > StartOffset)
         {
             StartOffset = start;
+            Remote = Remote?.TrimTo(KeptFrom);
             _isTrimDue = true;
             partition.ExistingQueues?.OnTrimmed(start);
             partition.Ages.Times?.TrimTo(start);
@@ -103,6 +120,42 @@ internal sealed class PartitionTrimmer(Partition partition)
         }
     }
 
+    public void Apply(UploadedCommand uploaded) => Remote = (Remote ?? RemoteManifest.Empty).Apply(uploaded).TrimTo(KeptFrom);
+
+    public void Apply(LocalStartCommand local) => (Remote, _isTrimDue) = (Remote?.Apply(local), true);
+
+    public void Apply(BackupHoldCommand command)
+    {
+        var before = KeptFrom;
+        Holds = Holds.Apply(command, StartOffset);
+        Remote = Remote?.TrimTo(KeptFrom);
+        _isTrimDue |= KeptFrom > before;
+        WatchHolds();
+    }
+
+    public void WatchHolds()
+    {
+        if (!Holds.IsEmpty && Replica.Leads)
+        {
+            Replica.CallAt(Replica.NowMilliseconds + HoldCheckMs);
+        }
+    }
+
+    public void ReleaseExpiredHolds()
+    {
+        foreach (var (id, _, until) in Holds.All)
+        {
+            // Also one that ends too far ahead: an earlier leader's clock was wrong.
+            if (Replica.IsReadyToServe && until - partition.UnixNow is < 0 or > 2 * BackupHolds.LifetimeMs)
+            {
+                var proposal = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + HoldCheckMs };
+                Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, new BackupHoldCommand(id, Until: 0).Encode());
+            }
+        }
+
+        WatchHolds();
+    }
+
     /// <summary>Schedules a cut if the log was kept only for message ids that have now expired.</summary>
     public void OnMessageIdsExpired(long from, long to) => _isTrimDue |= from < StartOffset && to > from;
 
@@ -116,7 +169,8 @@ internal sealed class PartitionTrimmer(Partition partition)
 
         _isTrimDue = false;
         Replica.Trim();
-        if (StartOffset == partition.HighWatermark && Replica.Log.FirstOffset < StartOffset)
+        var localStart = Math.Max(KeptFrom, Remote?.LocalStart ?? 0);
+        if (localStart == partition.HighWatermark && Replica.Log.FirstOffset < localStart)
         {
             // Everything is deleted, and perhaps nothing more will come: no later checkpoint would let it go.
             Replica.SaveCheckpoint();

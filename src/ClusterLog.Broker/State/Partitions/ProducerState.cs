@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Batches;
+
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
@@ -31,6 +33,9 @@ internal sealed class ProducerState
     /// <summary>How many batches are remembered; at most <see cref="BatchesRemembered"/>.</summary>
     public int BatchCount => Math.Min(_count, BatchesRemembered);
 
+    /// <summary>The latest <see cref="LargeBatches"/> of this epoch, oldest first; null if none are remembered. Kept by the table.</summary>
+    public Queue<AppendedBatch>? Large { get; set; }
+
     /// <summary>A remembered batch; the oldest has position 0.</summary>
     public AppendedBatch Batch(int position) => _latest[(_count - BatchCount + position) % BatchesRemembered];
 
@@ -58,6 +63,10 @@ internal sealed class ProducerState
             }
         }
 
-        return null;
+        // A new batch, the usual case, needs no search.
+        return Large is null || !Sequences.IsBefore(baseSequence, NextSequence) ? null : FindLarge(Large, baseSequence, recordCount);
     }
+
+    private static AppendedBatch? FindLarge(Queue<AppendedBatch> large, int baseSequence, int recordCount) =>
+        large.Where(batch => batch.BaseSequence == baseSequence && batch.RecordCount == recordCount).Cast<AppendedBatch?>().LastOrDefault();
 }

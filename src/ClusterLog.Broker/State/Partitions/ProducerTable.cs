@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Batches;
+
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
@@ -10,9 +12,13 @@ internal sealed class ProducerTable
     /// <summary>Most producers remembered per partition.</summary>
     public const int ProducersMax = 10_000;
 
+    /// <summary>The most producers whose large batches are remembered. This bounds them to about 0.5 MB per partition.</summary>
+    public const int LargeProducersMax = 1_000;
+
     private readonly Dictionary<long, LinkedListNode<ProducerState>> _producers = [];
     private readonly LinkedList<ProducerState> _byLastBatch = new();
     private readonly int _producersMax;
+    private int _largeProducers;
 
     public ProducerTable(int producersMax = ProducersMax)
     {
@@ -41,7 +47,43 @@ internal sealed class ProducerTable
             Forget(transactions);
         }
 
-        node.Value.Append(epoch, batch);
+        // Sequences wrap, so an old large batch must go before its sequence can occur again.
+        var producer = node.Value;
+        while (producer.Large is { Count: > 0 } large && !Sequences.IsBefore(large.Peek().BaseSequence, batch.NextSequence))
+        {
+            large.Dequeue();
+        }
+
+        if (epoch != producer.Epoch || producer.Large is { Count: 0 })
+        {
+            ForgetLarge(producer);
+        }
+
+        producer.Append(epoch, batch);
+    }
+
+    /// <summary>Remembers an appended batch among its producer's <see cref="LargeBatches"/> too.</summary>
+    public void AppendLarge(long producerId, AppendedBatch batch)
+    {
+        var producer = _producers[producerId].Value;
+        if (producer.Large is null && ++_largeProducers > LargeProducersMax)
+        {
+            ForgetLarge(_byLastBatch.First(static oldest => oldest.Large is not null));
+        }
+
+        producer.Large ??= new();
+        if (producer.Large.Count == LargeBatches.Remembered)
+        {
+            producer.Large.Dequeue();
+        }
+
+        producer.Large.Enqueue(batch);
+    }
+
+    private void ForgetLarge(ProducerState producer)
+    {
+        _largeProducers -= producer.Large is null ? 0 : 1;
+        producer.Large = null;
     }
 
     private void Forget(PartitionTransactions? transactions)
@@ -50,6 +92,7 @@ internal sealed class ProducerTable
         {
             if (transactions?.Ledger.Find(node.Value.ProducerId) is null)
             {
+                ForgetLarge(node.Value);
                 _producers.Remove(node.Value.ProducerId);
                 _byLastBatch.Remove(node);
             }

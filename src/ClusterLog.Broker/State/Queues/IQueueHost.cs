@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.State.Queues;
@@ -41,4 +42,7 @@ internal interface IQueueHost
 
     /// <summary>The current time in Unix milliseconds.</summary>
     long UnixNow { get; }
+
+    /// <summary>The manifest, if an offset is below the local log of a tiered partition; otherwise null.</summary>
+    RemoteManifest? RemoteAt(long offset);
 }

@@ -72,6 +72,43 @@ internal sealed partial class PartitionQueue
         _counts += new QueueCounts(Shed: before - WaitingBelow(highWatermark).Count);
     }
 
+    /// <summary>Applies a <see cref="DiscardChange"/>.</summary>
+    /// <returns>How many records it has discarded.</returns>
+    public long Discard(DiscardChange change, long now, long highWatermark)
+    {
+        List<QueueRun> runs = [];
+        foreach (var (first, end) in change.Ranges)
+        {
+            Runs.Peek(first, end, runs);
+            runs.AddRange(Aside.RangesIn(first, end).Select(static range => new QueueRun(range.First, range.End, RunState.Waiting)));
+            Aside.Remove(first, end);
+            while (first <= Next && Next < Math.Min(end, highWatermark))
+            {
+                runs.Add(new QueueRun(Next, Math.Min(Math.Min(end, highWatermark), Freed.FirstFrom(Next)), RunState.Waiting));
+                Next = runs[^1].End;
+            }
+        }
+
+        var count = 0L;
+        foreach (var run in runs.OrderBy(static run => run.First))
+        {
+            var isUndelivered = run.State == RunState.Leased && run.Token == change.Token;
+            if (isUndelivered || run.State == RunState.Waiting || (run.State == RunState.Leased && run.At <= now))
+            {
+                count += run.Count;
+                Runs.Remove(run.First, run.End);
+                if (change.DeadLetters && HasLetters(run.Count))
+                {
+                    // Without its key, so that it never parks the key.
+                    Bury(run with { Key = 0, Deliveries = run.Deliveries - (isUndelivered ? 1 : 0) }, now, change.ReasonText);
+                }
+            }
+        }
+
+        _counts += new QueueCounts(Shed: change.Reason == DiscardReason.Overflow ? count : 0, Outlived: change.Reason == DiscardReason.Expired ? count : 0);
+        return count;
+    }
+
     /// <summary>The first of them below <see cref="Next"/>, with those behind it that wait in the same way; null for none.</summary>
     private (long First, long End)? FirstDelivered()
     {

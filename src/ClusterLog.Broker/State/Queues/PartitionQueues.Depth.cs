@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -7,10 +8,14 @@ namespace ClusterLog.Broker.State.Queues;
 /// <content>How much waits, for those who bound it or want to know.</content>
 internal sealed partial class PartitionQueues
 {
+    private const int DiscardedRangesMax = 1 << 14;
+
     private readonly Dictionary<LogIndex, QueueTrend> _trends = [];
 
     // Where the last entry stands that has records come again.
     private LogIndex _goesBackAt;
+
+    public IQueueShedder Shedder => _shedder;
 
     /// <summary>Below this offset every subscription is done; the partition's start where there is none.</summary>
     public long DoneTo
@@ -105,6 +110,60 @@ internal sealed partial class PartitionQueues
         Table.Expire(subscription, ranges);
         FreeKeys();
         Count();
+    }
+
+    /// <summary>Adds the changes that discard ascending ranges of waiting records, as far as that is possible now. The caller retries the rest.</summary>
+    public void AddDiscard(SubscriptionInfo subscription, IEnumerable<(long First, long End)> ranges, DiscardReason reason, List<QueueChange> changes)
+    {
+        var (queue, deadLetters) = (QueueOf(subscription), subscription.Settings.Policy.DeadLettersDiscards is true);
+
+        // Dead records are outstanding until their letters are stored, and must leave room for leases.
+        var (head, room) = (queue.Next, deadLetters ? ((LimitsOf(subscription).OutstandingMax + 1L) / 2) - queue.Runs.Dead : long.MaxValue);
+        List<(long First, long End)> taken = [];
+        foreach (var (first, end) in ranges.Take(Math.Max(1, DiscardedRangesMax / _partition.Address.Subscriptions.Length)).TakeWhile(_ => room > 0))
+        {
+            // A new record is sorted first if it may be filtered or aborted, or lies behind one that stays.
+            var isUnsorted = end > queue.Next && (IsSorted(subscription) || first > head);
+            if (Math.Min(room, (isUnsorted ? queue.Next : end) - first) is > 0 and var count)
+            {
+                taken.Add((first, first + count));
+                (head, room) = (Math.Max(head, queue.Freed.Pass(first + count)), room - count);
+            }
+
+            if (isUnsorted)
+            {
+                _sortedForDiscards.Add(subscription.Id);
+                Replica.Services.OnToSort(Replica.Group, subscription.Id);
+                break;
+            }
+        }
+
+        if (taken.Count > 0)
+        {
+            changes.Add(new OpenChange(subscription.Id, subscription.StartOf(_partition.Address)));
+            changes.Add(new DiscardChange(subscription.Id, taken, reason, deadLetters));
+        }
+    }
+
+    /// <summary>What the reader of a lease must check, so that it delivers no expired record.</summary>
+    public LeaseExpiry ExpiryOf(SubscriptionInfo subscription) =>
+        new(_shedder.TtlEnd(subscription), Table.ExpiriesEnd > 0 && Replica.Services.FeatureLevel() >= FeatureLevel.Gateways ? Table.ExpiriesEnd : 0);
+
+    /// <summary>Counts a subscription's records, and has the log read if that is needed for an exact count.</summary>
+    public QueueCount CountOf(SubscriptionInfo subscription)
+    {
+        var (queue, now, unsorted) = (QueueOf(subscription), UnixNow, FindUnsorted(subscription));
+        if (unsorted is not null)
+        {
+            Replica.Services.OnToSort(Replica.Group, subscription.Id);
+        }
+
+        var delayed = DelayedOf(subscription.Id) > 0 ? _backlogs[subscription.Id].Delayed.CountAmong(queue.Aside) : 0;
+        var (retrying, inFlight) = (NotDue(RunState.Waiting), NotDue(RunState.Leased));
+        var unfinished = queue.WaitingBelow(_partition.StableOffset).Count + queue.Runs.Leased;
+        return new(unfinished - delayed - retrying - inFlight, delayed, retrying, inFlight, _partition.StableOffset, unsorted?.First, _shedder.IsBusy);
+
+        long NotDue(RunState state) => queue.Runs.InDueOrder(state).Where(run => run.At > now).Sum(static run => run.Count);
     }
 
     private long FirstOf(SubscriptionInfo subscription) =>

@@ -13,6 +13,7 @@ namespace ClusterLog.Broker.State.Queues;
 internal sealed partial class PartitionQueues
 {
     private readonly Dictionary<LogIndex, Backlog> _backlogs = [];
+    private readonly HashSet<LogIndex> _sortedForDiscards = [];
     private SortingShare _share;
 
     private long Soon => UnixNow + (long)DueSoon.Lead.TotalMilliseconds;
@@ -100,6 +101,7 @@ internal sealed partial class PartitionQueues
 
     private bool IsSorted(SubscriptionInfo subscription) =>
         subscription.Settings.IsSorted
+        || _sortedForDiscards.Contains(subscription.Id)
         || _partition.DeliveriesFrom < _partition.HighWatermark
         || Table.Find(subscription.Id) is { Aside.Count: > 0 };
 
@@ -190,6 +192,7 @@ internal sealed partial class PartitionQueues
     /// <summary>The metadata describes the subscriptions anew: what was sorted by other rules, or in another share, is sorted again.</summary>
     private void DropChangedBacklogs()
     {
+        _sortedForDiscards.RemoveWhere(IsGone);
         var before = _share;
         _share = SortingShare.Among(_partition.Address.Subscriptions.Length);
         foreach (var (id, backlog) in _backlogs)

@@ -169,6 +169,7 @@ internal sealed partial class PartitionQueues
 
         while (_requests.Count > 0)
         {
+            _shedder.ShedBeforeLeases();
             ProposeNext();
         }
     }

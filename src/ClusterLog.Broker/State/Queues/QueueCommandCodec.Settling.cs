@@ -60,4 +60,30 @@ internal static partial class QueueCommandCodec
 
         return change;
     }
+
+    private static void WriteCopied(ref WireWriter writer, CopiedChange copied)
+    {
+        var optional = copied.Offset >= 0 ? 2 : copied.IsParked ? 1 : 0;
+        WriteHeader(ref writer, Copied, copied, CopiedFieldCountMin + optional);
+        writer.Write(copied.Letter);
+        if (optional > 0)
+        {
+            writer.Write(copied.IsParked);
+        }
+
+        if (optional > 1)
+        {
+            writer.Write(copied.Offset);
+        }
+    }
+
+    private static CopiedChange ReadCopied(ref WireReader reader, LogIndex subscription, int count, out int known)
+    {
+        known = Math.Min(count, CopiedFieldCountMin + 2);
+        return new CopiedChange(
+            subscription,
+            ReadNumber(ref reader),
+            known > CopiedFieldCountMin && reader.ReadBoolean(),
+            known > CopiedFieldCountMin + 1 ? ReadNumber(ref reader) : -1);
+    }
 }

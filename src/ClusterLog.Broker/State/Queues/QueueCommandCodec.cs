@@ -20,6 +20,7 @@ namespace ClusterLog.Broker.State.Queues;
 ///          [5 Sort,   subscription, first, end, [gap, count ...]]
 ///          [6 Seek,   subscription, offset, skipsEarlier]
 ///          [7 Shed,   subscription, below, waitingMax]
+///          [8 Discard, subscription, [gap, count ...], reason, deadLetters, token]
 /// note     see <see cref="LeaseNoteCodec"/>
 /// </code>
 /// A gap is that to the end of the range before; the first one that to 0, and of Sort that to first. Of Lease it may be negative.
@@ -42,6 +43,7 @@ internal static partial class QueueCommandCodec
     private const int Sort = 5;
     private const int Seek = 6;
     private const int Shed = 7;
+    private const int Discard = 8;
     private const int LeaseFieldCountMin = 6;
     private const int CopiedFieldCountMin = 3;
     private const int SortFieldCount = 5;
@@ -127,6 +129,10 @@ internal static partial class QueueCommandCodec
                 writer.Write(shed.Below);
                 writer.Write(shed.WaitingMax);
                 break;
+            case DiscardChange discard:
+                WriteHeader(ref writer, Discard, discard, DiscardChange.FieldCount);
+                discard.Write(ref writer);
+                break;
             default:
                 throw new ArgumentException($"No kind stands for {change.GetType().Name}.", nameof(change));
         }
@@ -172,22 +178,6 @@ internal static partial class QueueCommandCodec
         }
     }
 
-    private static void WriteCopied(ref WireWriter writer, CopiedChange copied)
-    {
-        var optional = copied.Offset >= 0 ? 2 : copied.IsParked ? 1 : 0;
-        WriteHeader(ref writer, Copied, copied, CopiedFieldCountMin + optional);
-        writer.Write(copied.Letter);
-        if (optional > 0)
-        {
-            writer.Write(copied.IsParked);
-        }
-
-        if (optional > 1)
-        {
-            writer.Write(copied.Offset);
-        }
-    }
-
     private static void WriteSort(ref WireWriter writer, SortChange sort)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(sort.Kept.Count, SortChange.RangesMax);
@@ -211,6 +201,7 @@ internal static partial class QueueCommandCodec
             Sort => SortFieldCount,
             Seek => SeekFieldCount,
             Shed => ShedFieldCount,
+            Discard => DiscardChange.FieldCount,
             _ => int.MaxValue,
         };
         if (reader.Ok && count < least)
@@ -229,6 +220,7 @@ internal static partial class QueueCommandCodec
             Sort => ReadSort(ref reader, subscription),
             Seek => new SeekChange(subscription, ReadNumber(ref reader), reader.ReadBoolean()),
             Shed => new ShedChange(subscription, ReadNumber(ref reader), ReadNumber(ref reader)),
+            Discard => DiscardChange.Read(ref reader, subscription),
             _ => ReadCopied(ref reader, subscription, count, out known),
         };
         StateFields.SkipRest(ref reader, count, known);
@@ -254,16 +246,6 @@ internal static partial class QueueCommandCodec
         var leasedMax = known > LeaseFieldCountMin + 3 ? ReadInt(ref reader, 1) : int.MaxValue;
         var isolation = known > LeaseFieldCountMin + 4 ? (IsolationMode)reader.ReadByte() : IsolationMode.Off;
         return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax, Isolation = isolation } };
-    }
-
-    private static CopiedChange ReadCopied(ref WireReader reader, LogIndex subscription, int count, out int known)
-    {
-        known = Math.Min(count, CopiedFieldCountMin + 2);
-        return new CopiedChange(
-            subscription,
-            ReadNumber(ref reader),
-            known > CopiedFieldCountMin && reader.ReadBoolean(),
-            known > CopiedFieldCountMin + 1 ? ReadNumber(ref reader) : -1);
     }
 
     private static SortChange ReadSort(ref WireReader reader, LogIndex subscription)

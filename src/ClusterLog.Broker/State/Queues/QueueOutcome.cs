@@ -5,4 +5,5 @@ namespace ClusterLog.Broker.State.Queues;
 /// <summary>What one <see cref="QueueChange"/> came to.</summary>
 /// <param name="Error">Why it changed nothing; else none.</param>
 /// <param name="Leases">What a <see cref="LeaseChange"/> gave, by offset; else empty.</param>
-internal readonly record struct QueueOutcome(ErrorCode Error, IReadOnlyList<QueueLease> Leases);
+/// <param name="Discarded">How many records a <see cref="DiscardChange"/> removed.</param>
+internal readonly record struct QueueOutcome(ErrorCode Error, IReadOnlyList<QueueLease> Leases, long Discarded = 0);

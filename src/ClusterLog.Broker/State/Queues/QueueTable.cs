@@ -15,6 +15,9 @@ internal sealed partial class QueueTable
     /// <summary>The queues, by the id of their subscription.</summary>
     public IReadOnlyCollection<PartitionQueue> Queues => _queues.Values;
 
+    /// <summary>The offset after the partition's last batch with expiry times; 0 for none.</summary>
+    public long ExpiriesEnd { get; set; }
+
     /// <summary>What the last <see cref="Apply"/> or <see cref="TrimTo"/> did. No part of the state.</summary>
     public QueueCounts Counts { get; private set; }
 
@@ -96,6 +99,9 @@ internal sealed partial class QueueTable
                 break;
             case ShedChange shed:
                 queue.Shed(shed, bounds.HighWatermark);
+                break;
+            case DiscardChange discard:
+                outcome = outcome with { Discarded = queue.Discard(discard, now, bounds.HighWatermark) };
                 break;
             case SortChange sort:
                 outcome = outcome with { Error = queue.Sort(sort, bounds.HighWatermark) };

@@ -23,4 +23,10 @@ internal static partial class QueuesLog
     [LoggerMessage(5730, LogLevel.Warning,
         "Offset {Offset} of {Partition} cannot be decoded or is too large to copy. Its dead letter of subscription {Subscription} holds its stored batch or only its position; see the header clusterlog.failed.content.")]
     public static partial void LetterSubstituted(this ILogger logger, long offset, PartitionInfo partition, string subscription);
+
+    [LoggerMessage(5731, LogLevel.Information, "Removed {What} queue {Queue} after its timeout of {TimeoutMs} ms.")]
+    public static partial void Reaped(this ILogger logger, string what, string queue, long timeoutMs);
+
+    [LoggerMessage(5732, LogLevel.Error, "This broker no longer deletes idle and abandoned queues. Restart it.")]
+    public static partial void ReaperFailed(this ILogger logger, Exception exception);
 }

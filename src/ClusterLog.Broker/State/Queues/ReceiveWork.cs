@@ -23,6 +23,8 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
 
     /// <summary>Who leads the partition, where another replica does and that is known.</summary>
     public (ReplicaId Replica, Term Term) Leader { get; init; }
+
+    public LeaseExpiry Expiry { get; init; }
 }
 
 /// <summary>
@@ -126,6 +128,7 @@ internal sealed class ReceiveWork(
             ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(this))
         {
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
+            Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription) : default,
         });
     }
 

@@ -34,14 +34,14 @@ internal sealed class RecordEstimator(IQueueHost partition)
     {
         foreach (var (first, end) in ranges.Take(RangesWeighedMax))
         {
-            var bytes = Replica.Log.BytesWithin(first, end);
+            var bytes = BytesWithin(first, end);
             if (bytes > bytesMax)
             {
                 var (low, high) = (first + 1, end);
                 while (low < high)
                 {
                     var middle = low + ((high - low) / 2);
-                    (low, high) = Replica.Log.BytesWithin(middle, end) <= bytesMax ? (low, middle) : (middle + 1, high);
+                    (low, high) = BytesWithin(middle, end) <= bytesMax ? (low, middle) : (middle + 1, high);
                 }
 
                 return low;
@@ -58,12 +58,16 @@ internal sealed class RecordEstimator(IQueueHost partition)
         TryFind(offset, out var entry) && entry is not null ? (entry.BaseOffset, entry.NextOffset) : (offset, offset + 1);
 
     /// <summary>When the batch with an offset was produced, in Unix milliseconds; null where it is not committed, or not known.</summary>
-    public long? TimeAt(long offset) => TryFind(offset, out var entry) ? entry?.MaxTimestamp : Replica.Log.TimeOfNextOffset(offset);
+    public long? TimeAt(long offset) => TryFind(offset, out var entry)
+        ? entry?.MaxTimestamp
+        : partition.RemoteAt(offset)?.Find(offset)?.Info.MaxTimestamp ?? Replica.Log.TimeOfNextOffset(offset);
 
     /// <summary>One past the committed records from an offset on that are all older than a time; the offset where there are none.</summary>
     public long PassOlder(long offset, long unixMilliseconds)
     {
-        var end = !TryFind(offset, out var entry) ? Replica.Log.OffsetOfOlderThan(unixMilliseconds, offset)
+        offset = partition.RemoteAt(offset)?.SkipOlder(offset, unixMilliseconds) ?? offset;
+        var end = partition.RemoteAt(offset) is not null ? offset
+            : !TryFind(offset, out var entry) ? Replica.Log.OffsetOfOlderThan(unixMilliseconds, offset)
             : entry is null || entry.MaxTimestamp >= unixMilliseconds ? offset
             : Replica.Log.FindInMemoryByTimestamp(unixMilliseconds, offset, Replica.Applied)?.BaseOffset ?? partition.HighWatermark;
         return Math.Max(offset, Math.Min(end, partition.HighWatermark));
@@ -74,14 +78,22 @@ internal sealed class RecordEstimator(IQueueHost partition)
     /// have all of them still; but for no more than the files have.
     /// </summary>
     private long BytesFrom(long offset) => offset < Freed.End
-        ? Math.Min((Freed.CountKept(offset, Freed.End) * partition.Queues.RecordBytes) + Replica.Log.BytesFrom(Freed.End), Replica.Log.BytesFrom(offset))
+        ? Math.Min((Freed.CountKept(offset, Freed.End) * partition.Queues.RecordBytes) + StoredBytesFrom(Freed.End), StoredBytesFrom(offset))
+        : StoredBytesFrom(offset);
+
+    private long StoredBytesFrom(long offset) => partition.RemoteAt(offset) is { } remote
+        ? remote.BytesWithin(offset, Replica.Log.FirstOffset) + Replica.Log.BytesFrom(Replica.Log.FirstOffset)
         : Replica.Log.BytesFrom(offset);
+
+    private long BytesWithin(long first, long end) => partition.RemoteAt(first) is { } remote && Math.Min(end, Replica.Log.FirstOffset) is var local
+        ? remote.BytesWithin(first, local, isLowerBound: true) + (local < end ? Replica.Log.BytesWithin(local, end) : 0)
+        : Replica.Log.BytesWithin(first, end);
 
     /// <summary>Finds the batch with an offset, null where none is committed; false where it is not in memory.</summary>
     private bool TryFind(long offset, out LogEntry? entry)
     {
         _found.Clear();
-        var isInMemory = Replica.Log.TryReadFrom(offset, Replica.Applied, bytesMax: 1, _found);
+        var isInMemory = partition.RemoteAt(offset) is null && Replica.Log.TryReadFrom(offset, Replica.Applied, bytesMax: 1, _found);
         entry = _found.Count > 0 ? _found[0] : null;
         _found.Clear();
         return isInMemory;

@@ -80,6 +80,9 @@ internal sealed class SettleWork(
     /// <summary>How many of an item's records are not new. Where a seek has gone back, the others come again without being asked for.</summary>
     private static int CountOld(SettledItem item, PartitionQueue queue) => (int)Math.Clamp(queue.Next - item.Offset, 0, item.Count);
 
+    // Records with equal due times are leased by offset. The time 0 marks redriven ones.
+    private long DueAt(long unixNow, long delayMs) => delayMs == 0 && subscription.Settings.Policy.RequeuesByOffset is true ? 1 : unixNow + delayMs;
+
     private ErrorCode Refuse(SettledItem item, PartitionQueue? queue, PartitionQueues queues)
     {
         var isValid = item is { Count: >= 1, Offset: >= 0 } && item.Offset <= long.MaxValue - item.Count && item.Verb switch
@@ -141,7 +144,7 @@ internal sealed class SettleWork(
 
         var at = item.Verb switch
         {
-            SettleVerb.Release => unixNow + item.DelayMs,
+            SettleVerb.Release => DueAt(unixNow, item.DelayMs),
             SettleVerb.Extend => unixNow + Math.Max(1, item.DelayMs),
             _ => 0,
         };
@@ -186,7 +189,7 @@ internal sealed class SettleWork(
                     (int)(end - first),
                     item.Token,
                     SettleVerb.Fail,
-                    unixNow + pause,
+                    DueAt(unixNow, pause),
                     subscription.Settings.FailuresMax,
                     reason)
                 {

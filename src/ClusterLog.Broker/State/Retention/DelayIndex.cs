@@ -70,7 +70,13 @@ internal sealed class DelayIndex(IRetentionHost partition)
             }
 
             var (from, upTo, entries) = (_readTo, replica.Applied, new List<LogEntry>());
-            if (!replica.Log.TryReadFrom(from, upTo, ReadBytesMax, entries))
+            if (partition.RemoteAt(from)?.Find(from) is { } segment)
+            {
+                // Retention must not depend on the object store, so the whole object counts as delayed.
+                _ranges.Add(from, segment.NextOffset, segment.LatestDue);
+                _readTo = segment.NextOffset;
+            }
+            else if (!replica.Log.TryReadFrom(from, upTo, ReadBytesMax, entries))
             {
                 _isReading = true;
                 replica.ReadCold(log => Parse(log.ReadFromOffset(from, upTo, ReadBytesMax)), OnRead);

@@ -12,6 +12,9 @@ internal sealed class DelayedRanges
 
     private readonly List<(long First, long End, long DueAt)> _ranges = [];
 
+    /// <summary>The latest due time; 0 if there are no ranges.</summary>
+    public long LatestDue => _ranges.Count > 0 ? _ranges.Max(static range => range.DueAt) : 0;
+
     /// <summary>Whether a batch's delivery block has due times. Does not allocate.</summary>
     public static bool HasDelays(ReadOnlyMemory<byte> batch, in RecordBatchHeader header)
     {

@@ -33,7 +33,7 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     private TopicConfig Config => partition.Address.Config;
 
     // Records that were spared still have to go after the limit is removed.
-    private bool IsOn => Config.HasRetention || partition.ExpiredTo > 0;
+    private bool IsOn => (Config.HasRetention || partition.ExpiredTo > 0) && !Config.IsRestoring;
 
     /// <summary>How often the replica captures its state.</summary>
     public RetentionPace Pace => _pace;
@@ -147,9 +147,18 @@ internal sealed class PartitionRetention(IRetentionHost partition)
 
     private long StartBySize(long first)
     {
-        var (bytes, log) = (Config.RetentionBytes, partition.Replica.Log);
-        var start = bytes == TopicConfig.Unlimited || !Config.HasRetention ? 0 : log.OffsetOfLastBytes(bytes);
-        return start <= first ? start : log.OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
+        var bytes = Config.RetentionBytes;
+        var start = bytes == TopicConfig.Unlimited || !Config.HasRetention ? 0 : OffsetOfLastBytes(bytes);
+        return start <= first ? start : OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
+    }
+
+    private long OffsetOfLastBytes(long bytes)
+    {
+        var log = partition.Replica.Log;
+        var local = log.OffsetOfLastBytes(bytes);
+        return local <= log.FirstOffset && partition.RemoteAt(partition.StartOffset) is { } remote
+            ? remote.OffsetOfLastBytes(bytes - log.BytesFrom(remote.NextOffset))
+            : local;
     }
 
     private long AgeCutoff() => Math.Max(

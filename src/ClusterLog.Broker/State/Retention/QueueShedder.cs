@@ -7,7 +7,8 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Retention;
 
 /// <summary>
-/// Enforces <c>overflow=drop-oldest</c> of a partition's subscriptions, sparing <see cref="ScheduledWork"/>. Owned by the group's shard.
+/// Enforces <c>overflow=drop-oldest</c> of a partition's subscriptions, sparing <see cref="ScheduledWork"/>. Also runs
+/// <see cref="QueueExpiry"/>. Owned by the group's shard.
 /// </summary>
 internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 {
@@ -16,6 +17,13 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
     private UnattendedProposal? _proposal;
     private int _sparedRanges;
+    private QueueExpiry? _expiry;
+
+    // The high watermark at the last look for an excess.
+    private long _shedAt;
+
+    /// <inheritdoc/>
+    public bool IsBusy => _proposal is { IsAnswered: false } || _expiry is { IsBehind: true };
 
     private Replica Replica => partition.Replica;
 
@@ -24,18 +32,44 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     private bool CanPropose => partition.IsServing && _proposal is not { IsAnswered: false } && !Queues.IsGoingBack;
 
     /// <summary>Schedules <see cref="Shed"/> for when a limit is exceeded.</summary>
-    public void Schedule() => Schedule(_sparedRanges > ScheduledWork.RangesPerCommitMax ? RecheckMilliseconds : 0);
+    public void Schedule()
+    {
+        var hasTtl = partition.Address.ServedSubscriptions.Any(static subscription => subscription.Settings.Policy.TtlMs is not null);
+        _expiry = hasTtl || Queues.Table.ExpiriesEnd > partition.StartOffset ? _expiry ?? new QueueExpiry(partition) : null;
+        _expiry?.OnChanged(hasTtl);
+        Schedule(_sparedRanges > ScheduledWork.RangesPerCommitMax ? RecheckMilliseconds : 0);
+    }
+
+    /// <inheritdoc/>
+    public long TtlEnd(SubscriptionInfo subscription) => _expiry?.TtlEnd(subscription) ?? 0;
+
+    /// <inheritdoc/>
+    public void ShedBeforeLeases()
+    {
+        if (_shedAt != partition.HighWatermark && _sparedRanges == 0 && !Queues.IsGoingBack
+            && partition.Address.ServedSubscriptions.Any(static subscription => subscription.Settings.Depth.Sheds))
+        {
+            ProposeWithExcess([]);
+        }
+    }
 
     /// <summary>On the leader, proposes to drop what exceeds the limits.</summary>
     public void Shed()
     {
         if (!CanPropose)
         {
+            _expiry?.CallAt(0);
             return;
         }
 
         List<QueueChange> changes = [];
-        _sparedRanges = 0;
+        _expiry?.Sweep(changes);
+        ProposeWithExcess(changes);
+    }
+
+    private void ProposeWithExcess(List<QueueChange> changes)
+    {
+        (_sparedRanges, _shedAt) = (0, partition.HighWatermark);
         foreach (var subscription in partition.Address.ServedSubscriptions)
         {
             if (subscription.Settings.Depth.Sheds && FindExcess(subscription) is var (excess, count))
@@ -152,7 +186,11 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         }
 
         var waiting = Queues.WaitingRanges(subscription, end);
-        if (spared.Count > 0 && queue is not null && Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards)
+        if (subscription.Settings.Policy.DeadLettersDiscards is true)
+        {
+            Queues.AddDiscard(subscription, OffsetRanges.Except(waiting, spared), DiscardReason.Overflow, changes);
+        }
+        else if (spared.Count > 0 && queue is not null && Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards)
         {
             var command = new ExpireCommand(subscription.Id, end, [.. OffsetRanges.Except(waiting, spared).Take(ExpireCommand.RangesMax)]);
             if (command.Ranges.Count > 0)

@@ -45,8 +45,8 @@ internal sealed class RecordAges(IRetentionHost partition)
     {
         var config = partition.Address.Config;
         _shortestLimit = partition.Address.ServedSubscriptions
-            .Select(static subscription => subscription.Settings.Depth.AgeMs)
-            .Concat([config.Depth.AgeMs, config.HasRetention ? config.RetentionMs : 0])
+            .SelectMany(static subscription => new[] { subscription.Settings.Depth.AgeMs, subscription.Settings.Policy.TtlMs ?? 0 })
+            .Concat([config.Depth.AgeMs, config.HasRetention ? config.RetentionMs : 0, config.LocalRetentionMs])
             .Min(static limit => limit > 0 ? limit : Never);
         MarkSoon();
     }

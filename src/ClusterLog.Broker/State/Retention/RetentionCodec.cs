@@ -15,7 +15,7 @@ namespace ClusterLog.Broker.State.Retention;
 ///  8 Free        [8, [gap, count ...]]
 /// 11 AppendTime  [11, trackedFrom, at]
 /// 12 Expire      [12, subscription, end, [gap, count ...]]
-/// state          [expiredTo, trackedFrom or nil, [end, at ...]]
+/// state          [expiredTo, trackedFrom or nil, [end, at ...], expiriesEnd?]
 /// </code>
 /// </summary>
 internal static class RetentionCodec
@@ -77,9 +77,9 @@ internal static class RetentionCodec
         return command;
     }
 
-    public static void WriteState(ref WireWriter writer, long expiredTo, AppendTimes? times)
+    public static void WriteState(ref WireWriter writer, long expiredTo, AppendTimes? times, long expiriesEnd)
     {
-        writer.WriteArrayHeader(StateFieldCount);
+        writer.WriteArrayHeader(StateFieldCount + (expiriesEnd > 0 ? 1 : 0));
         writer.Write(expiredTo);
         if (times is not null)
         {
@@ -97,9 +97,14 @@ internal static class RetentionCodec
             writer.Write(end);
             writer.Write(at);
         }
+
+        if (expiriesEnd > 0)
+        {
+            writer.Write(expiriesEnd);
+        }
     }
 
-    public static (long ExpiredTo, AppendTimes? Times) ReadState(ref WireReader reader, long highWatermark)
+    public static (long ExpiredTo, AppendTimes? Times, long ExpiriesEnd) ReadState(ref WireReader reader, long highWatermark)
     {
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, StateFieldCount, "the retention state");
@@ -118,8 +123,9 @@ internal static class RetentionCodec
             times!.Add(end, ReadNumber(ref reader));
         }
 
-        StateFields.SkipRest(ref reader, count, StateFieldCount);
-        return (expiredTo, times);
+        var expiriesEnd = count > StateFieldCount ? ReadNumber(ref reader, max: highWatermark) : 0;
+        StateFields.SkipRest(ref reader, count, StateFieldCount + 1);
+        return (expiredTo, times, expiriesEnd);
     }
 
     private static long ReadNumber(ref WireReader reader, long min = 0, long max = long.MaxValue)

@@ -49,13 +49,14 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
 
     private static RetentionPace OfRetention(TopicConfig config, StorageOptions storage)
     {
-        if (!config.HasRetention)
+        if (!config.HasRetention && !config.RemoteStorage)
         {
             return None;
         }
 
         var depth = config.Depth.Sheds ? config.Depth : DepthLimits.None;
         var (keptBytes, keptMs) = (Least(config.RetentionBytes, depth.Bytes), Least(config.RetentionMs, depth.AgeMs));
+        (keptBytes, keptMs) = (Local(keptBytes, config.LocalRetentionBytes), Local(keptMs, config.LocalRetentionMs));
         long segmentBytes = 0;
         var stepBytes = long.MaxValue;
         if (keptBytes != TopicConfig.Unlimited)
@@ -87,6 +88,8 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
             stepBytes,
             stepTime);
     }
+
+    private static long Local(long total, long local) => local == TopicConfig.Unlimited ? total : Least(total, local);
 
     /// <summary>The lower of a limit of retention and one of depth; <see cref="TopicConfig.Unlimited"/> where there is neither.</summary>
     private static long Least(long retention, long depth) =>

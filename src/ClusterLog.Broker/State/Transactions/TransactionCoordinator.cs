@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 
@@ -14,8 +15,14 @@ namespace ClusterLog.Broker.State.Transactions;
 internal sealed class TransactionCoordinator(PartitionInfo address, Action<GroupId, TransactionState> finish) : IPartitionMachine, ITransactionLog<TransactionCommand>
 {
     private const long CheckIntervalMs = 500;
+    private const long PauseMsMax = 5_000;
 
     private bool _serves;
+    private long _pausedUntil = long.MinValue;
+    private LogIndex _commitProposed;
+
+    // No applied entry after this one is a commit.
+    private LogIndex _commitApplied;
 
     public TransactionTable Table { get; private set; } = new();
 
@@ -29,14 +36,40 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public void Propose(Proposal proposal, TransactionCommand command) =>
+    public void Propose(Proposal proposal, TransactionCommand command)
+    {
+        if (command.Verb == TransactionVerb.Commit && Replica.NowMilliseconds < _pausedUntil)
+        {
+            proposal.Fail(ErrorCode.TooManyRequests, "Commits are paused while a backup starts.");
+            return;
+        }
+
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command with { At = UnixNow }));
+        _commitProposed = command.Verb == TransactionVerb.Commit ? proposal.Index : _commitProposed;
+    }
+
+    /// <summary>Rejects commits on this leader for a while. True once every earlier commit has reached all of its participants.</summary>
+    public bool TryPauseCommits()
+    {
+        // A backup that keeps retrying must leave time for commits.
+        _pausedUntil = Replica.NowMilliseconds > _pausedUntil + PauseMsMax ? Replica.NowMilliseconds + PauseMsMax : _pausedUntil;
+        return Replica.Applied >= _commitProposed && !Table.Ids.Values.Any(static state => state.Active?.IsCommitted == true);
+    }
+
+    /// <summary>Returns an index after which no transaction has committed.</summary>
+    public LogIndex ResumeCommits()
+    {
+        _pausedUntil = long.MinValue;
+        return _commitApplied;
+    }
 
     public void Apply(LogEntry entry)
     {
         if (entry.Kind == EntryKind.Command)
         {
-            LastTransactionResult = Table.Apply(entry.Index, TransactionCodec.DecodeCommand(entry.Payload));
+            var command = TransactionCodec.DecodeCommand(entry.Payload);
+            _commitApplied = command.Verb == TransactionVerb.Commit ? entry.Index : _commitApplied;
+            LastTransactionResult = Table.Apply(entry.Index, command);
             if (_serves && LastTransactionResult.State is { } state)
             {
                 Watch(state);
@@ -68,7 +101,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
         }
     }
 
-    public void OnLeaderChanged(ReplicaId leader, bool leads) => _serves = false;
+    public void OnLeaderChanged(ReplicaId leader, bool leads) => (_serves, _commitProposed) = (false, default);
 
     public void OnStopped() => _serves = false;
 
@@ -79,7 +112,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     public ReadOnlyMemory<byte> Capture() => TransactionCodec.Encode(Table);
 
-    public void Restore(RaftSnapshot snapshot) => Table = TransactionCodec.DecodeTable(snapshot.State);
+    public void Restore(RaftSnapshot snapshot) => (Table, _commitApplied) = (TransactionCodec.DecodeTable(snapshot.State), snapshot.Index);
 
     public void TrimLog(PartitionLog log) => log.TrimTo(log.LastIndex);
 

@@ -51,4 +51,26 @@ public sealed class ReadThrottleTests
 
         Assert.Equal(expected, steps);
     }
+
+    [Theory]
+    [InlineData(2, 2 * StepsMax)]
+    [InlineData(9, 3 * StepsMax)]
+    public async Task Wait_OfManyConnections_IsLongerUpToALimit(int connections, int expected)
+    {
+        var throttle = new ReadThrottle(() => true, StepsMax * ReadThrottle.Step, static () => { }, _time, sharingMax: 3);
+        var first = Task.WhenAny(Enumerable.Range(0, connections).Select(_ => throttle.WaitAsync(ReadThrottle.BytesPerPause, ref _unthrottled)));
+        var steps = 0;
+        while (!first.IsCompleted)
+        {
+            if (_time.TimerCount == connections)
+            {
+                steps++;
+                _time.Advance(ReadThrottle.Step);
+            }
+
+            await Task.Yield();
+        }
+
+        Assert.Equal(expected, steps);
+    }
 }

@@ -18,6 +18,7 @@ internal static class PeerSamples
         (new PeerHello(1, "c", "1,2", 1, 9) { ClusterId = 5, DirectoryId = 6 },
             "0d000000" + "98" + "00" + "01" + "a163" + "a3312c32" + "01" + "09" + "05" + "06"),
         (new PeerRefused("no") { IsFinal = true }, "06000000" + "93" + "01" + "a26e6f" + "c3"),
+        (new PeerFenceQuery(2, 5, 6), "05000000" + "94" + "08" + "02" + "05" + "06"),
         (new PeerJoined(5, 6, "1", "1=a:1"), "0c000000" + "95" + "07" + "05" + "06" + "a131" + "a5313d613a31"),
         (new PeerHello(1, "c", "1,2", 1, 9), "0b000000" + "96" + "00" + "01" + "a163" + "a3312c32" + "01" + "09"),
         (new PeerHello(1, "c", "1,2", 1, 9) { ClusterId = 5, DirectoryId = 6, Levels = new(1, 2), ClusterLevel = 2, ClusterLevelSince = new(7) },

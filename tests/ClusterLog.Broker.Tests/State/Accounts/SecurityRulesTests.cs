@@ -19,12 +19,13 @@ public class SecurityRulesTests
     {
         var random = new Random(seed);
         var applied = new List<(SecurityChange Change, long Id)>();
-        _snapshot = new() { FeatureLevel = FeatureLevel.Security };
+        _snapshot = new() { FeatureLevel = seed % 2 == 0 ? FeatureLevel.Security : FeatureLevel.Gateways };
         for (var id = 1; id < 60; id++)
         {
             var (before, change) = (State, Draw(random));
             Assert.True(Apply(change, id) == ErrorCode.None || ReferenceEquals(before, State));
             Assert.True(State.HasAdmin || !before.HasAdmin);
+            Assert.All(State.AccessKeys.Values, key => Assert.True(State.Users.ContainsKey(key.User)));
             if (!ReferenceEquals(before, State))
             {
                 applied.Add((change, id));
@@ -109,16 +110,23 @@ public class SecurityRulesTests
         var command = new AlterSecurityCommand(1, new(SecurityAction.SetPassword, "ann") { Verifiers = Verifiers });
         Assert.EndsWith("Change = SetPassword }", command.ToString(), StringComparison.Ordinal);
         Assert.Equal(FeatureLevel.Security, FeatureGate.Needed(command).Level);
+        command = new(1, new(SecurityAction.CreateAccessKey, "ann") { KeyId = "id", KeySecret = "secret" });
+        Assert.EndsWith("Change = CreateAccessKey id }", command.ToString(), StringComparison.Ordinal);
+        Assert.Equal(FeatureLevel.Gateways, FeatureGate.Needed(command).Level);
     }
 
     private static object[] Flatten(SecuritySnapshot state) =>
     [
-        .. state.Users.Values.SelectMany<UserAccount, object>(static user => [user.Name, user.CredentialVersion, .. user.Roles, .. user.Verifiers]),
-        .. state.Acls.Entries, .. state.Quotas, .. state.RecentChanges,
+        .. state.Users.Values.SelectMany<UserAccount, object>(static user => [user.Name, user.CredentialVersion, user.CreatedVersion, .. user.Roles, .. user.Verifiers]),
+        .. state.Acls.Entries, .. state.Quotas, .. state.RecentChanges, .. state.AccessKeys,
     ];
 
-    private static SecurityChange Draw(Random random) => new(random.GetItems(Enum.GetValues<SecurityAction>(), 1)[0], $"u{random.Next(3)}")
+    private static SecurityChange Draw(Random random) => Draw(random, random.GetItems(Enum.GetValues<SecurityAction>(), 1)[0]);
+
+    private static SecurityChange Draw(Random random, SecurityAction action) => new(action, $"u{random.Next(3)}")
     {
+        KeyId = action is SecurityAction.CreateAccessKey or SecurityAction.DeleteAccessKey ? $"{random.Next(3):D20}" : "",
+        KeySecret = action is SecurityAction.CreateAccessKey ? $"{random.Next():D40}" : "",
         Roles = random.GetItems(["admin", "ops"], random.Next(3)),
         Verifiers = [.. Verifiers.Take(random.Next(3))],
         Acls = [AclSetTests.Draw(random)],

@@ -94,6 +94,9 @@ public sealed class InternalTopicTests
         Assert.Null(FeatureGate.Refuse(own, topics.Snapshot with { FeatureLevel = 4 }));
         Assert.False(FeatureGate.IsAboutToRise(own, topics.Snapshot));
 
+        // A client can reach a new cluster before its first broker has registered.
+        Assert.True(FeatureGate.IsAboutToRise(own, MetadataSnapshot.Empty));
+
         // A client had the name before it was the brokers': that topic goes on as it is, and can be deleted.
         topics.Set(Name, 1);
         Assert.NotNull(topics.Snapshot.FindPartition(Name, 0));

@@ -49,6 +49,15 @@ public sealed class MetadataServiceTests
     }
 
     [Fact]
+    public async Task Change_MoveFromAnOutdatedAssignment_IsNotRetried()
+    {
+        Lead(3);
+        _group.Apply(new CreateTopicCommand("t", 1, 1, 9, [[1]]));
+        var error = await Assert.ThrowsAsync<BrokerException>(() => Service().ChangeAsync(new AssignReplicasCommand(new(1), [2]) { Expected = new(1) }, Token));
+        Assert.Equal((ErrorCode.AssignmentChanged, 1), (error.Code, _group.Proposals));
+    }
+
+    [Fact]
     public async Task CreateTopic_BeyondTopicsMax_IsTooManyTopics()
     {
         Lead(3);

@@ -11,7 +11,9 @@ public sealed class SubscriptionSettingsTextTests
 
     private const string Unsorted = " order=none priority=strict routing.keys=none filter=none dead.keys=skip" + Unlimited;
 
-    private const string Unlimited = " depth.records=none depth.bytes=none depth.age=none overflow=reject";
+    private const string Unlimited = " depth.records=none depth.bytes=none depth.age=none overflow=reject" + NoPolicy;
+
+    private const string NoPolicy = " ttl=none discards=drop requeue=time crash.isolation=true idle.timeout=none auto.delete=false";
 
     [Fact]
     public void Format_NamesEachSettingInOrder() => Assert.Equal(
@@ -29,7 +31,7 @@ public sealed class SubscriptionSettingsTextTests
         "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0 order=key priority=weighted routing.keys=orders.#,bills.* filter=tenant='7' dead.keys=park" + Unlimited)]
     [InlineData(
         "depth.records=1000 depth.bytes=1048576 depth.age=90m overflow=drop-oldest",
-        "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0 order=none priority=strict routing.keys=none filter=none dead.keys=skip depth.records=1000 depth.bytes=1MiB depth.age=90m overflow=drop-oldest")]
+        "lease=30s failures.max=5 backoff=1s backoff.max=1m backoff.jitter=proportional dead.letter.topic=mails.dead in.flight.max=0 order=none priority=strict routing.keys=none filter=none dead.keys=skip depth.records=1000 depth.bytes=1MiB depth.age=90m overflow=drop-oldest" + NoPolicy)]
     [InlineData("depth.records=none depth.bytes=default depth.age=none overflow=default", Defaults)]
     public void Parse_OfWhatMayBeSet_GivesWhatFormatWritesAndReadsAgain(string given, string expected)
     {
@@ -40,7 +42,7 @@ public sealed class SubscriptionSettingsTextTests
     }
 
     [Theory]
-    [InlineData("leases=1", "A subscription has the settings lease, failures.max, backoff, backoff.max, backoff.jitter, dead.letter.topic, in.flight.max, order, priority, routing.keys, filter, dead.keys, depth.records, depth.bytes, depth.age, overflow; found 'leases'.")]
+    [InlineData("leases=1", "A subscription has the settings lease, failures.max, backoff, backoff.max, backoff.jitter, dead.letter.topic, in.flight.max, order, priority, routing.keys, filter, dead.keys, depth.records, depth.bytes, depth.age, overflow, ttl, discards, requeue, crash.isolation, idle.timeout, auto.delete; found 'leases'.")]
     [InlineData("lease=1s lease=2s", "named once; found 'lease' more often.")]
     [InlineData("lease=10", "lease must be a time, such as 500ms, 30s, 5m or 2h; found '10'.")]
     [InlineData("lease=13h", "lease must be 0 to 12h; found 46800000 ms")]
@@ -55,6 +57,8 @@ public sealed class SubscriptionSettingsTextTests
     [InlineData("depth.records=0", "depth.records must be none or a number of at least 1; found '0'.")]
     [InlineData("depth.bytes=many", "depth.bytes must be none or bytes, such as")]
     [InlineData("depth.age=10", "depth.age must be none or a time, such as 7d, 36h, 90m or 30s, at least 1 ms; found '10'.")]
+    [InlineData("ttl=0", "ttl must be none or at least 1ms; found '0'.")]
+    [InlineData("discards=dead-letter dead.letter.topic=none failures.max=0", "discards must be drop without a dead.letter.topic")]
     [InlineData("overflow=drop", "overflow must be reject, hold or drop-oldest; found 'drop'.")]
     [InlineData("dead.letter.topic=none", "dead.letter.topic must be named unless failures.max is 0")]
     public void Parse_OfWhatMayNotBeSet_SaysWhatWasExpectedAndFound(string given, string expected)

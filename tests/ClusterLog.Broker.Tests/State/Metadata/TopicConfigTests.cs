@@ -55,7 +55,7 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("retention=1", "A topic has the settings cleanup, retention.bytes, retention.time, durability, tombstone.grace, max.record.bytes, depth.records, depth.bytes, depth.age, overflow, deduplication.window, segment.bytes; found 'retention'.")]
+    [InlineData("retention=1", "A topic has the settings cleanup, retention.bytes, retention.time, durability, tombstone.grace, max.record.bytes, depth.records, depth.bytes, depth.age, overflow, deduplication.window, segment.bytes, remote.storage, local.retention.bytes, local.retention.time; found 'retention'.")]
     [InlineData("cleanup=none", "cleanup must be delete, compact, compact,delete, or acked; found 'none'.")]
     [InlineData("cleanup=delete,delete", "found 'delete,delete'.")]
     [InlineData("retention.bytes=0", "retention.bytes must be -1 (no limit) or bytes")]
@@ -187,7 +187,7 @@ public sealed class TopicConfigTests
         var other = new TopicConfig
         {
             Cleanup = CleanupPolicy.Compact, RetentionBytes = 1, RetentionMs = 1, Durability = Durability.Memory, TombstoneGraceMs = 1,
-            MaxRecordBytes = 1, DeduplicationMs = 1,
+            MaxRecordBytes = 1, DeduplicationMs = 1, RemoteStorage = true, LocalRetentionBytes = 1, LocalRetentionMs = 1,
         };
         Assert.Equal(TopicConfig.Default, change.ApplyTo(other));
         Assert.Equal(other, new TopicConfigChange().ApplyTo(other));

@@ -94,6 +94,9 @@ internal sealed partial class DelayedWindow(int recordsMax)
         }
     }
 
+    /// <summary><see cref="Count"/> without the records in memory that were discarded before their time.</summary>
+    public long CountAmong(OffsetSet aside) => Math.Min(aside.Count, Count - _records.UnorderedItems.Count(item => !aside.Contains(item.Element.Offset)));
+
     /// <summary>Takes out a record that is due.</summary>
     public bool TryTakeDue(long now, out SortedRecord record)
     {

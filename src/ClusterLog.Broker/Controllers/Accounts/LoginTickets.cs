@@ -1,0 +1,98 @@
+using System.Buffers;
+using System.Globalization;
+using System.Security.Cryptography;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Accounts;
+
+/// <summary>
+/// Single-use tickets with which this broker's gateways log in to any broker as one user. They exist only in the issuer's memory, and
+/// the broker that is shown one asks the issuer, so no stored secret can impersonate users. Thread safe.
+/// <code>
+/// ticket    brokerId.random
+/// request   [17, ticket]
+/// response  [17, user, credentialVersion]      an empty user for an unknown ticket
+/// </code>
+/// </summary>
+internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvider time)
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 17;
+
+    public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Beyond this many unused tickets, the oldest is dropped.</summary>
+    private const int TicketsMax = 4096;
+    private const int RandomLength = 64;
+
+    private static readonly TimeSpan QuestionTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private readonly OrderedDictionary<string, (Holder Holder, long IssuedAt)> _unused = [];
+
+    public string Issue(Holder holder)
+    {
+        var ticket = $"{brokerId}.{RandomNumberGenerator.GetHexString(RandomLength)}";
+        lock (_gate)
+        {
+            if (_unused.Count == TicketsMax)
+            {
+                _unused.RemoveAt(0);
+            }
+
+            _unused.Add(ticket, (holder, time.GetTimestamp()));
+        }
+
+        return ticket;
+    }
+
+    /// <summary>Null if the ticket is unknown, used or expired.</summary>
+    /// <exception cref="PeerUnavailableException">The issuer cannot be asked.</exception>
+    public async Task<Holder?> RedeemAsync(string ticket, CancellationToken cancellationToken)
+    {
+        if (ticket.Split('.', 2) is not [{ Length: <= 5 } id, { Length: RandomLength }]
+            || !ushort.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var issuer))
+        {
+            return null;
+        }
+
+        return issuer == brokerId ? Take(ticket) : Decode(await peers.RequestAsync(new ReplicaId(issuer), Encode(ticket, null), QuestionTimeout, cancellationToken));
+    }
+
+    public ReadOnlyMemory<byte> Answer(string ticket) => Take(ticket) is { } holder ? Encode(holder.User, holder.CredentialVersion) : Encode("", 0);
+
+    private Holder? Take(string ticket)
+    {
+        lock (_gate)
+        {
+            return _unused.Remove(ticket, out var found) && time.GetElapsedTime(found.IssuedAt) < Lifetime ? found.Holder : null;
+        }
+    }
+
+    private static ReadOnlyMemory<byte> Encode(string text, long? version)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(version is null ? 2 : 3);
+        writer.Write(Kind);
+        writer.Write(text);
+        if (version is { } value)
+        {
+            writer.Write(value);
+        }
+
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    private static Holder? Decode(ReadOnlyMemory<byte> response)
+    {
+        var reader = new WireReader(response);
+        var (count, kind, user, version) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64());
+        return reader.Ok && count >= 3 && kind == Kind && user.Length > 0 ? new(user, version) : null;
+    }
+
+    internal sealed record Holder(string User, long CredentialVersion);
+}

@@ -1,0 +1,92 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol.Catalog;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>On the metadata leader, ends attachments without heartbeats and deletes idle queues.</summary>
+internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService service, CatalogPeers peers, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
+{
+    /// <summary>After a longer gap between rounds, clients may have had no broker to talk to, so all timeouts restart.</summary>
+    private const long GapMsMax = 5_000;
+
+    /// <summary>The rest waits for the next round.</summary>
+    private const int RemovalsPerRoundMax = 64;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private Rounds? _rounds;
+    private (long Since, long Last)? _watching;
+    private (MetadataSnapshot? Source, Watched[] All) _watched = (null, []);
+
+    public void Start() => (_rounds = new(Interval, time, RunOnceAsync, logger.ReaperFailed)).Start();
+
+    public ValueTask DisposeAsync() => _rounds?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static IEnumerable<Watched> FindWatched(MetadataSnapshot snapshot)
+    {
+        foreach (var entry in snapshot.Catalog.List(Attachment.Kind))
+        {
+            var held = Attachment.Of(entry);
+            var ended = (held with { Role = AttachmentRole.None }).ToEntry() with { Writer = entry.Writer };
+            yield return new(QueueActivity.IdOf(held), held.Queue, held.TimeoutMs, new AttachQueueCommand(snapshot.Subscriptions[held.Queue].Id, ended));
+        }
+
+        foreach (var queue in snapshot.Subscriptions.Values)
+        {
+            if (queue.Settings.Policy.IdleMs is { } idleMs && snapshot.Catalog.CountConsumers(queue.Name) == 0)
+            {
+                yield return new(QueueActivity.IdOf(queue), queue.Name, idleMs, new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true));
+            }
+        }
+    }
+
+    private static bool IsRestoring(MetadataSnapshot snapshot, string queue) =>
+        snapshot.Topics.GetValueOrDefault(snapshot.Subscriptions[queue].Topic) is { Config.IsRestoring: true };
+
+    private async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        if (metadata.Snapshot is var snapshot && !ReferenceEquals(snapshot, _watched.Source))
+        {
+            _watched = (snapshot, [.. FindWatched(snapshot).Where(one => !IsRestoring(snapshot, one.Queue))]);
+            peers.Activity.Retain([.. _watched.All.Select(static one => one.Id)]);
+        }
+
+        if (_watched.All.Length == 0 || !metadata.IsLeader || !metadata.HasCaughtUp)
+        {
+            _watching = null;
+            return;
+        }
+
+        var askedAt = time.GetMilliseconds();
+        if (await peers.CollectAsync(cancellationToken))
+        {
+            var since = _watching is { } known && askedAt - known.Last <= GapMsMax ? known.Since : askedAt;
+            _watching = (since, askedAt);
+
+            // Judged as of the question: a heartbeat may have reached a peer after its answer.
+            var overdue = _watched.All.Where(one =>
+                Math.Min(peers.Activity.AgeOf(one.Id) - (time.GetMilliseconds() - askedAt), askedAt - since) > one.TimeoutMs);
+            await Task.WhenAll(overdue.Take(RemovalsPerRoundMax).Select(one => RemoveAsync(one, cancellationToken)));
+        }
+    }
+
+    private async Task RemoveAsync(Watched overdue, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await service.ProposeAsync(overdue.Removal, cancellationToken);
+            logger.Reaped(overdue.Removal is DeleteQueueCommand ? "idle" : "an attachment of", overdue.Queue, overdue.TimeoutMs);
+        }
+        catch (BrokerException)
+        {
+            // The queue is in use again, or the next round retries.
+        }
+    }
+
+    private sealed record Watched(long Id, string Queue, long TimeoutMs, CatalogCommand Removal);
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Tiering;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
+using ClusterLog.Storage.Objects;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Tiering;
+
+/// <summary>This cluster's objects, at <c>tiered/cluster/group/term-sequence.seg</c>, and the reporting of failures. Thread safe.</summary>
+/// <param name="clusterId">Gives 0 until the id is known, and never changes after that.</param>
+internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, TieringCounters counters, TimeProvider time, ILogger logger)
+{
+    private const long LogPauseMilliseconds = 10_000;
+
+    private readonly long[] _logAt = [.. Enum.GetValues<TieringOperation>().Select(static _ => long.MinValue)];
+
+    public IObjectStore Objects => objects;
+
+    public TieringCounters Counters => counters;
+
+    public TimeProvider Time => time;
+
+    public bool IsReady => clusterId() != 0;
+
+    public string Folder => $"tiered/{clusterId():x16}/";
+
+    public static DataCipher? CipherOf(byte[] key) => key.Length == 0 ? null : new([new EncryptionKey(key)]);
+
+    public string KeyOf(GroupId group, UploadId id) => $"{Folder}{group.Value}/{id.Term}-{id.Sequence}.seg";
+
+    /// <summary>Null for a key that this cluster cannot have written.</summary>
+    public (GroupId Group, UploadId Id)? Parse(string key) =>
+        key.Split('/', '-', '.').Select(static part => ulong.TryParse(part, CultureInfo.InvariantCulture, out var number) ? number : 0).ToArray()
+            is [_, _, > 0 and var group, var term, var sequence, _] && KeyOf(new(group), new(term, sequence)) == key
+            ? (new GroupId(group), new UploadId(term, sequence))
+            : null;
+
+    public Task<SegmentObjectReader> OpenAsync(GroupId group, RemoteSegment segment, byte[] key, CancellationToken cancellationToken) =>
+        SegmentObjectReader.OpenAsync(objects, KeyOf(group, segment.Id), segment.Info.SizeBytes, segment.Info.Checksum, CipherOf(key), cancellationToken);
+
+    /// <summary>Counts a failure, and logs it unless another of its kind was just logged.</summary>
+    public void Report(TieringOperation operation, object subject, string reason)
+    {
+        counters.Failed(operation);
+        if (time.GetMilliseconds() is var now && now >= _logAt[(int)operation])
+        {
+            _logAt[(int)operation] = now + LogPauseMilliseconds;
+            logger.TieringFailed(operation, subject, reason);
+        }
+    }
+}

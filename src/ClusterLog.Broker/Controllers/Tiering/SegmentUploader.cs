@@ -1,0 +1,188 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Encryption;
+using ClusterLog.Storage.Objects;
+using ClusterLog.Storage.Payloads;
+using ClusterLog.Storage.Segments;
+
+namespace ClusterLog.Broker.Controllers.Tiering;
+
+/// <summary>
+/// Moves the partitions that this broker leads to the object store: uploads a range, reads it back, commits it to the manifest, and only
+/// then advances the local start. A failure at any point leaves at most an orphan, and the next round starts over.
+/// </summary>
+/// <param name="readCold">Runs a read from disk.</param>
+internal sealed class SegmentUploader(
+    RemoteStore store,
+    int brokerId,
+    TieredStorageOptions options,
+    IShards shards,
+    Func<MetadataSnapshot> metadata,
+    ReadMemory pool,
+    Func<PartitionInfo, Func<IReadOnlyList<LogEntry>>, Task<IReadOnlyList<LogEntry>>> readCold)
+{
+    private const int ReadBytes = 1 << 20;
+    private const long CommitMilliseconds = 10_000;
+
+    private readonly StoreMarkers _markers = new(store, brokerId, metadata);
+    private ulong _sequence;
+
+    /// <summary>Whether this broker has encryption at rest.</summary>
+    public bool Encrypts { get; init; }
+
+    /// <summary>Gives each partition one upload in turn, until none has any more to do.</summary>
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        for (var hasMore = store.IsReady && await _markers.TryAnnounceAsync(cancellationToken); hasMore;)
+        {
+            var waiting = new ConcurrentQueue<PartitionInfo>(metadata().Topics.Values
+                .Where(static topic => topic.Config.RemoteStorage)
+                .SelectMany(static topic => topic.Partitions)
+                .OrderBy(static partition => partition.Group));
+            hasMore = (await Task.WhenAll(Enumerable.Range(0, options.UploadsMax).Select(_ => WorkAsync(waiting, cancellationToken)))).Contains(true);
+        }
+    }
+
+    private async Task<bool> WorkAsync(ConcurrentQueue<PartitionInfo> waiting, CancellationToken cancellationToken)
+    {
+        var hasUploaded = false;
+        while (!cancellationToken.IsCancellationRequested && waiting.TryDequeue(out var partition))
+        {
+            try
+            {
+                var plan = await shards.AskAsync(partition.Group, shard => TieringPlan.Of(shard.Find(partition.Group)?.Machine as Partition));
+                hasUploaded |= plan is not null && await StepAsync(plan, cancellationToken);
+            }
+            catch (BrokerException error) when (error.Code is ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable or ErrorCode.ShuttingDown)
+            {
+                // The next leader continues.
+            }
+            catch (Exception error) when (error is not OperationCanceledException)
+            {
+                store.Report(TieringOperation.Upload, partition, error.Message);
+            }
+        }
+
+        return hasUploaded;
+    }
+
+    private async Task<bool> StepAsync(TieringPlan plan, CancellationToken cancellationToken)
+    {
+        await _markers.RequireAsync(plan.Address, cancellationToken);
+        if (plan.LocalStart > plan.Manifest.LocalStart)
+        {
+            await CommitAsync(plan, TieringCodec.Encode(new LocalStartCommand(plan.LocalStart)), cancellationToken);
+        }
+
+        // The records may not have reached a segment file yet.
+        if (plan is { IsUploadDue: true, Obstacle: null } && await ReadLocalAsync(plan).AnyAsync(cancellationToken))
+        {
+            await UploadAsync(plan, ReadLocalAsync(plan), cancellationToken);
+            return true;
+        }
+
+        if (plan.Manifest.Segments.Length >= options.MergeFrom && plan.FindMerge() is [_, ..] run)
+        {
+            await UploadAsync(plan, ReadRemoteAsync(plan, run, cancellationToken), cancellationToken);
+            return true;
+        }
+
+        return plan.Obstacle is { } obstacle ? throw new IOException(obstacle) : false;
+    }
+
+    private async Task UploadAsync(TieringPlan plan, IAsyncEnumerable<LogEntry> entries, CancellationToken cancellationToken)
+    {
+        var (id, delays) = (new UploadId(plan.Term.Value, Interlocked.Increment(ref _sequence)), new DelayedRanges());
+        var name = store.KeyOf(plan.Address.Group, id);
+        var key = plan.Manifest.Key.Length == 0 && Encrypts ? EncryptionKey.Generate().Secret.ToArray() : plan.Manifest.Key;
+        var info = await SegmentObjectWriter.WriteAsync(store.Objects, name, NoteDelays(), RemoteStore.CipherOf(key), cancellationToken);
+        var segment = new RemoteSegment(id, info, delays.LatestDue);
+        var isVerified = false;
+        try
+        {
+            // It is empty if the log was trimmed meanwhile.
+            await (await store.OpenAsync(plan.Address.Group, segment, key, cancellationToken)).VerifyAsync(cancellationToken);
+            isVerified = info.NextOffset > info.BaseOffset;
+        }
+        finally
+        {
+            if (!isVerified)
+            {
+                // The collector would wait for a later upload to succeed.
+                await store.Objects.DeleteAsync(name, cancellationToken);
+            }
+        }
+
+        if (isVerified)
+        {
+            store.Counters.Uploaded.Add(info.SizeBytes);
+            await CommitAsync(plan, TieringCodec.Encode(new UploadedCommand(segment, key)), cancellationToken);
+        }
+
+        async IAsyncEnumerable<LogEntry> NoteDelays()
+        {
+            await foreach (var entry in entries)
+            {
+                delays.Add(entry);
+                yield return entry;
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<LogEntry> ReadLocalAsync(TieringPlan plan)
+    {
+        for (long offset = plan.From, previous = -1, bytes = 0; offset > previous && bytes < plan.ObjectBytes;)
+        {
+            previous = offset;
+            using var memory = new ReadBuffers(pool);
+            var count = (int)Math.Min(ReadBytes, plan.ObjectBytes - bytes);
+            var entries = await readCold(plan.Address, () => plan.Log.ReadFromOffset(offset, plan.UpTo, count, memory));
+            foreach (var entry in entries.Where(static entry => entry.Kind == EntryKind.Data).TakeWhile(entry => entry.BaseOffset <= offset))
+            {
+                (offset, bytes) = (entry.NextOffset, bytes + entry.SizeBytes);
+                yield return entry;
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<LogEntry> ReadRemoteAsync(TieringPlan plan, RemoteSegment[] run, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var segment in run)
+        {
+            var reader = await store.OpenAsync(plan.Address.Group, segment, plan.Manifest.Key, cancellationToken);
+            await foreach (var entry in reader.ReadAllAsync(cancellationToken))
+            {
+                yield return entry;
+            }
+        }
+    }
+
+    private Task<bool> CommitAsync(TieringPlan plan, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    {
+        return new LeaderWork<Partition, bool>(plan.Address.Group, static _ => true, Propose)
+            .PostAsync(shards, store.Time.GetMilliseconds() + CommitMilliseconds)
+            .WaitAsync(cancellationToken);
+
+        void Propose(Partition partition, Proposal proposal)
+        {
+            // Any leader of a later term may have deleted the object as an orphan.
+            if (partition.Replica.Term != plan.Term)
+            {
+                proposal.Fail(ErrorCode.NotLeader, $"Term {plan.Term} of {plan.Address} has ended.");
+                return;
+            }
+
+            partition.Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Tiering;
+
+/// <summary>Log messages of tiered storage: ids 4380 to 4389.</summary>
+internal static partial class TieringLog
+{
+    [LoggerMessage(4380, LogLevel.Warning, "Tiered storage: {Operation} failed for {Subject}: {Reason}")]
+    public static partial void TieringFailed(this ILogger logger, TieringOperation operation, object subject, string reason);
+}

@@ -1,0 +1,14 @@
+namespace ClusterLog.Broker.Foundation.Options;
+
+/// <summary>The listener for SQS and SNS clients.</summary>
+internal sealed class AwsSettings : GatewayListenerOptions
+{
+    /// <summary>The region in ARNs.</summary>
+    public string Region { get; set; } = "us-east-1";
+
+    /// <summary>The account in ARNs and queue URLs.</summary>
+    public string AccountId { get; set; } = "000000000000";
+
+    /// <summary>The start of queue URLs. Empty: the scheme and host of the request.</summary>
+    public string PublicUrl { get; set; } = "";
+}

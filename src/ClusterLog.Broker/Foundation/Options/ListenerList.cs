@@ -1,0 +1,23 @@
+namespace ClusterLog.Broker.Foundation.Options;
+
+/// <summary>All listeners that a broker can have.</summary>
+internal static class ListenerList
+{
+    /// <summary>Whom each listener serves, and its address; null if it is off.</summary>
+    public static (string For, ListenAddress? Address)[] Of(BrokerOptions options) =>
+    [
+        ("clients", options.ClientListen),
+        ("peers", options.PeerListen),
+        ("HTTP", options.HttpListen),
+        ("Kafka clients", options.Kafka.Listen),
+        ("external clients", options.External.Client.Listen),
+        ("external Kafka clients", options.External.Kafka.Listen),
+        ("AMQP clients", options.Amqp.Listen),
+        ("SQS and SNS clients", options.Aws.Listen),
+    ];
+
+    /// <summary>The rule that an optional listener does not share its address.</summary>
+    public static OptionRule Unique(string path, Func<BrokerOptions, ListenAddress?> get) =>
+        new(path, o => $"{get(o)}", _ => "an address that no other listener has",
+            o => get(o) is not { Port: > 0 } own || Of(o).Count(listener => listener.Address == own) == 1);
+}

@@ -1,0 +1,8 @@
+namespace ClusterLog.Broker.Foundation.Options;
+
+/// <summary>Push subscriptions. Per broker.</summary>
+internal sealed class PushSettings
+{
+    /// <summary>Where push subscriptions may connect to. Empty, the default, turns push off.</summary>
+    public string AllowedDestinations { get; set; } = "";
+}

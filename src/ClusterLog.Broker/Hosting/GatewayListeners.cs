@@ -1,0 +1,90 @@
+using System.Net;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Http;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>The AMQP and AWS listeners: connection limits and TLS in front of handlers that the hosting process provides.</summary>
+internal sealed class GatewayListeners(BrokerParts parts)
+{
+    /// <summary>A message of 1 MiB can triple when it is percent-encoded.</summary>
+    private const int AwsBodyBytesMax = 4 << 20;
+
+    /// <summary>The frame connection.close with reply code 403.</summary>
+    private static readonly byte[] AmqpTlsRequired =
+        [1, 0, 0, 0, 0, 0, 50, 0, 10, 0, 50, 1, 147, 39, .. "ACCESS_REFUSED - this port requires TLS"u8, 0, 0, 0, 0, 0xCE];
+
+    private readonly BrokerOptions _options = parts.Options;
+    private readonly IPEndPoint[] _amqp = [.. parts.Options.Amqp.Addresses.Select(static one => one.ToEndPoint())];
+    private readonly IPEndPoint[] _aws = [.. parts.Options.Aws.Addresses.Select(static one => one.ToEndPoint())];
+
+    public EndPoint[] EndPoints => [.. _amqp, .. _aws];
+
+    public void Configure(KestrelServerOptions kestrel)
+    {
+        Listen(kestrel, "Amqp", _options.Amqp, _amqp, AmqpTlsRequired, _ => _options.Gateways.AmqpHandler!(kestrel.ApplicationServices));
+        Listen(kestrel, "Aws", _options.Aws, _aws, null, http => connection =>
+        {
+            connection.Features.Set(this);
+            return http(connection);
+        });
+    }
+
+    /// <summary>Takes the AWS listener's requests out of the HTTP pipeline, so that neither port serves the other's routes. Call it first.</summary>
+    public void Map(WebApplication application)
+    {
+        if (_aws.Length == 0)
+        {
+            return;
+        }
+
+        var handler = _options.Gateways.AwsHandler!(application.Services);
+        application.Use(next => context =>
+        {
+            if (context.Features.Get<GatewayListeners>() is null)
+            {
+                return next(context);
+            }
+
+            context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = AwsBodyBytesMax;
+            return handler(context);
+        });
+        application.UseRouting();
+    }
+
+    private void Listen(
+        KestrelServerOptions kestrel,
+        string section,
+        GatewayListenerOptions listener,
+        IPEndPoint[] endPoints,
+        byte[]? tlsRequired,
+        Func<ConnectionDelegate, ConnectionDelegate> serve)
+    {
+        var limit = HttpListenerSetup.Limit(section.ToUpperInvariant(), $"{section}.ConnectionsMax", () => listener.ConnectionsMax, parts.ClientConnections.Refusals);
+        Array.ForEach(endPoints, endPoint => kestrel.Listen(endPoint, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http1;
+            listen.Use(limit);
+            if (_options.Tls.ClientMode != TlsMode.Off)
+            {
+                listen.Use(next => async connection => await (await TryPaceAsync(connection) ? next(connection) : Task.CompletedTask));
+                HttpsSetup.Configure(listen, parts.Certificates!, _options.Tls.ClientMode, _options.Limits.HandshakeTimeout, tlsRequired);
+            }
+
+            listen.Use(serve);
+        }));
+    }
+
+    /// <summary>False if the client leaves, or its handshake's time is up before its turn.</summary>
+    private async Task<bool> TryPaceAsync(ConnectionContext connection)
+    {
+        using var timeout = new CancellationTokenSource(_options.Limits.HandshakeTimeout, parts.Time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.ConnectionClosed);
+        await parts.ClientConnections.Pacer.WaitAsync(waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !waiting.IsCancellationRequested;
+    }
+}

@@ -1,0 +1,30 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Push;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>The valid values of the gateways' settings.</summary>
+internal static class GatewayRules
+{
+    public static IEnumerable<OptionRule> All() =>
+    [
+        .. Listener("Amqp", o => o.Amqp),
+        .. Listener("Aws", o => o.Aws),
+        new("Aws.Region", o => $"\"{o.Aws.Region}\"", _ => "1 to 32 letters, digits and hyphens",
+            o => o.Aws.Region.Length is > 0 and <= 32 && o.Aws.Region.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')),
+        new("Aws.AccountId", o => $"\"{o.Aws.AccountId}\"", _ => "12 digits", o => o.Aws.AccountId.Length == 12 && o.Aws.AccountId.All(char.IsAsciiDigit)),
+        new("Aws.PublicUrl", o => $"\"{o.Aws.PublicUrl}\"", _ => "an http or https URL without a path",
+            o => o.Aws.PublicUrl.Length == 0
+                || (Uri.TryCreate(o.Aws.PublicUrl, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/" })),
+        new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
+            o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
+        OptionRule.Number("Gateways.ClientsMax", o => o.Gateways.ClientsMax, 1, 4096),
+        OptionRule.Time("Gateways.RequestTimeout", o => o.Gateways.RequestTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)),
+    ];
+
+    private static IEnumerable<OptionRule> Listener(string section, Func<BrokerOptions, GatewayListenerOptions> get) =>
+    [
+        OptionRule.Number($"{section}.ConnectionsMax", o => get(o).ConnectionsMax, 1, 1_000_000),
+        ListenerList.Unique($"{section}.Listen", o => get(o).Listen),
+    ];
+}

@@ -1,0 +1,53 @@
+using ClusterLog.Broker.Controllers.Tiering;
+using ClusterLog.Broker.Foundation.Threads;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>The parts of tiered storage. They exist only on a broker with an object store.</summary>
+internal sealed class TieringParts : IAsyncDisposable
+{
+    private static readonly TimeSpan UploadPause = TimeSpan.FromSeconds(1);
+
+    private readonly RemoteStore _store;
+    private readonly Rounds[] _rounds;
+
+    private TieringParts(BrokerParts parts, ILogger logger)
+    {
+        var options = parts.Options.TieredStorage;
+        var metadata = () => parts.Metadata.Snapshot;
+
+        // A recovery changes the cluster id, but the objects stay where they are.
+        _store = new RemoteStore(options.Open(options), () => metadata() is var known && known.Recoveries is [var first, ..] ? first.FormerClusterId : known.ClusterId, parts.Metrics.Tiering, parts.Time, logger);
+        Log = new RemoteLog(_store, options.CacheBytes);
+        var uploader = new SegmentUploader(
+            _store, parts.Options.BrokerId, options, parts.Shards, metadata, parts.Reads, (partition, read) => parts.Clients.ColdFetches.ReadAsync(partition, read))
+        {
+            Encrypts = parts.Options.Encryption.KeyFile.Length > 0,
+        };
+        _rounds =
+        [
+            new(UploadPause, parts.Time, uploader.RunOnceAsync, Fail),
+            new(options.CollectInterval, parts.Time, new OrphanCollector(_store, parts.Shards, metadata).RunOnceAsync, Fail),
+        ];
+
+        void Fail(Exception error) => parts.Failure.TrySetResult(error);
+    }
+
+    public RemoteLog Log { get; }
+
+    public static TieringParts? Create(BrokerParts parts, ILogger logger) => parts.Options.TieredStorage.Location.Length > 0 ? new(parts, logger) : null;
+
+    public void Start() => Array.ForEach(_rounds, static rounds => rounds.Start());
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var rounds in _rounds)
+        {
+            await rounds.DisposeAsync();
+        }
+
+        await Log.DisposeAsync();
+        _store.Objects.Dispose();
+    }
+}

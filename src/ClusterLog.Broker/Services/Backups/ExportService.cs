@@ -1,0 +1,103 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Backups;
+
+/// <summary>The result of an <see cref="ExportStep"/>.</summary>
+internal readonly record struct Exported(
+    long Position = 0, long Horizon = 0, long SortedFrom = 0, long[]? Open = null, ReadOnlyMemory<byte> State = default, ExportedOffset[]? Offsets = null);
+
+/// <summary>Reads state for a backup. The client orders the steps.</summary>
+internal sealed class ExportService(ClientServices services)
+{
+    // Ends the search if dead letters form a cycle.
+    private const int DepthMax = 8;
+
+    public async Task<(ReadOnlyMemory<byte> State, bool IsEncrypted, int Groups, int Transactions, ExportedTopic[] Topics)> ExportClusterAsync(ServiceRequest request)
+    {
+        BackupCalls.Authorize(request);
+        request.AuditChange("cluster");
+        var snapshot = await BackupCalls.ReadLatestAsync(request);
+        var topics = snapshot.Topics.Values.Where(static topic => !topic.IsInternal && !topic.Config.IsRestoring).ToList();
+        var depths = DeadLetterDepths(topics);
+        return (
+            MetadataSnapshotCodec.Encode(snapshot),
+            services.Options.Encryption.KeyFile.Length > 0,
+            CountOf(InternalTopics.Groups),
+            CountOf(InternalTopics.Transactions),
+            [.. topics.Select(topic => BackupCalls.Describe(topic) with { Depth = depths.GetValueOrDefault(topic.Name) })]);
+
+        int CountOf(string name) => snapshot.Topics.GetValueOrDefault(name) is { IsInternal: true } topic ? topic.Partitions.Length : 0;
+    }
+
+    public async Task<Exported> ExportPartitionAsync(ServiceRequest request, PartitionKey key, ExportStep step, long holdId)
+    {
+        BackupCalls.Authorize(request);
+        var target = await BackupCalls.FindAsync(request, key);
+        if (!target.IsInternal)
+        {
+            request.Access.Topic(key.Topic, AclOperation.Read);
+        }
+
+        return await ((target.IsInternal ? target.Topic : null, step) switch
+        {
+            (null, ExportStep.Hold or ExportStep.Renew or ExportStep.Release) => HoldAsync(target, step, holdId),
+            (null, ExportStep.Progress) => services.AskLeaderAsync(target, static (Partition one) => new Exported(one.StartOffset, State: ImportCommand.Of(one).Encode())),
+            (null, ExportStep.End) => services.AskLeaderAsync<Partition, Exported>(target, ReadEnd),
+            (InternalTopics.Groups, ExportStep.Progress) => services.AskLeaderAsync<GroupCoordinator, Exported>(target, ReadOffsets),
+            (InternalTopics.Transactions, ExportStep.PauseCommits) => services.AskLeaderAsync(target, static (TransactionCoordinator one) =>
+                one.TryPauseCommits() ? new Exported((long)one.Replica.Applied.Value) : throw new BrokerException(ErrorCode.TooManyRequests, "A transaction is still committing.")),
+            (InternalTopics.Transactions, ExportStep.ResumeCommits) =>
+                services.AskLeaderAsync(target, static (TransactionCoordinator one) => new Exported((long)one.ResumeCommits().Value)),
+            _ => throw new BrokerException(ErrorCode.InvalidArgument, $"Step {step} does not apply to {target}."),
+        });
+    }
+
+    private Task<Exported> HoldAsync(PartitionInfo target, ExportStep step, long id) => services.AskLeaderAsync(
+        target,
+        (Partition partition) => step == ExportStep.Release || partition.Trimmer.Holds.Contains(id)
+            ? default(Exported)
+            : throw new BrokerException(ErrorCode.InvalidArgument, $"The backup's hold on {target} has expired. Run the backup again."),
+        (Partition partition, Proposal proposal) => partition.Replica.Propose(
+            proposal,
+            EntryKind.Command,
+            offsetCount: 0,
+            maxTimestamp: 0,
+            new BackupHoldCommand(id, step == ExportStep.Release ? 0 : partition.UnixNow + BackupHolds.LifetimeMs, step == ExportStep.Renew).Encode()));
+
+    private static Exported ReadEnd(Partition partition) => new(
+        partition.HighWatermark,
+        partition.Tombstones.Horizon.Pending,
+        partition.DeliveriesFrom,
+        partition.Transactions?.Ledger.Open.SelectMany(static open => open.Work.Ranges).Order().SelectMany(static range => new[] { range.First, range.End }).ToArray());
+
+    private static Exported ReadOffsets(GroupCoordinator coordinator) => new(Offsets:
+    [
+        .. from one in coordinator.Groups.Values
+           from topic in one.Topics.Values
+           from partition in topic.Partitions
+           where partition.Offset != GroupPartition.NoOffset
+           select new ExportedOffset(one.Name, topic.Name, topic.CreatedAt, partition.Number, partition.Offset, partition.Note),
+    ]);
+
+    private static Dictionary<string, int> DeadLetterDepths(List<TopicInfo> topics)
+    {
+        var depths = new Dictionary<string, int>(StringComparer.Ordinal);
+        for (var depth = 1; depth <= DepthMax; depth++)
+        {
+            var targets = topics.SelectMany(static topic => topic.Subscriptions).Select(static one => one.Settings.DeadLetterTopic).ToHashSet();
+            topics = topics.FindAll(topic => targets.Contains(topic.Name));
+            topics.ForEach(topic => depths[topic.Name] = depth);
+        }
+
+        return depths;
+    }
+}

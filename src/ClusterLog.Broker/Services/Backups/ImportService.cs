@@ -1,0 +1,138 @@
+using System.Buffers;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Storage.Payloads;
+
+namespace ClusterLog.Broker.Services.Backups;
+
+/// <summary>Restores a backup. Every call may be repeated, and changes no topic that is in use.</summary>
+internal sealed class ImportService(ClientServices services)
+{
+    private const int CommandsPerCallMax = 64;
+
+    public static RestorePlan Plan(ServiceRequest request, long id, ReadOnlySequence<byte> state, IEnumerable<string> topics, string newName, int replicas)
+    {
+        BackupCalls.Authorize(request);
+        try
+        {
+            var plan = new RestorePlan(id, MetadataSnapshotCodec.Decode(state.ToArray()), topics.ToHashSet(), newName, replicas);
+            FeatureGate.Require(plan.Source.FeatureLevel, "this backup", request.Services.Metadata.Snapshot);
+            plan.Validate();
+            TopicConfigText.RequireStore(plan.Names.Any(name => plan.Source.Topics[name].Config.RemoteStorage), request.Services.Options.TieredStorage.Location);
+            return plan;
+        }
+        catch (Exception error) when (error is InvalidDataException or FeatureLevelException)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"This broker cannot read the backup's metadata. {error.Message}");
+        }
+    }
+
+    public static async Task<(int Pending, long Version, ExportedTopic[] Topics, string[] Warnings)> RestoreAsync(ServiceRequest request, RestorePlan plan, bool finishes)
+    {
+        request.AuditChange(plan.NewName.Length > 0 ? $"topic:{plan.NewName}" : "cluster", $"topics={plan.Names.Count} finish={finishes}");
+        var target = await BackupCalls.ReadLatestAsync(request);
+        if (!finishes)
+        {
+            plan.RequireRoom(target);
+        }
+        else if (plan.Created(target).Count() < plan.Names.Count)
+        {
+            throw new BrokerException(ErrorCode.UnknownTopic, "A topic was deleted during the restore. Run the restore again.");
+        }
+
+        var commands = finishes ? [plan.Finish] : plan.Pending(target).ToList();
+        foreach (var command in commands.Take(CommandsPerCallMax))
+        {
+            target = await BackupCalls.ChangeAsync(request, command);
+        }
+
+        return (
+            Math.Max(0, commands.Count - CommandsPerCallMax),
+            (long)target.Version.Value,
+            [.. plan.Created(target).Select(BackupCalls.Describe)],
+            finishes ? [] : [.. plan.Warnings(target)]);
+    }
+
+    /// <summary>Copies the bytes before it first waits. Returns the partition's next offset.</summary>
+    public async Task<long> ImportAsync(
+        ServiceRequest request, PartitionKey key, long version, IReadOnlyList<ReadOnlySequence<byte>> batches, ReadOnlySequence<byte> state, long sortedFrom)
+    {
+        BackupCalls.Authorize(request);
+        var topic = FindRestoring(key, version);
+        var target = topic.Partitions[key.Partition];
+        if (WriteCheck.Refuse(services.Storage, target.Group, services.Options.BrokerId) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        var command = state.IsEmpty ? null
+            : PartitionCommandCodec.Decode(state.ToArray(), out var error) is ImportCommand read && sortedFrom >= 0 ? read.For(topic) with { SortedFrom = sortedFrom }
+            : throw new BrokerException(ErrorCode.InvalidArgument, $"The state of {target} is invalid. {error}");
+        var copies = new Memory<byte>[batches.Count];
+        request.Weigh(batches.Sum(static batch => batch.Length));
+        try
+        {
+            for (var i = 0; i < copies.Length; i++)
+            {
+                copies[i] = services.Payloads.Rent((int)batches[i].Length);
+                batches[i].CopyTo(copies[i].Span);
+                Validate(copies[i].Span, target);
+            }
+
+            return await services.AskLeaderAsync<Partition, long>(
+                target, static partition => partition.HighWatermark, (partition, proposal) => PartitionImport.Propose(partition, proposal, copies, command));
+        }
+        finally
+        {
+            Array.ForEach(copies, static unused => PayloadSlice.Discard(unused));
+        }
+    }
+
+    public async Task ImportOffsetsAsync(ServiceRequest request, IReadOnlyList<ExportedOffset> offsets)
+    {
+        BackupCalls.Authorize(request);
+        if (offsets is not [{ Group: var group }, ..] || offsets.Any(one => one.Group != group || one.Offset < 0))
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, "Expected offsets of 0 or more for one group.");
+        }
+
+        request.AuditChange($"group:{group}", $"offsets={offsets.Count}");
+        var committed = offsets.Select(one => new CommittedOffset(
+            one.Topic, (long)FindRestoring(new(one.Topic, one.Partition), one.TopicCreatedAt).CreatedAt.Value, one.Partition, Epoch: 0, one.Offset, one.Metadata)).ToArray();
+        await new GroupService(services).FindCoordinatorAsync(request, group, timeoutMs: 0);
+        var router = new GroupRouter(services);
+        await router.AskAsync(new ChangeGroupWork(router.FindWritable(group), machine => new CommitCommand(group, string.Empty, machine.UnixNow, machine.Limits, [.. committed]))
+        {
+            DeadlineMilliseconds = router.Deadline(0),
+        });
+    }
+
+    private TopicInfo FindRestoring(PartitionKey key, long version)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        return (long)snapshot.Version.Value < version ? throw new BrokerException(ErrorCode.MetadataNotAvailable, "This broker does not know the restore yet.")
+            : snapshot.FindPlaced(key.Topic, key.Partition, key.TopicId) is { Config.IsRestoring: true } ? snapshot.Topics[key.Topic]
+            : throw new BrokerException(ErrorCode.InvalidArgument, $"{key.Topic}/{key.Partition} is not being restored.");
+    }
+
+    // A batch that cannot be applied would stop every replica.
+    private static void Validate(ReadOnlySpan<byte> batch, PartitionInfo target)
+    {
+        _ = RecordBatchHeader.TryRead(batch, out var header);
+        var problem = RecordBatchValidator.ValidateStored(batch) is { IsValid: false } invalid ? invalid.Message
+            : header.Attributes.IsControl ? "it is a transaction marker"
+            : DeliveryBlock.TryRead(batch, header, out _, out var unreadable) ? null
+            : unreadable;
+        if (problem is not null)
+        {
+            throw new BrokerException(ErrorCode.InvalidBatch, $"The batch at offset {header.BaseOffset} of {target} is invalid: {problem}.");
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Counts and purges the records of a subscription in a partition that this broker leads.</summary>
+internal sealed class CountService(ClientServices services)
+{
+    /// <summary>Later looks only wait: under steady expiry, every sweep would find more.</summary>
+    private const int SweepsMax = 10;
+
+    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(2);
+
+    public async Task<(QueueCount Count, int Consumers)> CountAsync(ServiceRequest request, string name, PartitionKey target, bool purges, int timeoutMs)
+    {
+        request.Access.Subscription(name, purges ? AclOperation.Alter : AclOperation.Describe);
+        request.Access.Topic(target.Topic, purges ? AclOperation.Read : AclOperation.Describe);
+        if (purges)
+        {
+            request.AuditChange($"subscription:{name}", $"purge topic={target.Topic} partition={target.Partition}");
+            services.RequireCaughtUp();
+            FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata.Snapshot);
+        }
+
+        var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition);
+        var count = await LookAsync(found, sweeps: true);
+        var end = count.End;
+        for (var looks = 1; (count.IsShedding || count.UnsortedFrom < end) && services.Time.GetElapsedTime(request.StartedAt) < SettlingMax; looks++)
+        {
+            await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
+            count = await LookAsync(found, sweeps: looks < SweepsMax || count.UnsortedFrom < end);
+        }
+
+        if (purges && end > 0)
+        {
+            var work = new DiscardWork(found.Partition, found.Subscription, new(found.Subscription.Id, [(0, end)], DiscardReason.Purged, DeadLetters: false))
+            {
+                DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
+            };
+            found.Post(services, work);
+            var (purged, error) = await work.Answer;
+            count = error is null ? count with { Purged = purged } : throw error;
+        }
+
+        return (count, services.Metadata.Snapshot.Catalog.CountConsumers(name));
+    }
+
+    private async Task<QueueCount> LookAsync(SubscribedPartition found, bool sweeps)
+    {
+        var group = found.Partition.Group;
+        var count = await services.Shards.AskAsync(group, shard =>
+        {
+            var queues = PartitionQueues.LedOn(shard, group);
+            if (sweeps)
+            {
+                queues?.Shedder.Shed();
+            }
+
+            return queues?.CountOf(found.Subscription);
+        });
+        return count ?? throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {found.Partition}.") { Leader = services.Leaders.LeaderOf(group) };
+    }
+}

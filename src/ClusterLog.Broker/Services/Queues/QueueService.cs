@@ -1,0 +1,136 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Creates and deletes queues, and tracks their attachments. Any broker serves these requests.</summary>
+internal sealed class QueueService(ClientServices services)
+{
+    private readonly CatalogService _catalog = new(services);
+
+    /// <summary>Requires the rights to delete a queue, including the topic that would go with it.</summary>
+    public static void AuthorizeDeletion(ServiceRequest request, MetadataSnapshot snapshot, string name)
+    {
+        request.Access.Subscription(name, AclOperation.Delete);
+        if (!snapshot.Subscriptions.TryGetValue(name, out var queue) || QueueRules.OwnsTopic(snapshot, queue))
+        {
+            request.Access.Topic(name, AclOperation.Delete);
+        }
+    }
+
+    /// <returns>The queue's id.</returns>
+    public async Task<long> CreateAsync(ServiceRequest request, NewQueue body, int timeoutMs)
+    {
+        request.Access.Queue(body.Name, body.Name, AclOperation.Create);
+        request.AuditChange($"subscription:{body.Name}", $"topic={body.Name} {AuditLog.Describe([.. body.TopicConfig, .. body.Settings])}");
+        var change = SubscriptionSettingsText.ParseChange(body.Name, body.Settings);
+        var settings = change.ApplyTo(string.IsNullOrEmpty(change.DeadLetterTopic) ? new() { FailuresMax = 0 } : new());
+        if (settings.DeadLetterTopic.Length > 0)
+        {
+            request.Access.Topic(settings.DeadLetterTopic, AclOperation.Write);
+        }
+
+        if ((settings.Refuse() ?? (body.CreationId > 0 ? null : "its creation id must be positive")) is { } problem)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, $"Queue '{body.Name}' cannot be created: {problem}.");
+        }
+
+        var changes = CatalogService.Admit(request, body.Changes, body.Name);
+        if (body.OwnerTimeoutMs != 0)
+        {
+            changes = [.. changes, CatalogChange.Put(ToEntry(request, new(body.Name, body.CreationId, AttachmentRole.Owner, body.OwnerTimeoutMs)))];
+        }
+
+        var command = new CreateQueueCommand(TopicOf(request, body), new(body.Name, body.Name, body.CreationId, [], settings), changes);
+        var id = await _catalog.CommitAsync(request, command, timeoutMs);
+        await services.CatalogPeers.ElectAsync(body.Name, request.Caller.Closed);
+        await services.MetadataService.WaitForLeadersAsync(body.Name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+        return id;
+    }
+
+    public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        AuthorizeDeletion(request, snapshot, name);
+        request.AuditChange($"subscription:{name}", "with its topic");
+        await _catalog.CommitAsync(request, new DeleteQueueCommand(name, Find(snapshot, name).Id, IfIdle: false), timeoutMs);
+    }
+
+    /// <summary>Only a change is committed: a heartbeat stays in this broker's memory.</summary>
+    /// <returns>The queue's id.</returns>
+    public async Task<long> AttachAsync(ServiceRequest request, Attachment wanted, long queueId, int timeoutMs)
+    {
+        request.Access.Subscription(wanted.Queue, AclOperation.Read);
+        var (snapshot, activity) = (services.Metadata.Snapshot, services.CatalogPeers.Activity);
+        if (snapshot.Subscriptions.TryGetValue(wanted.Queue, out var known) && wanted.Role != AttachmentRole.Owner)
+        {
+            activity.Touch(known);
+        }
+
+        if (wanted.Id == 0)
+        {
+            return QueueActivity.IdOf(Find(snapshot, wanted.Queue));
+        }
+
+        var entry = ToEntry(request, wanted);
+        if (wanted.Role == AttachmentRole.None || snapshot.Catalog.Find(entry.Key)?.Writer != entry.Writer)
+        {
+            return await _catalog.CommitAsync(request, new AttachQueueCommand(new LogIndex((ulong)queueId), entry), timeoutMs);
+        }
+
+        activity.Add(QueueActivity.IdOf(wanted));
+        return services.Metadata.IsLeader || services.Peers.IsConnected(services.Metadata.Leader)
+            ? QueueActivity.IdOf(known!)
+            : throw new BrokerException(ErrorCode.MetadataNotAvailable, "This broker cannot pass heartbeats on to the controller.");
+    }
+
+    private static CatalogEntry ToEntry(ServiceRequest request, Attachment attachment) =>
+        attachment is { Id: > 0, Role: <= AttachmentRole.Owner, TimeoutMs: >= Attachment.TimeoutMsMin and <= Attachment.TimeoutMsMax }
+        && TopicName.IsValid(attachment.Queue)
+            ? CatalogService.Stamp(request, attachment.ToEntry())
+            : throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"An attachment needs a valid queue name, a positive id, a known role and a timeout of {Attachment.TimeoutMsMin} to "
+                + $"{Attachment.TimeoutMsMax} ms; found id {attachment.Id}, role {attachment.Role} and {attachment.TimeoutMs} ms.");
+
+    private SubscriptionInfo Find(MetadataSnapshot snapshot, string name)
+    {
+        services.RequireCaughtUp();
+        return snapshot.Subscriptions.GetValueOrDefault(name)
+            ?? throw new BrokerException(ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
+    }
+
+    // Subscribing to an existing topic needs no right to create one.
+    private CreateTopicCommand? TopicOf(ServiceRequest request, NewQueue body)
+    {
+        if (request.Access.Mode != AuthorizationMode.Off && services.Metadata.Snapshot.Topics.ContainsKey(body.Name))
+        {
+            return null;
+        }
+
+        request.Access.CreateTopic(body.Name);
+        var hasCleanup = body.TopicConfig.Any(static setting => SettingInput.ForTopic(setting).Name == TopicSetting.Cleanup);
+        var config = TopicConfigText.Parse(hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")]);
+        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
+        return new CreateTopicCommand(body.Name, body.Partitions, body.Replicas, body.CreationId, []) { Config = config };
+    }
+}
+
+/// <param name="OwnerTimeoutMs">0 unless the queue is temporary.</param>
+internal sealed record NewQueue(
+    string Name,
+    long CreationId,
+    int Partitions,
+    int Replicas,
+    IReadOnlyList<KeyValuePair<string, string>> TopicConfig,
+    IReadOnlyList<KeyValuePair<string, string>> Settings,
+    IReadOnlyList<CatalogChange> Changes,
+    int OwnerTimeoutMs);

@@ -1,0 +1,70 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Ends the leases of records that a receive does not deliver.</summary>
+internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<GroupId, Random> randomOf)
+{
+    /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>
+    public void Release(SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
+    {
+        if (leases.Count > 0)
+        {
+            var (partition, subscription) = asked;
+            var released = leases.Select(static lease => new SettledItem(
+                lease.First, lease.Count, lease.Token, SettleVerb.Release, DelayMs: 0, Reason: string.Empty));
+            shards.Post(partition.Group, new SettleWork(
+                partition, subscription, [.. released], randomOf(partition.Group))
+            {
+                DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            });
+        }
+    }
+
+    /// <summary>Takes the expired records out of what was read, and discards them. If that fails, a later sweep does.</summary>
+    public LeaseRead RemoveExpired(SubscribedPartition asked, LeaseRead read, LeaseExpiry expiry) =>
+        read.Leases.Count == 0 || read.Leases[0].First >= Math.Max(expiry.TtlEnd, expiry.ExpiriesEnd) ? read : Remove(asked, read, FindExpired(read, expiry));
+
+    private OffsetSet FindExpired(LeaseRead read, LeaseExpiry expiry)
+    {
+        var expired = new ExpiredRecords(time.GetUtcNow().ToUnixTimeMilliseconds());
+        foreach (var batch in read.Batches)
+        {
+            expired.Add(batch.First);
+        }
+
+        foreach (var lease in read.Leases.Where(lease => lease.First < expiry.TtlEnd))
+        {
+            expired.Offsets.Add(lease.First, Math.Min(expiry.TtlEnd, lease.First + lease.Count));
+        }
+
+        return expired.Offsets;
+    }
+
+    private LeaseRead Remove(SubscribedPartition asked, LeaseRead read, OffsetSet expired)
+    {
+        if (expired.Count == 0 || read.Leases.SelectMany(ExpiredOf).ToList() is not { Count: > 0 } ranges)
+        {
+            return read;
+        }
+
+        var (partition, subscription) = asked;
+        var change = new DiscardChange(
+            subscription.Id, ranges, DiscardReason.Expired, subscription.Settings.Policy.DeadLettersDiscards is true, read.Leases[0].Token);
+        shards.Post(partition.Group, new DiscardWork(partition, subscription, change)
+        {
+            DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+        });
+        var live = read.Leases.SelectMany(lease => OffsetRanges.Except([(lease.First, lease.First + lease.Count)], ExpiredOf(lease))
+            .Select(range => lease with { First = range.First, Count = (int)(range.End - range.First) }));
+        return read with { Leases = [.. live] };
+
+        IEnumerable<(long First, long End)> ExpiredOf(QueueLease lease) => expired.RangesIn(lease.First, lease.First + lease.Count);
+    }
+}

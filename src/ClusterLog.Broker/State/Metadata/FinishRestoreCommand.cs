@@ -1,0 +1,31 @@
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Makes all topics of a restore available at once, together with the ACLs that protect them. Existing users and quotas stay.</summary>
+internal sealed record FinishRestoreCommand(long RestoreId, SecuritySnapshot Accounts) : MetadataCommand
+{
+    public Applied ApplyTo(MetadataSnapshot before)
+    {
+        var existing = before.Security;
+        var merged = Accounts is { Users.IsEmpty: true, Acls.Entries.IsEmpty: true, Quotas.IsEmpty: true } ? existing : existing with
+        {
+            Users = existing.Users.AddRange(Accounts.Users.Values.Where(user => !existing.Users.ContainsKey(user.Name))
+                .Select(user => KeyValuePair.Create(user.Name, user with { CredentialVersion = (long)before.Version.Value, CreatedVersion = 0 }))),
+            AccessKeys = existing.AccessKeys.SetItems(Accounts.AccessKeys.Where(key => !existing.Users.ContainsKey(key.Value.User))),
+            Acls = new([.. existing.Acls.Entries.Union(Accounts.Acls.Entries)]),
+            Quotas = Accounts.Quotas.SetItems(existing.Quotas),
+        };
+
+        // A backup at the limit of users must still fit beside the new cluster's admin.
+        if (merged.Users.Count > 2 * SecurityLimits.UsersMax || merged.Acls.Entries.Length > SecurityLimits.AclsMax || merged.Quotas.Count > SecurityLimits.QuotasMax)
+        {
+            return Applied.Refuse(before, ErrorCode.InvalidArgument, "The cluster would have too many users, ACLs or quotas. Remove its own, then resume.");
+        }
+
+        return Applied.Done(before.Topics.Values.Where(topic => topic.CreationId == RestoreId && topic.Config.IsRestoring).Aggregate(
+            before with { Security = merged },
+            static (snapshot, topic) => TopicConfigRules.WithConfig(snapshot, topic, topic.Config with { IsRestoring = false })));
+    }
+}

@@ -1,0 +1,80 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Applies the commands that create, attach to and delete queues. Pure. Invariant: an exclusive consumer is its queue's only one.</summary>
+internal static class QueueRules
+{
+    /// <summary>The kind of catalog entry that marks a queue as its topic's owner. Only brokers write it.</summary>
+    public const string OwnershipKind = "clusterlog.topic-owner";
+
+    /// <summary>Whether the subscription's topic was created together with it.</summary>
+    public static bool OwnsTopic(MetadataSnapshot snapshot, SubscriptionInfo queue) => snapshot.Catalog.Find(OwnershipOf(queue.Name).Key) is not null;
+
+    /// <summary>The payload of the result is the subscription's id.</summary>
+    public static Applied Create(MetadataSnapshot before, CreateQueueCommand command)
+    {
+        if (before.Subscriptions.TryGetValue(command.Subscription.Name, out var existing) && existing.CreationId == command.Subscription.CreationId)
+        {
+            return Applied.Done(before, (long)existing.Id.Value);
+        }
+
+        var name = command.Subscription.Name;
+        var changes = before.Topics.ContainsKey(name) ? command.Changes : [.. command.Changes, CatalogChange.Put(OwnershipOf(name))];
+        var step = command.Topic is { } topic && !before.Topics.ContainsKey(topic.Name) ? TopicRules.Create(before, topic) : Applied.Done(before);
+        step = step.Result.IsOk ? SubscriptionRules.Create(step.Snapshot, command.Subscription) : step;
+        step = step.Result.IsOk ? CatalogRules.Change(step.Snapshot, changes) : step;
+        return step.Result.IsOk ? Applied.Done(step.Snapshot, (long)before.Version.Value) : step with { Snapshot = before };
+    }
+
+    /// <summary>The payload of the result is the subscription's id.</summary>
+    public static Applied Attach(MetadataSnapshot before, AttachQueueCommand command)
+    {
+        var wanted = Attachment.Of(command.Entry);
+        if (Find(before, wanted.Queue, command.QueueId) is not { } queue)
+        {
+            return SubscriptionRules.RefuseUnknownSubscription(before, wanted.Queue);
+        }
+
+        var applied = (before.Catalog.Find(wanted.Key), wanted.Role) switch
+        {
+            ({ } held, _) when held.Writer != command.Entry.Writer =>
+                Applied.Refuse(before, ErrorCode.AccessDenied, $"Attachment {wanted.Id} of queue '{queue.Name}' belongs to another user."),
+            ({ } held, AttachmentRole.None) => Detach(before, queue, Attachment.Of(held)),
+            (not null, _) or (_, AttachmentRole.None) => Applied.Done(before),
+            (_, AttachmentRole.Owner) => Applied.Refuse(before, ErrorCode.InvalidArgument, "A queue gets its owner when it is created."),
+            _ when before.Catalog.AttachmentsOf(queue.Name).Any(other => Excludes(other.Role, wanted.Role)) =>
+                Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' has another consumer, and one of them is exclusive."),
+            _ => CatalogRules.Change(before, [CatalogChange.Put(command.Entry)]),
+        };
+        return applied.Result.IsOk ? Applied.Done(applied.Snapshot, (long)queue.Id.Value) : applied;
+    }
+
+    /// <summary>Succeeds if the queue is gone already, so that it can be retried.</summary>
+    public static Applied Delete(MetadataSnapshot before, DeleteQueueCommand command) =>
+        Find(before, command.Name, command.QueueId) is not { } queue ? Applied.Done(before)
+        : command.IfIdle && (queue.Settings.Policy.IdleMs is null || before.Catalog.CountConsumers(queue.Name) > 0)
+            ? Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' is no longer idle.")
+        : Drop(before, queue);
+
+    private static CatalogEntry OwnershipOf(string queue) => new(new(OwnershipKind, AclResourceType.Subscription, queue), default) { OwnerSubscription = queue };
+
+    private static bool Excludes(AttachmentRole present, AttachmentRole wanted) =>
+        present == AttachmentRole.ExclusiveConsumer || (present == AttachmentRole.Consumer && wanted == AttachmentRole.ExclusiveConsumer);
+
+    private static SubscriptionInfo? Find(MetadataSnapshot snapshot, string name, LogIndex id) =>
+        snapshot.Subscriptions.TryGetValue(name, out var queue) && (id == LogIndex.Zero || id == queue.Id) ? queue : null;
+
+    private static Applied Detach(MetadataSnapshot before, SubscriptionInfo queue, Attachment held) =>
+        held.Role == AttachmentRole.Owner || (queue.Settings.Policy.AutoDeletes is true && before.Catalog.CountConsumers(queue.Name) == 1)
+            ? Drop(before, queue)
+            : Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
+
+    private static Applied Drop(MetadataSnapshot before, SubscriptionInfo queue) => CatalogRules.RemoveOrphans(
+        OwnsTopic(before, queue) && before.Topics[queue.Topic].Subscriptions.Count(static other => other.Patterns is null) == 1
+            ? TopicRules.Delete(before, queue.Topic)
+            : SubscriptionRules.Delete(before, new DeleteSubscriptionCommand(queue.Name)));
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// The commands that bring a backup's metadata into a cluster. A backup holds the whole <see cref="MetadataSnapshot"/>, so a new kind of
+/// metadata only needs its commands in <see cref="Pending"/>. Creation ids mark what a restore has made, which lets it resume.
+/// </summary>
+/// <param name="Names">The topics to restore.</param>
+/// <param name="NewName">The name for a single topic; empty for a whole cluster.</param>
+/// <param name="Replicas">0 keeps each topic's count, up to the number of brokers.</param>
+internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySet<string> Names, string NewName, int Replicas)
+{
+    private const int CatalogBytesPerCommand = 256 << 10;
+
+    public FinishRestoreCommand Finish => new(Id, IsWhole ? Source.Security : SecuritySnapshot.Empty);
+
+    private bool IsWhole => NewName.Length == 0;
+
+    private IEnumerable<TopicInfo> Topics => Names.Order(StringComparer.Ordinal).Select(name => Source.Topics[name]);
+
+    private IEnumerable<SubscriptionInfo> Subscriptions =>
+        Source.Subscriptions.Values.Where(one => one.Patterns is null ? Names.Contains(one.Topic) : IsWhole);
+
+    /// <summary>The id that a restored subscription had in the backup.</summary>
+    public static LogIndex OriginalId(TopicInfo topic, SubscriptionInfo subscription) => new((ulong)(subscription.CreationId ^ topic.CreationId));
+
+    public IEnumerable<TopicInfo> Created(MetadataSnapshot target) =>
+        Topics.Select(topic => target.Topics.GetValueOrDefault(NameOf(topic.Name))).OfType<TopicInfo>().Where(topic => topic.CreationId == Id);
+
+    public void Validate()
+    {
+        if (Id <= 0 || Replicas < 0 || (!IsWhole && Names.Count != 1) || Names.Any(name => Source.Topics.GetValueOrDefault(name) is not { IsInternal: false }))
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, "A restore needs a positive id and topics of the backup, exactly one with a new name.");
+        }
+    }
+
+    /// <summary>A whole restore starts only in an empty cluster. No restore touches a topic that is in use.</summary>
+    public void RequireRoom(MetadataSnapshot target)
+    {
+        var mustBeEmpty = IsWhole && !Created(target).Any();
+        foreach (var topic in target.Topics.Values.Where(topic => !topic.IsInternal && !(topic.CreationId == Id && topic.Config.IsRestoring)))
+        {
+            if (mustBeEmpty || (IsWhole ? Names.Contains(topic.Name) : topic.Name == NewName))
+            {
+                var why = topic.CreationId == Id ? "this restore has already finished"
+                    : topic.Config.IsRestoring ? "it belongs to an unfinished restore of another backup"
+                    : IsWhole ? "a whole backup needs a cluster without topics"
+                    : "restore it under another name";
+                throw new BrokerException(ErrorCode.TopicAlreadyExists, $"Topic '{topic.Name}' exists: {why}.");
+            }
+        }
+    }
+
+    /// <summary>What the target still lacks, in the order to propose it.</summary>
+    public IEnumerable<MetadataCommand> Pending(MetadataSnapshot target)
+    {
+        var brokers = Math.Max(1, target.Brokers.Values.Count(static broker => broker.State == BrokerState.Active)
+            + target.Founders.Count(founder => !target.Brokers.ContainsKey(founder) && !target.Removed.ContainsKey(founder)));
+        var topics = Topics.Select(topic =>
+            new CreateTopicCommand(NameOf(topic.Name), topic.Partitions.Length, Replicas > 0 ? Replicas : Math.Min(topic.ReplicaCount, brokers), Id, [])
+            {
+                Config = topic.Config with { IsRestoring = true },
+            });
+        var subscriptions = Subscriptions.Where(one => !target.Subscriptions.ContainsKey(one.Name)).ToList();
+        var deadLetters = subscriptions.Where(static one => one.Settings.DeadLetterTopic.Length > 0)
+            .Select(one => new CreateTopicCommand(one.Settings.DeadLetterTopic, 1, Replicas, Id, []));
+        return topics.Concat(deadLetters).DistinctBy(static topic => topic.Name).Where(topic => !target.Topics.ContainsKey(topic.Name))
+            .Concat(subscriptions.Select(Recreate))
+            .Concat(IsWhole ? PendingCatalog(target) : []);
+    }
+
+    public IEnumerable<string> Warnings(MetadataSnapshot target) => Subscriptions
+        .Where(one => target.Subscriptions.TryGetValue(one.Name, out var other) && other.CreationId != CreationIdOf(one))
+        .Select(static one => $"Subscription '{one.Name}' exists and is not restored.")
+        .Concat(Finish.Accounts.Users.Keys.Where(target.Security.Users.ContainsKey)
+            .Select(static user => $"User '{user}' exists and keeps its current password and roles."));
+
+    private IEnumerable<MetadataCommand> PendingCatalog(MetadataSnapshot target)
+    {
+        var (queues, bytes) = (Subscriptions.Select(static one => one.Name).ToHashSet(), 0);
+        return Source.Catalog.Entries
+            .Where(entry => target.Catalog.Find(entry.Key) is null
+                && (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))
+                && (entry.OwnerSubscription.Length == 0 || queues.Contains(entry.OwnerSubscription)))
+
+            // Versions restart, so they can no longer tell a deleted writer from a later user of the same name.
+            .Select(entry => Source.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version ? entry with { Writer = "" } : entry)
+            .ToLookup(entry => (bytes += CatalogSnapshot.SizeOf(entry)) / CatalogBytesPerCommand, static entry => CatalogChange.Put(entry))
+            .Select(part => new AlterCatalogCommand(Id ^ ((long)target.Version.Value << 16) ^ part.Key, [.. part]));
+    }
+
+    private MetadataCommand Recreate(SubscriptionInfo one) => one.Patterns is null
+        ? new CreateSubscriptionCommand(one.Name, NameOf(one.Topic), CreationIdOf(one), one.Starts, one.Settings)
+        : new CreatePatternSubscriptionCommand(
+            one.Name,
+            one.Topic,
+            CreationIdOf(one),
+            Topics.Where(topic => one.TopicStarts.ContainsKey(topic.Name)).ToImmutableSortedDictionary(
+                static topic => topic.Name, topic => ImmutableArray.CreateRange(topic.Partitions, one.StartOf), StringComparer.Ordinal),
+            one.Settings);
+
+    private long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
+
+    private string NameOf(string topic) => IsWhole ? topic : NewName;
+}

@@ -1,0 +1,79 @@
+using System.Buffers;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// The part of a partition's state that a backup keeps, and the command that installs it after the records.
+/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom]     the ranges are the freed offsets</code>
+/// </summary>
+internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long SizeBytes, QueueTable Queues) : IPartitionCommand
+{
+    public const int Kind = 27;
+
+    private const int FieldCount = 7;
+
+    /// <summary><see cref="Partition.DeliveriesFrom"/> at the end of the backup's log.</summary>
+    public long SortedFrom { get; init; } = long.MaxValue;
+
+    /// <summary>The log must reach this offset first.</summary>
+    public long EndOffsetMin => Math.Max(Math.Max(StartOffset, ExpiredTo), Queues.Freed.End);
+
+    /// <summary>Shares the partition's queues, so it must be encoded on the shard.</summary>
+    public static ImportCommand Of(Partition partition) =>
+        new(partition.StartOffset, partition.ExpiredTo, partition.SizeBytes, partition.ExistingQueues?.Table ?? new());
+
+    public static ImportCommand Read(ref WireReader reader, int count)
+    {
+        TransactionCodec.RequireFields(ref reader, count, FieldCount);
+        var (start, expiredTo) = (CommandFields.ReadNumber(ref reader, "an offset"), CommandFields.ReadNumber(ref reader, "an offset"));
+        var command = new ImportCommand(start, expiredTo, CommandFields.ReadNumber(ref reader, "a size"), QueueTableCodec.Read(ref reader, start));
+        var freed = QueueRangesCodec.ReadKept(ref reader, start, long.MaxValue);
+        command.Queues.Freed = reader.Ok ? new(freed) : FreedOffsets.None;
+        return command with { SortedFrom = CommandFields.ReadNumber(ref reader, "an offset") };
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(FieldCount);
+        writer.Write(Kind);
+        writer.Write(StartOffset);
+        writer.Write(ExpiredTo);
+        writer.Write(SizeBytes);
+        QueueTableCodec.Write(ref writer, Queues);
+        QueueRangesCodec.Write(ref writer, Queues.Freed.Ranges, StartOffset);
+        writer.Write(SortedFrom);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>
+    public ImportCommand For(TopicInfo topic)
+    {
+        var table = new QueueTable { Freed = Queues.Freed };
+        foreach (var subscription in topic.Subscriptions)
+        {
+            if (Queues.Find(RestorePlan.OriginalId(topic, subscription)) is not { } original)
+            {
+                continue;
+            }
+
+            var queue = new PartitionQueue(subscription.Id, original.Next, original.NextLetter);
+            queue.Aside.Add(original.Aside);
+            foreach (var run in original.Runs.InOrder)
+            {
+                queue.Runs.Add(run.State == RunState.Leased ? run with { State = RunState.Waiting, Token = 0, At = 1, IsIsolated = false } : run);
+            }
+
+            table.Add(queue);
+        }
+
+        return this with { Queues = table };
+    }
+}

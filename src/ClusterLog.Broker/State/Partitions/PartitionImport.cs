@@ -1,0 +1,78 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>Appends a backup's batches and state on a partition's leader. Any call may be repeated.</summary>
+internal static class PartitionImport
+{
+    /// <param name="proposal">Completes when everything is committed.</param>
+    /// <param name="batches">Valid batches. Those that the log takes are replaced by empty ones.</param>
+    public static void Propose(Partition partition, Proposal proposal, Memory<byte>[] batches, ImportCommand? state)
+    {
+        var replica = partition.Replica;
+        for (var i = 0; i < batches.Length && !proposal.IsAnswered; i++)
+        {
+            _ = RecordBatchHeader.TryRead(batches[i].Span, out var header);
+            if (header.NextOffset <= replica.Log.NextOffset)
+            {
+                continue;
+            }
+
+            if (header.BaseOffset != replica.Log.NextOffset)
+            {
+                Refuse(partition, proposal, $"the batch starts at {header.BaseOffset}");
+                return;
+            }
+
+            if (TryAppend(partition, proposal, batches[i], header))
+            {
+                batches[i] = default;
+            }
+        }
+
+        if (state?.EndOffsetMin > replica.Log.NextOffset)
+        {
+            Refuse(partition, proposal, $"its state needs {state.EndOffsetMin}");
+        }
+        else if (!proposal.IsAnswered)
+        {
+            // A trim to 0 changes nothing, and commits after the batches.
+            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, state?.Encode() ?? PartitionCommandCodec.Encode(new TrimCommand(0)));
+        }
+    }
+
+    private static bool TryAppend(Partition partition, Proposal proposal, Memory<byte> batch, in RecordBatchHeader header)
+    {
+        var replica = partition.Replica;
+
+        // Producer ids of the old cluster may be issued again in this one.
+        (header with { Term = replica.Term.Value, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }).Write(batch.Span);
+        RecordBatchHeader.Seal(batch.Span);
+        var append = new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds };
+        partition.Ages.OnAppending(header.BaseOffset, header.MaxTimestamp);
+        replica.Propose(append, EntryKind.Data, header.OffsetCount, header.MaxTimestamp, batch);
+        if (append.IsAnswered)
+        {
+            proposal.Fail(ErrorCode.TooManyRequests, $"{partition.Address} is busy or is changing its leader.");
+        }
+
+        return !append.IsAnswered;
+    }
+
+    // A deposed leader lacks what its successor has imported, so only a confirmed leader reports a gap.
+    private static void Refuse(Partition partition, Proposal proposal, string reason) => partition.Replica.RequestRead(
+        new ConfirmedRefusal(proposal, $"{partition.Address} ends at {partition.Replica.Log.NextOffset}; {reason}.")
+        {
+            DeadlineMilliseconds = proposal.DeadlineMilliseconds,
+        });
+
+    private sealed class ConfirmedRefusal(Proposal proposal, string reason) : PendingRead
+    {
+        protected override void OnCompleted() => proposal.Fail(ErrorCode.OffsetOutOfRange, reason);
+
+        protected override void OnFailed(ErrorCode code, string message) => proposal.Fail(code, message);
+    }
+}

@@ -1,0 +1,93 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+
+namespace ClusterLog.Broker.State.Retention;
+
+/// <summary>
+/// Finds the expired records of a partition's queues, by their expiry times and by the subscriptions' TTLs, whether or not workers are
+/// connected. Owned by the group's shard.
+/// </summary>
+internal sealed class QueueExpiry(IRetentionHost partition)
+{
+    private const long CommitTimeStepMs = 10;
+
+    // When this replica applied its records, by the monotonic clock. Finer than the replicated append times.
+    private readonly AppendTimes _commits = new(0);
+    private (long End, long At) _lastCommit;
+    private ExpiryIndex? _index;
+
+    /// <summary>Whether records may have expired that the index has not found yet.</summary>
+    public bool IsBehind => _index?.NextDue <= partition.UnixNow;
+
+    private PartitionQueues Queues => partition.Queues;
+
+    private long Now => partition.Replica.NowMilliseconds;
+
+    /// <summary>Entries were applied, or the settings have changed.</summary>
+    public void OnChanged(bool hasTtl)
+    {
+        if (hasTtl && partition.HighWatermark > _lastCommit.End)
+        {
+            if (Now > _lastCommit.At)
+            {
+                _commits.Add(_lastCommit.End, _lastCommit.At);
+                _commits.TrimTo(partition.StartOffset);
+                _lastCommit.At = Now + CommitTimeStepMs;
+            }
+
+            _lastCommit.End = partition.HighWatermark;
+        }
+
+        CallAt(0);
+    }
+
+    /// <summary>The offset below which a subscription's records have outlived its TTL; 0 without one.</summary>
+    public long TtlEnd(SubscriptionInfo subscription)
+    {
+        if (subscription.Settings.Policy.TtlMs is not { } ttl)
+        {
+            return 0;
+        }
+
+        var cutoff = Excess.CutoffOf(ttl, Now);
+        var end = _commits.SkipOlder(partition.Ages.SkipOlder(Queues.QueueOf(subscription).LowWatermark, Excess.CutoffOf(ttl, partition.UnixNow)), cutoff, Now);
+        return _lastCommit.At < cutoff ? Math.Max(end, _lastCommit.End) : end;
+    }
+
+    /// <summary>Adds the changes that discard what has expired, and schedules the next sweep.</summary>
+    public void Sweep(List<QueueChange> changes)
+    {
+        if (partition.Address.ServedSubscriptions.IsEmpty || partition.Replica.Services.FeatureLevel() < FeatureLevel.Gateways)
+        {
+            return;
+        }
+
+        _index = _index is not null && _index.Table == Queues.Table ? _index : new ExpiryIndex(partition);
+        _index.Advance();
+        CallAt(_index.Expired.Count > 0 ? 0 : _index.NextDue);
+        foreach (var subscription in partition.Address.ServedSubscriptions)
+        {
+            var (queue, end) = (Queues.QueueOf(subscription), partition.StableOffset);
+            var (first, ttlEnd) = (queue.LowWatermark, Math.Min(end, TtlEnd(subscription)));
+            var expired = _index.Expired.RangesIn(Math.Max(first, ttlEnd), end);
+            if (ttlEnd > first || _index.Expired.FirstFrom(first) < end)
+            {
+                var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.UnixNow).Select(static run => (run.First, run.End));
+                var heldOrDone = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Queues.WaitingRanges(subscription, end)), lapsed.Order());
+                Queues.AddDiscard(subscription, OffsetRanges.Except(expired.Prepend((0, ttlEnd)), heldOrDone), DiscardReason.Expired, changes);
+            }
+
+            CallAt(subscription.Settings.Policy.TtlMs is not null && first < end ? 0 : long.MaxValue);
+        }
+    }
+
+    /// <summary>Schedules a sweep on the leader. Timers fire once a second, so 0 means within a second.</summary>
+    public void CallAt(long unixMilliseconds)
+    {
+        if (unixMilliseconds != long.MaxValue && partition.Replica.Leads)
+        {
+            partition.Replica.CallAt(Now + Math.Max(1, unixMilliseconds - partition.UnixNow));
+        }
+    }
+}

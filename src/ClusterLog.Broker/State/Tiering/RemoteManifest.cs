@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Tiering;
+
+/// <summary>The part of a partition that is in the object store. Replicated, and immutable so that readers off the shard can keep it.</summary>
+/// <param name="Segments">In offset order, without gaps.</param>
+/// <param name="LocalStart">Replicas may delete their local log below this offset.</param>
+/// <param name="LastUpload">The newest upload applied. Older ones are ignored from then on.</param>
+/// <param name="Key">The data key of encrypted objects; empty before the first. Encryption at rest protects it like any other state.</param>
+internal sealed record RemoteManifest(ImmutableArray<RemoteSegment> Segments, long LocalStart, UploadId LastUpload, byte[] Key)
+{
+    /// <summary>Keeps the manifest, which is part of every checkpoint, at about 1 MiB. At the limit, uploads stop.</summary>
+    public const int SegmentsMax = 16_384;
+
+    public static RemoteManifest Empty { get; } = new([], 0, default, []);
+
+    public long FirstOffset => Segments.IsEmpty ? long.MaxValue : Segments[0].BaseOffset;
+
+    public long NextOffset => Segments.IsEmpty ? 0 : Segments[^1].NextOffset;
+
+    /// <summary>Appends a segment, or replaces the segments that it covers. One that does not fit is ignored and becomes an orphan.</summary>
+    public RemoteManifest Apply(UploadedCommand command)
+    {
+        var added = command.Segment;
+        if (!added.Id.IsAfter(LastUpload))
+        {
+            return this;
+        }
+
+        var (first, end) = (IndexOf(added.BaseOffset), IndexOf(added.NextOffset));
+        var fits = (first == 0 ? added.BaseOffset <= FirstOffset : Segments[first - 1].NextOffset == added.BaseOffset)
+            && (end == Segments.Length || Segments[end].BaseOffset == added.NextOffset)
+            && (Key.Length == 0 || Key.AsSpan().SequenceEqual(command.Key));
+        return fits
+            ? new([.. Segments.AsSpan()[..first], added, .. Segments.AsSpan()[end..]], LocalStart, added.Id, command.Key)
+            : this with { LastUpload = added.Id };
+    }
+
+    public RemoteManifest Apply(LocalStartCommand command) => this with { LocalStart = Math.Max(LocalStart, Math.Min(command.Offset, NextOffset)) };
+
+    /// <summary>Drops the segments that lie wholly below an offset.</summary>
+    public RemoteManifest TrimTo(long offset) => IndexOf(offset) is > 0 and var count ? this with { Segments = Segments[count..] } : this;
+
+    /// <summary>Whether an upload can no longer enter the manifest, given that every committed entry before a term is applied.</summary>
+    public bool IsFenced(UploadId id, Term term) => id.Term < term.Value || !id.IsAfter(LastUpload);
+
+    /// <summary>The position of the first segment that ends after an offset.</summary>
+    public int IndexOf(long offset)
+    {
+        var (low, high) = (0, Segments.Length);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = Segments[middle].NextOffset > offset ? (low, middle) : (middle + 1, high);
+        }
+
+        return low;
+    }
+
+    public RemoteSegment? Find(long offset) => offset >= FirstOffset && offset < NextOffset ? Segments[IndexOf(offset)] : null;
+
+    /// <summary>The bytes of an offset range. Partly covered segments count in proportion, or not at all for a lower bound.</summary>
+    public long BytesWithin(long first, long end, bool isLowerBound = false)
+    {
+        var bytes = 0L;
+        for (var i = IndexOf(first); first < end && i < Segments.Length && Segments[i].Info is var info && info.BaseOffset < end; i++)
+        {
+            var share = (double)(Math.Min(end, info.NextOffset) - Math.Max(first, info.BaseOffset)) / (info.NextOffset - info.BaseOffset);
+            bytes += isLowerBound && share < 1 ? 0 : (long)(info.SizeBytes * share);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>The latest segment boundary with at least so many bytes after it; 0 if there are fewer.</summary>
+    public long OffsetOfLastBytes(long bytes)
+    {
+        for (var i = Segments.Length - 1; i >= 0; bytes -= Segments[i--].Info.SizeBytes)
+        {
+            if (bytes <= 0)
+            {
+                return Segments[i].NextOffset;
+            }
+        }
+
+        return 0;
+    }
+
+    /// <summary>Advances an offset past the segments whose timestamps are all before a time.</summary>
+    public long SkipOlder(long offset, long unixMilliseconds)
+    {
+        for (var i = IndexOf(offset); i < Segments.Length && Segments[i].Info.MaxTimestamp < unixMilliseconds; i++)
+        {
+            offset = Segments[i].NextOffset;
+        }
+
+        return offset;
+    }
+}

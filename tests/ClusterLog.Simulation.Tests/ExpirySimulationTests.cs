@@ -1,0 +1,10 @@
+using ClusterLog.Simulation.Workload;
+
+namespace ClusterLog.Simulation.Tests;
+
+public class ExpirySimulationTests
+{
+    [Fact]
+    public void Run_ExpiryAndCatalogUnderFaults_KeepsTheInvariants() =>
+        Assert.All(Enumerable.Range(1, 6), static seed => Assert.Null(ExpiryWorkload.Run((ulong)seed, text: null).Violation));
+}

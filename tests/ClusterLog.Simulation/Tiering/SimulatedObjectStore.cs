@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using ClusterLog.Storage.Objects;
+
+namespace ClusterLog.Simulation.Tiering;
+
+/// <summary>One process's connection to the world's objects.</summary>
+/// <param name="travel">The way of a request or of its reply, which may be slow or fail.</param>
+/// <param name="corrupt">May modify an object on its way to the store.</param>
+internal sealed class SimulatedObjectStore(SortedDictionary<string, byte[]> objects, Func<Task> travel, Action<byte[]>? corrupt = null) : IObjectStore
+{
+    public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, CancellationToken cancellationToken)
+    {
+        byte[] content = [];
+        await foreach (var chunk in chunks)
+        {
+            content = [.. content, .. chunk.Span];
+        }
+
+        await travel();
+        corrupt?.Invoke(content);
+        objects[key] = content;
+        await travel();
+    }
+
+    public async Task<int> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        await travel();
+        using var content = new MemoryStream(objects.GetValueOrDefault(key) ?? throw new FileNotFoundException(key)) { Position = position };
+        await travel();
+        return content.Read(buffer.Span);
+    }
+
+    public async IAsyncEnumerable<StoredObject> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await travel();
+        foreach (var (key, content) in objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal)).ToArray())
+        {
+            yield return new(key, content.Length);
+        }
+    }
+
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        await travel();
+        objects.Remove(key);
+    }
+
+    public Task AbortPutsAsync(string folder, Predicate<string> isAbandoned, CancellationToken cancellationToken) => travel();
+
+    public void Dispose()
+    {
+    }
+}
