@@ -1,3 +1,4 @@
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Web.Api;
 using ClusterLog.Web.Safety;
 using ClusterLog.Web.Sessions;
@@ -16,7 +17,9 @@ internal static class WebSetup
     public static void AddServices(IServiceCollection services, WebOptions options)
     {
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton(options).AddSingleton<SessionStore>().AddSingleton<ClientPool>();
+        services.AddSingleton(options);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<SessionStore>(provider, options));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ClientPool>(provider, options));
         services.AddHostedService(static provider => provider.GetRequiredService<ClientPool>());
         ApiSetup.AddServices(services);
         if (options.HasConsole)

@@ -1,6 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.Consuming;
-using ClusterLog.Web.Sessions;
+using ClusterLog.Gateways.Sessions;
 
 namespace ClusterLog.Web.Api;
 

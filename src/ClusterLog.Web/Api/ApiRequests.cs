@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Http.Features;
@@ -52,7 +53,7 @@ internal sealed class ApiRequests(RequestDelegate next, ClientPool pool, JsonBod
         DecodeNames(context, route.RoutePattern);
         CheckQuery(context.Request, route);
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
-        using var lease = await pool.RentAsync(context.User, context.RequestAborted);
+        using var lease = await pool.RentAsync(CallerIdentity.Of(context.User), context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
         context.Features.Set(new ApiCall(lease, time, aborted.Token));
         try

@@ -1,3 +1,5 @@
+using ClusterLog.Gateways;
+
 namespace ClusterLog.Web.Api;
 
 /// <summary>Paging by key, so that changes to a list neither skip nor repeat its other items.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using ClusterLog.Client;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.WebUtilities;
 using static ClusterLog.Protocol.ErrorCode;

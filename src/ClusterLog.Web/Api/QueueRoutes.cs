@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
+using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -35,8 +36,9 @@ internal static class QueueRoutes
     private static async Task<Received> ReceiveAsync(ApiCall call, string subscription, ReceiveBody? body)
     {
         var (limit, waitMs, leaseMs) = body ?? new();
-        var receiver = new QueueReceiver(call, subscription, Require.Limit(limit), leaseMs is { } lease ? Lease(lease) : -1);
-        return new(await receiver.ReceiveAsync(Require.WaitTime(waitMs)));
+        var receiver = new QueueReceiver(call.Client, subscription, Require.Limit(limit), leaseMs is { } lease ? Lease(lease) : -1);
+        return new((await receiver.ReceiveAsync(Require.WaitTime(waitMs), call.Aborted)).ConvertAll(one => new Delivery(
+            Receipt.Of(subscription, one.Leased), one.LeasedUntil.UtcDateTime, one.Leased.Deliveries, one.Leased.Failures, new(one.Leased.Record))));
     }
 
     private static Task<IResult> NackAsync(ApiCall call, string subscription, NackBody body)
@@ -50,13 +52,9 @@ internal static class QueueRoutes
         var records = Require.Items(receipts, nameof(receipts)).Select((receipt, i) =>
             Receipt.Parse(subscription, receipt) ?? throw new ArgumentException($"receipts[{i}] is not a receipt of subscription '{subscription}'."));
 
-        // One call each, so that each has its own error. The sender batches them, and its disposal waits for the answers.
+        // One call each, so that each has its own error.
         var calls = records.Select(record => new SettleCall([record], verb, delayMs, reason)).ToList();
-        await using (var sender = new SettleSender(call.Client.Access, subscription))
-        {
-            calls.ForEach(one => sender.SendAsync(one));
-        }
-
+        await QueueSettler.SettleAsync(call.Client, subscription, calls);
         return new BatchResponse<Settled>([.. receipts.Zip(calls, static (receipt, one) => new Settled(receipt, ErrorOf(one)))]).ToResult(static one => one.Error);
     }
 
@@ -71,7 +69,9 @@ internal static class QueueRoutes
 
     internal sealed record ReceiveBody(int Limit = 1, int WaitMs = 0, int? LeaseMs = null);
 
-    internal sealed record Received(IReadOnlyList<QueueReceiver.Delivery> Items);
+    internal sealed record Received(IReadOnlyList<Delivery> Items);
+
+    internal sealed record Delivery(string Receipt, DateTime LeasedUntil, int Deliveries, int Failures, RecordJson Record);
 
     internal sealed record AckBody(string[] Receipts);
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterLog.Client;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using ClusterLog.Client;
-using ClusterLog.Web.Sessions;
+using ClusterLog.Gateways.Sessions;
 
 namespace ClusterLog.Web.Api;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Http.Extensions;

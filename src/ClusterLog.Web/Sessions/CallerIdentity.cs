@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Claims;
+using ClusterLog.Gateways.Sessions;
 
 namespace ClusterLog.Web.Sessions;
 
@@ -10,6 +11,9 @@ internal sealed class CallerIdentity(Session session, IPAddress address)
     public Session Session => session;
 
     public IPAddress Address => address;
+
+    public static GatewayCaller Of(ClaimsPrincipal principal) =>
+        principal.Identity is CallerIdentity caller ? new(caller.Session, caller.Address) : throw SessionStore.Ended();
 
     public static IPAddress AddressOf(HttpContext context) =>
         context.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : context.Connection.RemoteIpAddress!;

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Builder;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Client;
-using ClusterLog.Web.Api;
+using ClusterLog.Gateways.Queues;
 using ClusterLog.Web.Tests.Clusters;
 
 namespace ClusterLog.Web.Tests.Api;

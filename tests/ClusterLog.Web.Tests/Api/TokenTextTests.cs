@@ -1,4 +1,6 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways;
+using ClusterLog.Gateways.Queues;
 using ClusterLog.Web.Api;
 
 namespace ClusterLog.Web.Tests.Api;

@@ -1,8 +1,8 @@
 using System.Net;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Testing;
-using ClusterLog.Web.Sessions;
 using ClusterLog.Web.Tests.Clusters;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -49,6 +49,6 @@ public sealed class ExpiryTests(SecureCluster secure)
         time.Advance(options.SessionLifetime);
         Assert.Equal(ErrorCode.AuthenticationRequired, (await Assert.ThrowsAsync<ClusterLogException>(() => RentAsync(1))).Code);
 
-        Task<ClientLease> RentAsync(byte host) => pool.RentAsync(new(new CallerIdentity(session, new([127, 0, 0, host]))), WebCluster.Cancellation);
+        Task<ClientLease> RentAsync(byte host) => pool.RentAsync(new(session, new([127, 0, 0, host])), WebCluster.Cancellation);
     }
 }

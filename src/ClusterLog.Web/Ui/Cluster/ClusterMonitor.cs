@@ -16,6 +16,9 @@ internal sealed class ClusterMonitor(ConsoleSession session, TimeProvider time)
 
     public HealthReport Health { get; private set; } = null!;
 
+    /// <summary>Short until the charts have a line to draw. A poll visits every replica on every broker.</summary>
+    public TimeSpan Interval => TimeSpan.FromSeconds(Records.Samples.Count < 2 ? 2 : 5);
+
     public ChartHistory Records { get; } = new("In", "Out");
 
     public ChartHistory Bytes { get; } = new("In", "Out");

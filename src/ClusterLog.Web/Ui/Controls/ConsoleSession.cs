@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Components;
@@ -31,7 +32,7 @@ internal sealed class ConsoleSession(ClientPool clients, AuthenticationStateProv
 
         try
         {
-            var lease = await clients.RentAsync((await authentication.GetAuthenticationStateAsync()).User, cancellationToken);
+            var lease = await clients.RentAsync(CallerIdentity.Of((await authentication.GetAuthenticationStateAsync()).User), cancellationToken);
             _lease?.Dispose();
             _lease = lease;
         }

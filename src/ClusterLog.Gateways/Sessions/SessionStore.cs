@@ -4,10 +4,10 @@ using System.Text;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
-namespace ClusterLog.Web.Sessions;
+namespace ClusterLog.Gateways.Sessions;
 
-/// <summary>The sessions of this broker, by cookie or by a hash of their credentials. At a limit, the least recently used one ends.</summary>
-internal sealed class SessionStore(WebOptions options, ILocalBroker broker, TimeProvider time)
+/// <summary>The sessions of this broker, by cookie or by a hash of their credentials. At a limit, the least recently used one is dropped.</summary>
+internal sealed class SessionStore(GatewayOptions options, ILocalBroker broker, TimeProvider time)
 {
     private const int SessionsMax = 4096;
     private const int SessionsPerUserMax = 256;
@@ -45,6 +45,9 @@ internal sealed class SessionStore(WebOptions options, ILocalBroker broker, Time
 
         return session;
     }
+
+    /// <summary>The session with this id, which <paramref name="create"/> makes if there is no valid one.</summary>
+    public Session GetOrAdd(string id, Func<Session> create) => Find((IPAddress.None, id)) ?? Add((IPAddress.None, id), create());
 
     public void RemoveEnded()
     {
@@ -97,7 +100,8 @@ internal sealed class SessionStore(WebOptions options, ILocalBroker broker, Time
 
     private void Trim(Dictionary<(IPAddress?, string), Session> candidates, int limit)
     {
-        if (candidates.Count >= limit && _sessions.Remove(candidates.MinBy(static pair => pair.Value.UsedAt).Key, out var oldest))
+        // Only a cookie's session ends. The others merely leave this cache, because an open connection may still use them.
+        if (candidates.Count >= limit && candidates.MinBy(static pair => pair.Value.UsedAt) is var (key, oldest) && _sessions.Remove(key) && key.Item1 is null)
         {
             oldest.End();
         }

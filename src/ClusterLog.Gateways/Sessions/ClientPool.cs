@@ -1,14 +1,12 @@
-using System.Net;
-using System.Security.Claims;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using Microsoft.Extensions.Hosting;
 
-namespace ClusterLog.Web.Sessions;
+namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>One client per session and caller address, logged in as that caller. Thread safe.</summary>
-internal sealed class ClientPool(WebOptions options, ILocalBroker broker, SessionStore sessions, TimeProvider time)
+internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, SessionStore sessions, TimeProvider time)
     : BackgroundService, IAsyncDisposable
 {
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
@@ -16,14 +14,14 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(Session Session, IPAddress Address), Entry> _entries = [];
+    private readonly Dictionary<GatewayCaller, Entry> _entries = [];
     private bool _isClosed;
 
     /// <exception cref="ClusterLogException">AuthenticationRequired without a valid session; TooManyRequests if all clients are in use.</exception>
-    public async Task<ClientLease> RentAsync(ClaimsPrincipal principal, CancellationToken cancellationToken)
+    public async Task<ClientLease> RentAsync(GatewayCaller caller, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (principal.Identity is not CallerIdentity { Session.IsValid: true } caller)
+        if (!caller.Session.IsValid)
         {
             throw SessionStore.Ended();
         }
@@ -31,17 +29,17 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         Entry? entry, evicted = null;
         lock (_gate)
         {
-            if (!_entries.TryGetValue((caller.Session, caller.Address), out entry))
+            if (!_entries.TryGetValue(caller, out entry))
             {
                 evicted = MakeRoom();
-                _entries[(caller.Session, caller.Address)] = entry = new(Connect(caller));
+                _entries[caller] = entry = new(Connect(caller), options);
             }
 
             entry.Leases++;
         }
 
         await (evicted?.CloseAsync() ?? Task.CompletedTask);
-        return new(entry.Client, entry.Producer, caller.Session.User, () => Release(entry), entry.Ended.Token);
+        return new(entry.Client, entry.Producer, caller, () => Release(entry), entry.Ended.Token);
     }
 
     public async ValueTask DisposeAsync()
@@ -98,16 +96,19 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         var (key, oldest) = _entries.MinBy(static pair => (pair.Value.Leases, pair.Value.UsedAt));
         return oldest.Leases == 0 && _entries.Remove(key)
             ? oldest
-            : throw new ClusterLogException(ErrorCode.TooManyRequests, $"This broker already serves {options.ClientsMax} callers (Web.ClientsMax).");
+            : throw new ClusterLogException(ErrorCode.TooManyRequests, $"This broker already serves {options.ClientsMax} callers ({options.Section}.ClientsMax).");
     }
 
-    private ClusterLogClient Connect(CallerIdentity caller) => new(new()
+    private ClusterLogClient Connect(GatewayCaller caller) => new(new()
     {
         Bootstrap = [broker.ClientAddress],
         Tls = options.Tls,
         Credentials = caller.Session.Credentials,
         ClientName = GatewayName.For(caller.Address),
         RequestTimeout = options.RequestTimeout,
+
+        // Each idle AMQP consumer keeps a long poll open. The brokers limit all other requests.
+        RequestsInFlightMax = ushort.MaxValue,
     });
 
     private void Release(Entry entry)
@@ -119,7 +120,7 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         }
     }
 
-    private sealed record Entry(ClusterLogClient Client)
+    private sealed record Entry(ClusterLogClient Client, GatewayOptions Options)
     {
         // Never disposed: it has no timer, and leases may outlive the entry.
         public CancellationTokenSource Ended { get; } = new();
@@ -127,8 +128,8 @@ internal sealed class ClientPool(WebOptions options, ILocalBroker broker, Sessio
         // One request per partition, so that a refused batch does not fail those behind it with sequence errors.
         public Lazy<Producer> Producer { get; } = new(() => Client.CreateProducer(new()
         {
-            Name = "http",
-            Linger = TimeSpan.FromMilliseconds(2),
+            Name = Options.Producer.Name,
+            Linger = Options.Producer.Linger,
             DeliveryTimeout = Client.Options.RequestTimeout,
             RequestsInFlightPerPartitionMax = 1,
             AllowDuplicateHeaders = true,

@@ -1,7 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
-namespace ClusterLog.Web;
+namespace ClusterLog.Gateways;
 
 /// <summary>Errors that ask the caller to slow down. They become status 429.</summary>
 internal static class Backpressure

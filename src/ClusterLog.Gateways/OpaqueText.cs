@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 
-namespace ClusterLog.Web.Api;
+namespace ClusterLog.Gateways;
 
 /// <summary>The URL-safe form of page cursors and receipts.</summary>
 internal static class OpaqueText

@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterLog.Client;
 
-namespace ClusterLog.Web.Api;
+namespace ClusterLog.Gateways.Queues;
 
 /// <summary>Everything that settles a lease, so that any broker can. It is not signed: the leader checks the token and the user.</summary>
 internal static class Receipt

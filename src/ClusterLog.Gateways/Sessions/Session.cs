@@ -1,7 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol.Security;
 
-namespace ClusterLog.Web.Sessions;
+namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>Verified credentials. They stay in memory, because each new connection to a broker logs in with them.</summary>
 internal sealed class Session(string user, Credentials credentials, Func<bool> isValid)
@@ -19,6 +19,9 @@ internal sealed class Session(string user, Credentials credentials, Func<bool> i
 
     /// <summary>The timestamp of its last request.</summary>
     public long UsedAt { get; set; }
+
+    /// <summary>A session without a password, whose connections each log in with a new ticket.</summary>
+    public static Session WithTickets(string user, Func<string> issue, Func<bool> isValid) => new(user, new() { IssueTicket = issue }, isValid);
 
     public void End() => _hasEnded = true;
 }

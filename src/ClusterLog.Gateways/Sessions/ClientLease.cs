@@ -1,9 +1,9 @@
 using ClusterLog.Client;
 
-namespace ClusterLog.Web.Sessions;
+namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>One use of a pooled client. Dispose the lease, never the client.</summary>
-internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> producer, string user, Action release, CancellationToken ended) : IDisposable
+internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> producer, GatewayCaller caller, Action release, CancellationToken ended) : IDisposable
 {
     private Action? _release = release;
 
@@ -13,7 +13,9 @@ internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> produc
     public Producer Producer => producer.Value;
 
     /// <summary>The user name, or <c>ANONYMOUS</c>.</summary>
-    public string User => user;
+    public string User => caller.Session.User;
+
+    public GatewayCaller Caller => caller;
 
     /// <summary>Cancelled when the session ends or the broker stops. The client is disposed right after.</summary>
     public CancellationToken Ended => ended;

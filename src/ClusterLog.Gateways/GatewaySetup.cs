@@ -1,0 +1,24 @@
+using ClusterLog.Gateways.Jobs;
+using ClusterLog.Gateways.Push;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Push;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace ClusterLog.Gateways;
+
+/// <summary>Adds what the AMQP and AWS gateways and push subscriptions share. The host must provide an <see cref="ILocalBroker"/>.</summary>
+internal static class GatewaySetup
+{
+    public static void AddServices(IServiceCollection services, GatewayOptions options, string pushDestinations)
+    {
+        services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton(options).AddSingleton<Callers>();
+        services.AddHostedService(static provider => provider.GetRequiredService<Callers>());
+        services.AddHostedService<JobRunner>().AddSingleton(new PushDestinations(DestinationList.Parse(pushDestinations)!));
+        if (pushDestinations.Length > 0)
+        {
+            services.AddSingleton<IBackgroundJob, PushJob>();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using ClusterLog.Client;
+using ClusterLog.Gateways.Jobs;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Push;
+
+namespace ClusterLog.Gateways.Push;
+
+/// <summary>A worker whose handler is an HTTP endpoint. Backoff, dead letters and key order are therefore the subscription's own.</summary>
+internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker, TimeProvider time) : IBackgroundJob
+{
+    public string Kind => PushTarget.Kind;
+
+    public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
+    {
+        var subscription = entry.Key.Resource;
+        if (PushTarget.Decode(entry.Value) is not { } target || broker.Catalog.Find(PushTarget.SecretKeyOf(subscription)) is not { } secret)
+        {
+            throw new InvalidDataException("The push target is malformed or has no signing secret.");
+        }
+
+        using var http = new HttpClient(destinations.CreateHandler()) { Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs) };
+        var options = new WorkerOptions { Workers = target.Concurrency, InFlightMax = 4 * target.Concurrency, StopTimeout = TimeSpan.FromMilliseconds(500) };
+        await lease.Client.WorkAsync(subscription, PostAsync, options, cancellationToken);
+
+        async Task PostAsync(LeasedRecord leased, CancellationToken token)
+        {
+            using var request = PushRequest.Create(subscription, target, secret.Value.Span, leased, time.GetUtcNow());
+            try
+            {
+                using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
+                if (!response.IsSuccessStatusCode)
+                {
+                    throw new HttpRequestException($"The endpoint answered {(int)response.StatusCode}.");
+                }
+            }
+            catch (HttpRequestException error) when (error.HttpRequestError == HttpRequestError.InvalidResponse)
+            {
+                // The original message quotes the response, and failure reasons are visible to the subscription's users.
+                throw new HttpRequestException("The endpoint's answer is not HTTP.");
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Client;
+using ClusterLog.Protocol.Push;
+
+namespace ClusterLog.Gateways.Push;
+
+/// <summary>The POST for one record, signed in the Standard Webhooks format.</summary>
+internal static class PushRequest
+{
+    public static HttpRequestMessage Create(string subscription, PushTarget target, ReadOnlySpan<byte> key, LeasedRecord leased, DateTimeOffset now)
+    {
+        var (record, body) = (leased.Record, leased.Record.Value.GetValueOrDefault());
+        var (id, timestamp) = ($"{record.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}", now.ToUnixTimeSeconds());
+        var request = new HttpRequestMessage(HttpMethod.Post, target.Url)
+        {
+            Content = new ReadOnlyMemoryContent(body) { Headers = { ContentType = new("application/octet-stream") } },
+            Headers =
+            {
+                { "User-Agent", "ClusterLog" },
+                { "webhook-id", id },
+                { "webhook-timestamp", $"{timestamp}" },
+                { "webhook-signature", Sign(key, id, timestamp, body.Span) },
+                { "clusterlog-subscription", subscription },
+                { "clusterlog-topic", record.Topic },
+                { "clusterlog-attempt", $"{leased.Deliveries}" },
+            },
+        };
+        if (record.Key is { } recordKey)
+        {
+            request.Headers.Add("clusterlog-key", Escape(recordKey));
+        }
+
+        foreach (var (name, value) in record.Headers)
+        {
+            if (name.Equals("content-type", StringComparison.OrdinalIgnoreCase) && MediaTypeHeaderValue.TryParse(Escape(value), out var type))
+            {
+                request.Content.Headers.ContentType = type;
+            }
+            else if (target.Forwards(name))
+            {
+                request.Headers.TryAddWithoutValidation(name, Escape(value));
+            }
+        }
+
+        return request;
+    }
+
+    public static string Sign(ReadOnlySpan<byte> key, string id, long timestamp, ReadOnlySpan<byte> body)
+    {
+        using var hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
+        hmac.AppendData(Encoding.ASCII.GetBytes($"{id}.{timestamp}."));
+        hmac.AppendData(body);
+        return "v1," + Convert.ToBase64String(hmac.GetHashAndReset());
+    }
+
+    /// <summary>Percent-encodes '%' and every byte that is not printable ASCII.</summary>
+    private static string Escape(ReadOnlyMemory<byte>? value)
+    {
+        var text = new StringBuilder();
+        foreach (var one in value.GetValueOrDefault().Span)
+        {
+            _ = one is >= 0x20 and < 0x7F and not (byte)'%' ? text.Append((char)one) : text.Append(Uri.HexEscape((char)one));
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Gateways.Sessions;
+
+/// <summary>The broker that hosts the gateways. Failures are <see cref="Client.ClusterLogException"/>s. Thread safe.</summary>
+internal interface ILocalBroker
+{
+    /// <summary>The advertised address of its client port.</summary>
+    string ClientAddress { get; }
+
+    /// <summary>Whether its metadata has caught up since the start, and it is not stopping.</summary>
+    bool IsServing { get; }
+
+    /// <summary>Whether it is the controller or connected to it. Otherwise its metadata may lack queues and bindings.</summary>
+    bool ReachesController { get; }
+
+    /// <summary>The ids of this broker and of those that it is connected to.</summary>
+    IReadOnlyList<int> LiveBrokers { get; }
+
+    /// <summary>The version of its metadata. The lookups here read that metadata without a request, and without checking ACLs.</summary>
+    long Version { get; }
+
+    CatalogSnapshot Catalog { get; }
+
+    /// <summary>Completes when <see cref="Version"/> exceeds <paramref name="version"/>.</summary>
+    Task WaitForChangeAsync(long version, CancellationToken cancellationToken);
+
+    (Guid Id, int Partitions)? FindTopic(string name);
+
+    /// <summary>A subscription's topic or pattern, and the metadata version that created it.</summary>
+    (string Topic, long Version)? FindSubscription(string name);
+
+    /// <summary>Checks a password, or a token if <paramref name="user"/> is null. Failures count against <paramref name="address"/>.</summary>
+    /// <returns>The user, and a function that turns false when the login is revoked or expires.</returns>
+    Task<(string User, Func<bool> IsValid)> LogInAsync(IPAddress address, string? user, string secret, CancellationToken cancellationToken);
+
+    /// <summary>Fails if the user has had too many failed logins from the address.</summary>
+    void CheckThrottle(IPAddress address, string user);
+
+    /// <summary>The user of an access key, if <paramref name="isProof"/> accepts its secret. Null for an unknown key.</summary>
+    string? CheckAccessKey(IPAddress address, string keyId, Func<string, bool> isProof);
+
+    bool HasAccessKey(string keyId);
+
+    /// <summary>A session without a password. Null unless the user's account has existed since the metadata version <paramref name="since"/>.</summary>
+    Session? ActAs(string user, long since);
+
+    /// <summary>What the ACLs say; true unless they are enforced. Not audited.</summary>
+    bool Allows(GatewayCaller caller, AclResourceType type, string name, AclOperation operation);
+
+    /// <summary>Audits a denial of <paramref name="action"/> and fails with AccessDenied, unless the ACLs allow it.</summary>
+    void Authorize(GatewayCaller caller, string action, AclResourceType type, string name, AclOperation operation);
+}
