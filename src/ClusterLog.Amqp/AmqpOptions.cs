@@ -1,0 +1,33 @@
+namespace ClusterLog.Amqp;
+
+/// <summary>The gateway's limits.</summary>
+/// <param name="MessageBytesMax">The broker's record limit. A larger message closes its channel.</param>
+/// <param name="MemoryBytesMax">Buffered bytes of all connections. See <see cref="MemoryBudget"/>.</param>
+internal sealed record AmqpOptions(int MessageBytesMax, long MemoryBytesMax)
+{
+    /// <summary>Channels per connection, negotiated with the client.</summary>
+    public int ChannelsMax { get; init; } = 2047;
+
+    /// <summary>Consumers per connection. One more closes it.</summary>
+    public int ConsumersMax { get; init; } = 2_000;
+
+    /// <summary>Unacknowledged deliveries per channel. Deliveries pause at the limit.</summary>
+    public int UnackedMax { get; init; } = ushort.MaxValue;
+
+    /// <summary>Uncommitted publishes per connection. Reading pauses at the limit.</summary>
+    public int PublishBytesMax { get; init; } = 8 << 20;
+
+    /// <summary>Partial messages and open transactions per connection. More closes it.</summary>
+    public int HeldBytesMax { get; init; } = 32 << 20;
+
+    /// <summary>Unsent bytes per connection at which deliveries pause.</summary>
+    public int DeliveryBytesMax { get; init; } = 256 << 10;
+
+    /// <summary>Unsent bytes per connection at which reading pauses. Above the largest delivery, so that acks are always read.</summary>
+    public int UnsentBytesMax => MessageBytesMax + (4 * DeliveryBytesMax);
+
+    public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>A client that reads nothing for this long is disconnected.</summary>
+    public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromMinutes(5);
+}

@@ -1,0 +1,28 @@
+using System.Net;
+using ClusterLog.Amqp.Connections;
+using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Gateways.Jobs;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterLog.Amqp;
+
+/// <summary>Adds the AMQP gateway to a broker.</summary>
+internal static class AmqpSetup
+{
+    public static void AddServices(IServiceCollection services, AmqpOptions options) => services
+        .AddSingleton(options)
+        .AddSingleton<MemoryBudget>()
+        .AddSingleton<TopologyCache>()
+        .AddSingleton<AmqpGateway>()
+        .AddSingleton<IBackgroundJob, DeadLetterForwarder>()
+        .AddSingleton<IBackgroundJob, ExchangeSweeper>();
+
+    /// <summary>Serves connections. TLS and the connection limit are already applied.</summary>
+    public static ConnectionDelegate CreateHandler(IServiceProvider services) => connection => services.GetRequiredService<AmqpGateway>().ServeAsync(
+        connection.Transport,
+        ((IPEndPoint)connection.RemoteEndPoint!).Address,
+        connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
+}

@@ -1,0 +1,165 @@
+using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Publishing;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Amqp.Connections;
+
+/// <summary>An open channel. Publishes and acks are pipelined; a method that could observe them first waits for their commits.</summary>
+internal sealed class AmqpChannel(ConnectionState connection, int number, VirtualHost host, QueueDeclarations queues, QueueWriter writer) : IAsyncDisposable
+{
+    private readonly ContentAssembler _content = new(connection);
+    private readonly Publisher _publisher = new(connection, number, host, writer);
+    private readonly ChannelConsumers _consumers = new(connection, number, host, queues);
+    private readonly TopologyMethods _topology = new(connection, number, host, queues);
+    private List<Publication>? _transaction;
+
+    public ValueTask HandleContentAsync(in Frame frame)
+    {
+        if (_content.Add(frame) is not { } publication)
+        {
+            return default;
+        }
+
+        _publisher.Validate(publication.Message, _consumers.ReplyQueue);
+        if (_transaction is null)
+        {
+            return _publisher.PublishAsync(publication);
+        }
+
+        publication.Message.Body = publication.Message.Body.ToArray();
+        _transaction.Add(publication);
+        connection.Hold(publication.Bytes);
+        return default;
+    }
+
+    public Task HandleAsync(Method method, FieldReader reader)
+    {
+        switch (method)
+        {
+            case var _ when _content.IsExpectingContent:
+                throw new AmqpException(ReplyCode.UnexpectedFrame, "expected content, got a method frame");
+            case Method.BasicPublish:
+                _content.Begin(reader);
+                return Task.CompletedTask;
+            case Method.BasicAck or Method.BasicNack or Method.BasicReject:
+                var (tag, (first, second, _, _, _)) = (reader.LongLong(), reader.Bits());
+                var (isMultiple, requeues) = method == Method.BasicReject ? (false, first) : (first, second);
+                lock (connection.Gate)
+                {
+                    _consumers.Deliveries.Settle(tag, isMultiple, method == Method.BasicAck ? SettleVerb.Ack : requeues ? SettleVerb.Release : SettleVerb.Reject);
+                }
+
+                return Task.CompletedTask;
+            default:
+                return HandleRequestAsync(method, reader);
+        }
+    }
+
+    /// <summary>Sends the acks that have been read.</summary>
+    public void Flush() => _consumers.Flush();
+
+    public Task StopConsumersAsync() => _consumers.StopAsync();
+
+    /// <summary>Afterwards the channel sends no more frames.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _content.Reset();
+        ClearTransaction();
+        await _publisher.Confirms.DrainAsync().WaitAsync(connection.Closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _publisher.Confirms.Close();
+        await _consumers.DisposeAsync();
+    }
+
+    private async Task HandleRequestAsync(Method method, FieldReader reader)
+    {
+        Flush();
+        await (method is Method.QueueDeclare or Method.QueuePurge or Method.QueueDelete or Method.BasicGet or Method.BasicConsume ? DrainAsync() : Task.CompletedTask);
+        switch (method)
+        {
+            case Method.BasicConsume:
+                await _consumers.ConsumeAsync(_topology.ReadQueue(ref reader), reader);
+                return;
+            case Method.BasicGet:
+                await _consumers.GetAsync(_topology.ReadQueue(ref reader), reader.Bit());
+                return;
+            case Method.BasicCancel:
+                var tag = reader.Text();
+                await _consumers.CancelAsync(tag);
+                connection.Reply(reader.Bit(), number, Method.BasicCancelOk, frames => frames.Text(tag));
+                return;
+            case Method.BasicQos:
+                _consumers.SetPrefetch(reader);
+                break;
+            case Method.ChannelFlow or Method.BasicRecover or Method.BasicRecoverAsync when !reader.Bit():
+                throw new AmqpException(ReplyCode.NotImplemented, method == Method.ChannelFlow ? "active=false" : "requeue=false");
+            case Method.ChannelFlow:
+                connection.Send(number, Method.ChannelFlowOk, static frames => frames.Bit(true));
+                return;
+            case Method.BasicRecover or Method.BasicRecoverAsync:
+                Update(static deliveries => deliveries.Recover());
+                break;
+            case Method.ConfirmSelect:
+                _publisher.Confirms.IsEnabled = _transaction is null ? true : throw AmqpException.Precondition("cannot switch from tx to confirm mode");
+                break;
+            case Method.TxSelect:
+                _transaction ??= _publisher.Confirms.IsEnabled ? throw AmqpException.Precondition("cannot switch from confirm to tx mode") : [];
+                Update(static deliveries => deliveries.IsTransactional = true);
+                break;
+            case Method.TxCommit or Method.TxRollback when _transaction is null:
+                throw AmqpException.Precondition("channel is not transactional");
+            case Method.TxCommit:
+                await CommitAsync();
+                break;
+            case Method.TxRollback:
+                ClearTransaction();
+                Update(static deliveries => deliveries.Rollback());
+                break;
+            default:
+                await _topology.HandleAsync(method, reader);
+                return;
+        }
+
+        connection.Reply(method == Method.BasicRecoverAsync || (method == Method.ConfirmSelect && reader.Bit()), number, method + 1);
+    }
+
+    /// <summary>Publishes before it acknowledges, so a failure in between duplicates messages and loses none.</summary>
+    private async Task CommitAsync()
+    {
+        foreach (var publication in _transaction!)
+        {
+            await _publisher.PublishAsync(publication);
+        }
+
+        ClearTransaction();
+        await DrainAsync();
+        if (_publisher.Confirms.Failure is null)
+        {
+            Update(static deliveries => deliveries.Commit());
+            await DrainAsync();
+        }
+
+        if ((_publisher.Confirms.Failure ?? _consumers.SettleFailure) is { } failure)
+        {
+            throw AmqpException.Precondition($"partial tx completion: {failure.Message}");
+        }
+    }
+
+    private void ClearTransaction()
+    {
+        connection.Hold(-_transaction?.Sum(static publication => publication.Bytes) ?? 0);
+        _transaction?.Clear();
+    }
+
+    private Task DrainAsync() => Task.WhenAll(_publisher.Confirms.DrainAsync(), _consumers.DrainAsync())
+        .WaitAsync(2 * host.Access.Options.RequestTimeout, connection.Time, connection.Closing);
+
+    private void Update(Action<Deliveries> update)
+    {
+        lock (connection.Gate)
+        {
+            update(_consumers.Deliveries);
+        }
+    }
+}

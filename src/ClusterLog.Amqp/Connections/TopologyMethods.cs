@@ -1,0 +1,125 @@
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+
+namespace ClusterLog.Amqp.Connections;
+
+/// <summary>Decodes and answers a channel's methods of the exchange and queue classes.</summary>
+internal sealed class TopologyMethods(ConnectionState connection, int channel, VirtualHost host, QueueDeclarations queues)
+{
+    private readonly ExchangeDeclarations _exchanges = new(host);
+    private string _lastDeclared = "";
+
+    /// <summary>Reads the reserved field and a queue name. The empty name stands for the channel's last declared queue.</summary>
+    public string ReadQueue(ref FieldReader reader) => ReadName(ref reader) is { Length: > 0 } name ? name
+        : _lastDeclared.Length > 0 ? _lastDeclared : throw new AmqpException(ReplyCode.NotFound, "no previously declared queue");
+
+    public Task HandleAsync(Method method, FieldReader reader) => method switch
+    {
+        Method.ExchangeDeclare => DeclareExchangeAsync(reader),
+        Method.ExchangeDelete => DeleteExchangeAsync(reader),
+        Method.ExchangeBind or Method.ExchangeUnbind or Method.QueueBind or Method.QueueUnbind => BindAsync(method, reader),
+        Method.QueueDeclare => DeclareQueueAsync(reader),
+        Method.QueuePurge => PurgeQueueAsync(reader),
+        Method.QueueDelete => DeleteQueueAsync(reader),
+        _ => throw new AmqpException(Enum.IsDefined(method) ? ReplyCode.CommandInvalid : ReplyCode.NotImplemented, $"method {(int)method >>> 16}.{(ushort)method}"),
+    };
+
+    private static string ReadName(ref FieldReader reader)
+    {
+        reader.Short();
+        return reader.Text();
+    }
+
+    private async Task DeclareExchangeAsync(FieldReader reader)
+    {
+        var (name, type) = (ReadName(ref reader), reader.Text());
+        var (isPassive, isDurable, autoDelete, isInternal, noWait) = reader.Bits();
+        var arguments = new Arguments(reader.Table());
+        if (isPassive)
+        {
+            _exchanges.Get(name);
+        }
+        else
+        {
+            var definition = new ExchangeDefinition(type, isDurable, autoDelete, isInternal, arguments.Name("alternate-exchange"));
+            arguments.RejectRest();
+            await _exchanges.DeclareAsync(name, definition, connection.Closing);
+        }
+
+        connection.Reply(noWait, channel, Method.ExchangeDeclareOk);
+    }
+
+    private async Task DeleteExchangeAsync(FieldReader reader)
+    {
+        var (name, (ifUnused, noWait, _, _, _)) = (ReadName(ref reader), reader.Bits());
+        await _exchanges.DeleteAsync(name, ifUnused, connection.Closing);
+        connection.Reply(noWait, channel, Method.ExchangeDeleteOk);
+    }
+
+    private async Task BindAsync(Method method, FieldReader reader)
+    {
+        var toExchange = method is Method.ExchangeBind or Method.ExchangeUnbind;
+        var (destination, source, key) = (ReadName(ref reader), reader.Text(), reader.Text());
+        if (!toExchange && destination.Length == 0)
+        {
+            (destination, key) = (_lastDeclared, key.Length == 0 ? _lastDeclared : key);
+        }
+
+        var noWait = method != Method.QueueUnbind && reader.Bit();
+        var binding = new Binding(host.Name, destination, toExchange, key, reader.Table().EncodeCanonical());
+        if (method is Method.ExchangeBind or Method.QueueBind)
+        {
+            await _exchanges.BindAsync(source, binding, toExchange ? null : queues.Get(destination), connection.Closing);
+        }
+        else if (toExchange || queues.Find(destination) is not null)
+        {
+            await _exchanges.UnbindAsync(source, binding, connection.Closing);
+        }
+
+        connection.Reply(noWait, channel, method == Method.ExchangeUnbind ? Method.ExchangeUnbindOk : method + 1);
+    }
+
+    private async Task DeclareQueueAsync(FieldReader reader)
+    {
+        var name = ReadName(ref reader);
+        var (isPassive, isDurable, isExclusive, autoDelete, noWait) = reader.Bits();
+        var arguments = new Arguments(reader.Table());
+        if (name.StartsWith(Queue.ReplyTo, StringComparison.Ordinal))
+        {
+            // A responder declares the reply address to learn whether its requester is still there.
+            _ = name == Queue.ReplyTo ? null : host.FindQueue(name) ?? throw host.NotFound("queue", name);
+            connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(0).Long(1));
+            return;
+        }
+
+        if (!isPassive && name.StartsWith("amq.", StringComparison.Ordinal) && queues.Find(name) is null)
+        {
+            throw new AmqpException(ReplyCode.AccessRefused, $"queue name '{name}' contains reserved prefix 'amq.*'");
+        }
+
+        name = name.Length > 0 ? name : isPassive ? _lastDeclared : QueueDeclarations.NewName("amq.gen-");
+        if (!isPassive)
+        {
+            await queues.DeclareAsync(name, new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments), connection.Closing);
+        }
+
+        var queue = queues.Get(_lastDeclared = name);
+        var (messages, consumers) = (await queues.CountAsync(queue, connection.Closing), host.Broker.Catalog.CountConsumers(queue.Subscription));
+        connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
+    }
+
+    private async Task PurgeQueueAsync(FieldReader reader)
+    {
+        var (queue, noWait) = (queues.Get(ReadQueue(ref reader)), reader.Bit());
+        await host.ResolveAsync(queue, connection.Closing);
+        var count = await host.Admin.Queues.PurgeAsync(queue.Subscription, connection.Closing);
+        connection.Reply(noWait, channel, Method.QueuePurgeOk, writer => writer.Long(int.CreateSaturating(count)));
+    }
+
+    private async Task DeleteQueueAsync(FieldReader reader)
+    {
+        var (name, (ifUnused, ifEmpty, noWait, _, _)) = (ReadQueue(ref reader), reader.Bits());
+        var count = await queues.DeleteAsync(name, ifUnused, ifEmpty, connection.Closing);
+        connection.Reply(noWait, channel, Method.QueueDeleteOk, writer => writer.Long(count));
+    }
+}

@@ -1,0 +1,105 @@
+using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Publishing;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+using ClusterLog.Gateways.Jobs;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+
+namespace ClusterLog.Amqp.Consuming;
+
+/// <summary>Publishes a queue's dead letters to its dead-letter exchange, at least once, as the user who declared the queue.</summary>
+internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker broker, TopologyCache cache, TimeProvider time) : IBackgroundJob
+{
+    private const int BatchRecordsMax = 256;
+    private const int RetryMs = 10_000;
+
+    public string Kind => DeadLetterRoute.Kind;
+
+    public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
+    {
+        var name = entry.Key.Resource;
+        if (Definitions.Decode<DeadLetterRoute>(entry) is not { } route || broker.FindSubscription(name) is not var (topic, id))
+        {
+            return;
+        }
+
+        var host = new VirtualHost(route.VirtualHost, lease, broker, cache);
+        await using var leases = new QueueLeases(host, new(name, name, topic, id, QueueDefinition.Native));
+        await using var writer = new QueueWriter(host, options);
+        TemporaryTopics.Add(host.Access, broker, topic);
+        await host.ResolveAsync(leases.Queue, cancellationToken);
+        using var poller = new QueuePoller(host, leases);
+
+        // The buffer is created before its queue, which therefore gets time to appear.
+        var start = time.GetTimestamp();
+        while (host.FindQueue(route.Queue)?.Definition.DeadLetterBuffer == name
+            || time.GetElapsedTime(start) < host.Access.Options.RequestTimeout
+            || await host.Admin.Queues.CountAsync(name, cancellationToken) is not { Ready: 0, Retrying: 0, InFlight: 0 })
+        {
+            var letters = await poller.ReceiveAsync(BatchRecordsMax, QueuePoller.WaitMs, cancellationToken);
+            List<Task<ClusterLogException?>> sent = [];
+            foreach (var letter in letters)
+            {
+                sent.Add(await SendAsync(host, writer, route, letter.Record, cancellationToken));
+            }
+
+            var errors = await Task.WhenAll(sent).WaitAsync(cancellationToken);
+            leases.Settle([.. letters.Where((_, i) => errors[i] is null)], SettleVerb.Ack);
+
+            // A retry later keeps one undeliverable letter from blocking the rest.
+            foreach (var failed in letters.Zip(errors).Where(static pair => pair.Second is not null).GroupBy(static pair => pair.Second!.Code))
+            {
+                leases.Settle([.. failed.Select(static pair => pair.First)], SettleVerb.Fail, RetryMs, failed.Key.ToString());
+            }
+        }
+
+        await host.Admin.Queues.DeleteAsync(name, cancellationToken);
+    }
+
+    /// <summary>Buffers the letter's copies, and returns their outcome.</summary>
+    private async Task<Task<ClusterLogException?>> SendAsync(
+        VirtualHost host, QueueWriter writer, DeadLetterRoute route, ConsumedRecord letter, CancellationToken cancellationToken)
+    {
+        var outcome = new TaskCompletionSource<ClusterLogException?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            var (message, router) = (ToMessage(route, letter), new Router(host));
+            var queues = route.Exchange is null ? [] : router.Route(message).FindAll(queue => !Deaths.IsCycle(message, queue.Name));
+            var open = queues.Count + 1;
+            await writer.WriteAsync(message, queues, OnDelivery, cancellationToken);
+            OnDelivery(new() { Error = router.CheckEmpty(queues) });
+
+            void OnDelivery(DeliveryReport report)
+            {
+                if (report.Error is not null || Interlocked.Decrement(ref open) == 0)
+                {
+                    outcome.TrySetResult(report.Error);
+                }
+            }
+        }
+        catch (Exception error) when (error is ClusterLogException or AmqpException)
+        {
+            outcome.TrySetResult(error as ClusterLogException ?? new(ErrorCode.InvalidArgument, error.Message));
+        }
+
+        return outcome.Task;
+    }
+
+    private Message ToMessage(DeadLetterRoute route, ConsumedRecord letter)
+    {
+        var message = MessageRecords.ToMessage(letter with { Headers = [.. LetterHeaders.OfOriginal(letter)] }, route.Queue);
+        var reason = letter.GetHeader(LetterHeaders.Reason) switch { "expired" => "expired", "overflow" => "maxlen", Deaths.Rejected => Deaths.Rejected, _ => "delivery_limit" };
+        Deaths.Add(message, route.Queue, reason, time.GetUtcNow());
+        (message.Exchange, message.RoutingKey) = (route.Exchange ?? "", route.RoutingKey ?? message.RoutingKey);
+        if (route.RoutingKey is not null)
+        {
+            message.Headers!.Remove("CC");
+        }
+
+        return message;
+    }
+}

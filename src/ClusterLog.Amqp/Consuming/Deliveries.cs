@@ -1,0 +1,144 @@
+using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Amqp.Consuming;
+
+/// <summary>A channel's delivery tags and unacknowledged messages. Callers hold the connection's gate.</summary>
+internal sealed class Deliveries(ConnectionState connection, int channel)
+{
+    /// <summary>What an unacknowledged message takes here and in its lease table, about.</summary>
+    private const int EntryBytes = 640;
+
+    private readonly LinkedList<Entry> _unacked = [];
+    private readonly Dictionary<long, LinkedListNode<Entry>> _byTag = [];
+    private readonly Dictionary<(QueueLeases, SettleVerb), List<LeasedRecord>> _unsent = [];
+    private readonly List<Entry> _decided = [];
+    private TaskCompletionSource? _credited;
+    private long _lastTag;
+
+    /// <summary>The prefetch limit that the channel's consumers share.</summary>
+    public Credit Shared { get; } = new(0);
+
+    /// <summary>Whether acks and rejections wait for <see cref="Commit"/>.</summary>
+    public bool IsTransactional { get; set; }
+
+    public int Channel => channel;
+
+    public int Room => connection.Options.UnackedMax - _unacked.Count - _decided.Count;
+
+    /// <summary>Completes when consumers may have more credit.</summary>
+    public Task Credited => (_credited ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    public IEnumerable<QueueLeases> Sources => _unacked.Concat(_decided).Select(static entry => entry.Source);
+
+    /// <summary>Sends basic.deliver, or basic.get-ok without a consumer tag. Without credit, the message counts as acknowledged.</summary>
+    public void Send(QueueLeases source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
+    {
+        var message = MessageRecords.ToMessage(leased.Record, source.Queue.Name);
+        if (leased.Failures > 0)
+        {
+            (message.Headers ??= [])["x-delivery-count"] = Field.Of(leased.Failures);
+        }
+
+        var writer = consumerTag is null ? connection.Outbox.Begin(channel, Method.BasicGetOk) : connection.Outbox.Begin(channel, Method.BasicDeliver).Text(consumerTag);
+        writer.LongLong(++_lastTag).Bit(leased.Deliveries > 1).Text(message.Exchange).Text(message.RoutingKey);
+        message.WriteContent((consumerTag is null ? writer.Long(messagesLeft) : writer).End(), channel, connection.FrameBytesMax);
+        if (credit is null)
+        {
+            AddUnsent(source, HeldLease.WithoutPayload(leased), SettleVerb.Ack);
+            return;
+        }
+
+        var entry = new Entry(_lastTag, source, HeldLease.WithoutPayload(leased), consumerTag is null ? null : credit);
+        _byTag[_lastTag] = _unacked.AddLast(entry);
+        Count(entry, 1);
+    }
+
+    /// <summary>Takes effect with the next <see cref="Flush"/>. Tag 0 with <paramref name="isMultiple"/> means all.</summary>
+    public void Settle(long tag, bool isMultiple, SettleVerb verb)
+    {
+        if (!_byTag.TryGetValue(tag, out var node) && !(isMultiple && tag == 0))
+        {
+            throw AmqpException.Precondition($"unknown delivery tag {(ulong)tag}");
+        }
+
+        for (node = isMultiple ? _unacked.First : node; node is not null && (tag == 0 || node.Value.Tag <= tag); node = isMultiple ? _unacked.First : null)
+        {
+            _unacked.Remove(node);
+            _byTag.Remove(node.Value.Tag);
+            node.Value.Verb = verb;
+            _decided.Add(node.Value);
+        }
+    }
+
+    /// <summary>Requeues all unacknowledged messages, also during a transaction.</summary>
+    public void Recover()
+    {
+        var open = IsTransactional ? _decided.Count : 0;
+        Settle(0, isMultiple: true, SettleVerb.Release);
+        Commit(open);
+    }
+
+    public void Flush() => Commit(IsTransactional ? _decided.Count : 0);
+
+    /// <summary>Sends the settlements from an index on, in one batch for each queue and verb, and frees their credit.</summary>
+    public void Commit(int from = 0)
+    {
+        for (var i = from; i < _decided.Count; i++)
+        {
+            var entry = _decided[i];
+            var isCounted = entry is { Verb: SettleVerb.Release, Source.Queue.Definition.DeliveryLimit: not null };
+            AddUnsent(entry.Source, entry.Leased, isCounted ? SettleVerb.Fail : entry.Verb);
+            Count(entry, -1);
+        }
+
+        foreach (var ((source, verb), records) in _unsent)
+        {
+            source.Settle(records, verb);
+        }
+
+        _unsent.Clear();
+        if (_decided.Count > from)
+        {
+            _decided.RemoveRange(from, _decided.Count - from);
+            WakeConsumers();
+        }
+    }
+
+    /// <summary>Makes the open transaction's messages unacknowledged again.</summary>
+    public void Rollback()
+    {
+        Flush();
+        var all = _unacked.Concat(_decided).OrderBy(static entry => entry.Tag).ToList();
+        _unacked.Clear();
+        _decided.Clear();
+        all.ForEach(entry => _byTag[entry.Tag] = _unacked.AddLast(entry));
+    }
+
+    public void WakeConsumers()
+    {
+        _credited?.SetResult();
+        _credited = null;
+    }
+
+    private void Count(Entry entry, int change)
+    {
+        connection.Charge(change * EntryBytes);
+        if (entry.Credit is { } credit)
+        {
+            credit.Used += change;
+            Shared.Used += change;
+        }
+    }
+
+    private void AddUnsent(QueueLeases source, in LeasedRecord leased, SettleVerb verb) =>
+        (_unsent.TryGetValue((source, verb), out var records) ? records : _unsent[(source, verb)] = []).Add(leased);
+
+    private sealed record Entry(long Tag, QueueLeases Source, LeasedRecord Leased, Credit? Credit)
+    {
+        public SettleVerb Verb { get; set; }
+    }
+}

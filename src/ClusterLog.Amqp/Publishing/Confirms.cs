@@ -1,0 +1,128 @@
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Amqp.Publishing;
+
+/// <summary>Tracks a channel's publishes until all their copies are committed, and confirms them in order. Thread safe.</summary>
+internal sealed class Confirms(ConnectionState connection, int channel, QueueWriter writer)
+{
+    private readonly Queue<Pending> _pending = [];
+    private TaskCompletionSource? _drained;
+    private Action? _writeAcks;
+    private long _published;
+    private long _committed;
+    private long _confirmed;
+    private bool _isClosed;
+
+    public bool IsEnabled { get; set; }
+
+    /// <summary>The last failure, for a transaction's commit.</summary>
+    public ClusterLogException? Failure { get; private set; }
+
+    /// <summary>Returns the callback for the copies' reports.</summary>
+    public Action<DeliveryReport> Add(int copies, int bytes, bool mayOverflow, ClusterLogException? routingError)
+    {
+        lock (connection.Gate)
+        {
+            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0) { Copies = copies, Error = routingError };
+            connection.AddPublishing(bytes);
+            _pending.Enqueue(pending);
+            Advance();
+            return pending.OnDelivery;
+        }
+    }
+
+    /// <summary>Completes when every earlier publish has its outcome.</summary>
+    public Task DrainAsync()
+    {
+        lock (connection.Gate)
+        {
+            return _pending.Count == 0 ? Task.CompletedTask : (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    /// <summary>Sends the confirms that are due, and no later ones.</summary>
+    public void Close()
+    {
+        lock (connection.Gate)
+        {
+            WriteAcks();
+            _isClosed = true;
+        }
+    }
+
+    private void OnDelivery(Pending pending, in DeliveryReport report)
+    {
+        lock (connection.Gate)
+        {
+            pending.Error ??= writer.IsQueueGone(report) ? null : report.Error;
+            pending.Copies--;
+            Advance();
+        }
+    }
+
+    private void Advance()
+    {
+        while (_pending.TryPeek(out var first) && first.Copies <= 0)
+        {
+            connection.AddPublishing(-_pending.Dequeue().Bytes);
+            if (!_isClosed)
+            {
+                Report(first);
+            }
+        }
+
+        if (_pending.Count == 0)
+        {
+            _drained?.SetResult();
+            _drained = null;
+        }
+    }
+
+    private void Report(Pending done)
+    {
+        Failure = done.Error ?? Failure;
+        if (done is { Sequence: > 0, Error: null })
+        {
+            if (_committed == _confirmed)
+            {
+                connection.Outbox.BeforeFlush(_writeAcks ??= WriteAcks);
+            }
+
+            _committed = done.Sequence;
+        }
+        else if (done.Sequence > 0)
+        {
+            WriteAcks();
+            connection.Outbox.Begin(channel, Method.BasicNack).LongLong(_committed = _confirmed = done.Sequence).Octet(0).End();
+        }
+        else if (done is { Error: { } error, IsDroppable: false })
+        {
+            // Without confirms, only closing can report a loss.
+            connection.Close(new(ReplyCode.ResourceError, $"a message was not stored: {error.Message}"));
+        }
+    }
+
+    private void WriteAcks()
+    {
+        if (_committed > _confirmed)
+        {
+            connection.Outbox.Begin(channel, Method.BasicAck).LongLong(_committed).Bit(_committed > _confirmed + 1).End();
+            _confirmed = _committed;
+        }
+    }
+
+    private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted)
+    {
+        public int Copies { get; set; }
+
+        public ClusterLogException? Error { get; set; }
+
+        /// <summary>Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch that overflowed.</summary>
+        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated
+            || (MayOverflow && Error?.Code is ErrorCode.QueueFull or ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer);
+
+        public void OnDelivery(DeliveryReport report) => Owner.OnDelivery(this, report);
+    }
+}

@@ -1,0 +1,80 @@
+using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+
+namespace ClusterLog.Amqp.Publishing;
+
+/// <summary>Validates, routes and stores a channel's messages without waiting for their commits. One call at a time.</summary>
+internal sealed class Publisher(ConnectionState connection, int channel, VirtualHost host, QueueWriter writer)
+{
+    private readonly Router _router = new(host);
+
+    public Confirms Confirms { get; } = new(connection, channel, writer);
+
+    /// <summary>Also replaces the direct reply-to pseudo-queue with the channel's reply queue.</summary>
+    public void Validate(Message message, string? replyQueue)
+    {
+        var exchange = host.FindExchange(message.Exchange);
+        if (message.Exchange.Length > 0)
+        {
+            writer.Authorize(exchange?.Resource ?? host.ResourceOf(message.Exchange));
+        }
+
+        if ((exchange ?? throw host.NotFound("exchange", message.Exchange)).Definition.Internal)
+        {
+            throw new AmqpException(ReplyCode.AccessRefused, $"cannot publish to internal {host.Describe("exchange", message.Exchange)}");
+        }
+
+        if (message[Property.UserId].Text is { } user && user != connection.User)
+        {
+            throw AmqpException.Precondition($"user_id property set to '{user}' but authenticated user was '{connection.User}'");
+        }
+
+        if (message[Property.ReplyTo].Text == Queue.ReplyTo)
+        {
+            message[Property.ReplyTo] = Field.Of(replyQueue ?? throw AmqpException.Precondition("fast reply consumer does not exist"));
+        }
+
+        QueueWriter.ExpirationOf(message);
+    }
+
+    public async ValueTask PublishAsync(Publication publication)
+    {
+        await connection.WaitToPublishAsync();
+        var message = publication.Message;
+        var queues = _router.Route(message);
+        foreach (var queue in queues)
+        {
+            writer.Authorize(queue.Topic);
+        }
+
+        var doubt = _router.CheckEmpty(queues);
+        if (queues.Count == 0 && publication.IsMandatory)
+        {
+            lock (connection.Gate)
+            {
+                var frames = connection.Outbox.Begin(channel, Method.BasicReturn).Short((int)ReplyCode.NoRoute).Text("NO_ROUTE");
+                message.WriteContent(frames.Text(message.Exchange).Text(message.RoutingKey).End(), channel, connection.FrameBytesMax);
+            }
+        }
+
+        var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
+        var onDelivery = Confirms.Add(queues.Count, (int)bytes, queues.Exists(static queue => queue.Definition.RejectsPublish), doubt);
+        try
+        {
+            await writer.WriteAsync(message, queues, onDelivery, connection.Closing);
+        }
+        catch (Exception error) when (error is ClusterLogException or AmqpException)
+        {
+            // The channel closes, so the publish gets no confirm and only has to stop counting as in flight.
+            Confirms.Close();
+            for (var i = 0; i < queues.Count; i++)
+            {
+                onDelivery(default);
+            }
+
+            throw;
+        }
+    }
+}

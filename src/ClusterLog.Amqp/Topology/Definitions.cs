@@ -1,0 +1,48 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Catalog;
+
+namespace ClusterLog.Amqp.Topology;
+
+/// <summary>Stores definitions in the catalog as JSON.</summary>
+internal static class Definitions
+{
+    private static readonly ConditionalWeakTable<CatalogEntry, object?> Parsed = [];
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        IgnoreReadOnlyProperties = true,
+    };
+
+    public static byte[] Encode<T>(T definition) => JsonSerializer.SerializeToUtf8Bytes(definition, Json);
+
+    /// <summary>Null for a missing entry, and for a malformed one, which a native client can write.</summary>
+    public static T? Decode<T>(CatalogEntry? entry)
+        where T : class => entry is null ? null : (T?)Parsed.GetValue(entry, static entry =>
+        {
+            try
+            {
+                return JsonSerializer.Deserialize<T>(entry.Value.Span, Json);
+            }
+            catch (Exception error) when (error is JsonException or AmqpException)
+            {
+                return null;
+            }
+        });
+
+    /// <summary>Fails unless a redeclaration equals the current definition.</summary>
+    public static void RequireEquivalent<T>(string what, T received, T current)
+    {
+        if (!Equals(received, current))
+        {
+            var (given, kept) = JsonSerializer.SerializeToElement(received, Json).EnumerateObject()
+                .Zip(JsonSerializer.SerializeToElement(current, Json).EnumerateObject())
+                .First(static pair => !JsonElement.DeepEquals(pair.First.Value, pair.Second.Value));
+            throw AmqpException.Precondition(
+                $"inequivalent arg '{given.Name}' for {what}: received {given.Value.GetRawText()} but current is {kept.Value.GetRawText()}");
+        }
+    }
+}

@@ -1,0 +1,8 @@
+namespace ClusterLog.Amqp.Topology;
+
+/// <summary>An existing queue. Its id differs from that of every earlier queue of the same name.</summary>
+internal sealed record Queue(string Name, string Subscription, string Topic, long Id, QueueDefinition Definition)
+{
+    /// <summary>The pseudo-queue of direct reply-to, and the prefix of the temporary queues behind it.</summary>
+    public const string ReplyTo = "amq.rabbitmq.reply-to";
+}

@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Amqp.Topology;
+
+/// <summary>Declares, finds and deletes queues for one connection, and owns its exclusive queues. One call at a time.</summary>
+internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
+{
+    private readonly Dictionary<string, QueueAttachment> _owned = [];
+
+    public static string NewName(string prefix) => prefix + RandomNumberGenerator.GetHexString(24, lowercase: true);
+
+    public Queue Get(string name) => Find(name) ?? throw host.NotFound("queue", name);
+
+    /// <summary>Fails for another connection's exclusive queue.</summary>
+    public Queue? Find(string name)
+    {
+        var resource = host.ResourceOf(name);
+        host.Authorize("AmqpQueue", resource, AclOperation.Describe, AclResourceType.Subscription);
+        return host.Broker.Catalog.OwnerOf(resource) is { } owner && owner != _owned.GetValueOrDefault(name)?.Id
+            ? throw new AmqpException(ReplyCode.ResourceLocked, $"cannot obtain exclusive access to locked {host.Describe("queue", name)}")
+            : host.FindQueue(name);
+    }
+
+    public Task DeclareAsync(string name, QueueDefinition definition, CancellationToken cancellationToken) => host.UpdateAsync(
+        token =>
+        {
+            if (Find(name) is not { } queue)
+            {
+                return CreateAsync(name, definition, token);
+            }
+
+            if (definition.Exclusive != queue.Definition.Exclusive)
+            {
+                throw new AmqpException(ReplyCode.ResourceLocked, $"the exclusive flag differs from that of {host.Describe("queue", name)}");
+            }
+
+            var current = ReferenceEquals(queue.Definition, QueueDefinition.Native)
+                ? queue.Definition with { Durable = definition.Durable }
+                : queue.Definition with { DeadLetterBuffer = null };
+            Definitions.RequireEquivalent(host.Describe("queue", name), definition, current);
+            return Task.CompletedTask;
+        },
+        cancellationToken);
+
+    /// <summary>Counts ready messages. Like any use, this restarts <c>x-expires</c>.</summary>
+    public async Task<int> CountAsync(Queue queue, CancellationToken cancellationToken)
+    {
+        await (queue.Definition.Expires is null ? Task.CompletedTask : host.Admin.Queues.TouchAsync(queue.Subscription, cancellationToken));
+        await host.ResolveAsync(queue, cancellationToken);
+        return int.CreateSaturating((await host.Admin.Queues.CountAsync(queue.Subscription, cancellationToken)).Ready);
+    }
+
+    /// <summary>Returns the number of deleted messages. A missing queue is no error.</summary>
+    public async Task<int> DeleteAsync(string name, bool ifUnused, bool ifEmpty, CancellationToken cancellationToken)
+    {
+        if (Find(name) is not { } queue)
+        {
+            return 0;
+        }
+
+        try
+        {
+            var count = await CountAsync(queue, cancellationToken);
+            if ((ifEmpty && count > 0) || (ifUnused && host.Broker.Catalog.CountConsumers(queue.Subscription) > 0))
+            {
+                throw AmqpException.Precondition($"{host.Describe("queue", name)} {(ifEmpty && count > 0 ? "not empty" : "in use")}");
+            }
+
+            await host.Admin.Queues.DeleteAsync(queue.Subscription, cancellationToken);
+            return count;
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic)
+        {
+            return 0;
+        }
+    }
+
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_owned.Values.Select(static owner => owner.DisposeAsync().AsTask()));
+
+    private async Task CreateAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
+    {
+        var resource = host.ResourceOf(name);
+        if (definition is not { DeadLetterExchange: null, DeliveryLimit: null })
+        {
+            definition = definition with { DeadLetterBuffer = await CreateDeadLetterBufferAsync(name, definition, cancellationToken) };
+        }
+
+        var options = new QueueOptions
+        {
+            Replicas = definition.Replicas,
+            Settings = definition.ToSettings(),
+            Entries = [new(QueueDefinition.KeyOf(resource), Definitions.Encode(definition)) { OwnerSubscription = resource }],
+        };
+        if (definition.Exclusive)
+        {
+            foreach (var (deleted, owner) in _owned.Where(pair => host.FindQueue(pair.Key) is null).ToList())
+            {
+                _owned.Remove(deleted);
+                await owner.DisposeAsync();
+            }
+
+            _owned[name] = await host.Admin.Queues.CreateTemporaryAsync(resource, options, cancellationToken);
+        }
+        else
+        {
+            await host.Admin.Queues.CreateAsync(resource, options, cancellationToken);
+        }
+
+        await host.UntilAsync(() => host.FindQueue(name) is not null, cancellationToken);
+    }
+
+    /// <summary>The name is unique, because the buffer of a deleted queue lives on until it is empty.</summary>
+    private async Task<string> CreateDeadLetterBufferAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
+    {
+        if (definition.DeadLetterExchange is { Length: > 0 } exchange)
+        {
+            host.Authorize("AmqpQueue", host.ResourceOf(exchange), AclOperation.Write);
+        }
+
+        var buffer = $"{host.ResourceOf(name)}._dlx-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        var route = new DeadLetterRoute(host.Name, name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
+        var options = new QueueOptions
+        {
+            Replicas = definition.Replicas,
+            Settings = QueueDefinition.Native.ToSettings(),
+            Entries = [new(new(DeadLetterRoute.Kind, AclResourceType.Subscription, buffer), Definitions.Encode(route)) { OwnerSubscription = buffer }],
+        };
+        await host.Admin.Queues.CreateAsync(buffer, options, cancellationToken);
+        TemporaryTopics.Add(host.Access, host.Broker, buffer);
+        return buffer;
+    }
+}

@@ -1,0 +1,33 @@
+using System.Runtime.CompilerServices;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
+
+namespace ClusterLog.Amqp.Topology;
+
+/// <summary>A client watches a topic even after its deletion. This keeps reply queues from piling up in a pooled one. Thread safe.</summary>
+internal sealed class TemporaryTopics
+{
+    private const int SweepEvery = 64;
+
+    private static readonly ConditionalWeakTable<ClusterAccess, TemporaryTopics> OfClient = [];
+
+    private readonly HashSet<string> _topics = [];
+    private long _added;
+
+    /// <summary>If the name can be reused, call this before watching the topic, so that no sweep can undo that.</summary>
+    public static void Add(ClusterAccess access, ILocalBroker broker, string topic)
+    {
+        var known = OfClient.GetValue(access, static _ => new());
+        lock (known._topics)
+        {
+            if (known._topics.Add(topic) && ++known._added % SweepEvery == 0)
+            {
+                foreach (var deleted in known._topics.Where(name => broker.FindTopic(name) is null).ToList())
+                {
+                    known._topics.Remove(deleted);
+                    access.Metadata.Unwatch(deleted);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Queues;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Amqp.Topology;
+
+/// <summary>One caller's access to a virtual host. Thread safe.</summary>
+internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker broker, TopologyCache cache)
+{
+    public string Name => name;
+
+    public ClientLease Lease => lease;
+
+    public ILocalBroker Broker => broker;
+
+    public Admin Admin => lease.Client.Admin;
+
+    public ClusterAccess Access => lease.Client.Access;
+
+    public string ResourceOf(string entity) => QueueNames.Of(entity, name);
+
+    public string Describe(string kind, string entity) => $"{kind} '{entity}' in vhost '{name}'";
+
+    public Queue? FindQueue(string queue) => cache.FindQueue(name, queue);
+
+    public Exchange? FindExchange(string exchange) => cache.FindExchange(name, exchange);
+
+    public bool Exists(Queue queue) => broker.FindSubscription(queue.Subscription)?.Version == queue.Id;
+
+    public AmqpException NotFound(string kind, string entity) => new(ReplyCode.NotFound, $"no {Describe(kind, entity)}");
+
+    public void Authorize(string action, string resource, AclOperation operation, AclResourceType type = AclResourceType.Topic) =>
+        broker.Authorize(lease.Caller, action, type, resource, operation);
+
+    /// <summary>Waits until the client knows the queue's current topic, and not a deleted one of the same name.</summary>
+    public Task ResolveAsync(Queue queue, CancellationToken cancellationToken) => TopicName.IsPattern(queue.Topic)
+        ? throw AmqpException.Precondition($"{Describe("queue", queue.Name)} subscribes to a topic pattern, which AMQP cannot use")
+        : Access.RetryAsync(
+            async token =>
+            {
+                if (queue.Definition is not { Exclusive: false, AutoDelete: false, Expires: null })
+                {
+                    TemporaryTopics.Add(Access, broker, queue.Topic);
+                }
+
+                if (broker.FindTopic(queue.Topic) is not var (id, _) || Access.Metadata.Current.FindTopicId(queue.Topic) == id)
+                {
+                    return true;
+                }
+
+                Access.Metadata.Watch(queue.Topic);
+                return (await Access.Metadata.RefreshAsync().WaitAsync(token)).FindTopicId(queue.Topic) == id
+                    ? true
+                    : throw new ClusterLogException(ErrorCode.MetadataNotAvailable, $"Topic '{queue.Topic}' has not reached every broker.");
+            },
+            cancellationToken);
+
+    /// <summary>Repeats a read of the local metadata and a conditional update while another client wins the race.</summary>
+    public Task UpdateAsync(Func<CancellationToken, Task> update, CancellationToken cancellationToken) => Access.RetryAsync(
+        async token =>
+        {
+            try
+            {
+                await update(token);
+                return true;
+            }
+            catch (ClusterLogException error) when (error.Code is ErrorCode.CatalogConflict or ErrorCode.SubscriptionAlreadyExists)
+            {
+                throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true };
+            }
+        },
+        cancellationToken);
+
+    /// <summary>Waits for a condition on the local metadata.</summary>
+    public async Task UntilAsync(Func<bool> condition, CancellationToken cancellationToken)
+    {
+        for (var version = broker.Version; !condition(); version = broker.Version)
+        {
+            await broker.WaitForChangeAsync(version, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+    }
+}

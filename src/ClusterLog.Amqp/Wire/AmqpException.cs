@@ -1,0 +1,32 @@
+using System.Text.Json;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Amqp.Wire;
+
+/// <summary>An error that closes a channel or the connection.</summary>
+internal sealed class AmqpException(ReplyCode code, string message) : Exception(message)
+{
+    public ReplyCode Code => code;
+
+    public bool ClosesConnection => code is < ReplyCode.AccessRefused or > ReplyCode.PreconditionFailed;
+
+    /// <summary>Starts with the code's name, which clients match.</summary>
+    public string ReplyText => $"{JsonNamingPolicy.SnakeCaseUpper.ConvertName(code.ToString())} - {Message}";
+
+    /// <summary>Writes the fields of channel.close or connection.close.</summary>
+    public void Write(FrameWriter writer, Method cause) => writer.Short((int)code).Text(ReplyText).Long((int)cause);
+
+    public static AmqpException Precondition(string message) => new(ReplyCode.PreconditionFailed, message);
+
+    /// <summary>Transient errors close the connection, because clients recover connections but not channels.</summary>
+    public static AmqpException From(ClusterLogException error) => new(
+        error.Code switch
+        {
+            ErrorCode.AccessDenied or ErrorCode.QueueInUse => ReplyCode.AccessRefused,
+            ErrorCode.UnknownTopic or ErrorCode.UnknownSubscription => ReplyCode.NotFound,
+            ErrorCode.ShuttingDown or ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed => ReplyCode.ConnectionForced,
+            _ => error.IsTransient ? ReplyCode.ResourceError : ReplyCode.PreconditionFailed,
+        },
+        error.Message);
+}

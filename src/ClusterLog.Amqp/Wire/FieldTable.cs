@@ -1,0 +1,27 @@
+namespace ClusterLog.Amqp.Wire;
+
+/// <summary>Named values in wire order. Of duplicate names the first counts.</summary>
+internal sealed class FieldTable : OrderedDictionary<string, Field>
+{
+    public static FieldTable Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var table = new FieldTable();
+        for (var reader = new FieldReader(bytes); !reader.IsEmpty;)
+        {
+            table.TryAdd(reader.Text(), reader.Value());
+        }
+
+        return table;
+    }
+
+    /// <summary>A missing field has no type, so all its accessors return null.</summary>
+    public Field Find(string name) => TryGetValue(name, out var value) ? value : default;
+
+    /// <summary>Without the length prefix.</summary>
+    public ReadOnlyMemory<byte> Encode() => new FrameWriter().Table(this).Written[4..];
+
+    /// <summary>Equivalent tables give equal bytes.</summary>
+    public ReadOnlyMemory<byte> EncodeCanonical() => this.OrderBy(static pair => pair.Key, StringComparer.Ordinal)
+        .Aggregate(new FrameWriter(), static (writer, pair) => writer.Text(pair.Key).Value(pair.Value.Integer is { } value ? Field.Of(value) : pair.Value))
+        .Written;
+}
