@@ -1,0 +1,84 @@
+using ClusterLog.Aws.Sns;
+using ClusterLog.Aws.Sqs;
+using ClusterLog.Aws.Wire;
+using Handler = System.Func<ClusterLog.Aws.AwsCall, System.Threading.Tasks.Task<ClusterLog.Aws.Wire.Reply?>>;
+
+namespace ClusterLog.Aws;
+
+/// <summary>The supported actions and their parameters. Everything else is rejected before it has an effect.</summary>
+internal sealed class Actions(Receiving receiving, Publishing publishing, SubscriptionActions subscriptions)
+{
+    private readonly Dictionary<string, Route> _sqs = new()
+    {
+        ["CreateQueue"] = new(QueueActions.CreateAsync, "QueueName Attributes tags Tags"),
+        ["GetQueueUrl"] = new(Local(QueueActions.GetUrl), "QueueName QueueOwnerAWSAccountId"),
+        ["ListQueues"] = new(Local(QueueActions.List), "QueueNamePrefix MaxResults NextToken"),
+        ["ListDeadLetterSourceQueues"] = new(Local(QueueActions.ListSources), "QueueUrl MaxResults NextToken"),
+        ["GetQueueAttributes"] = new(QueueActions.GetAttributesAsync, "QueueUrl AttributeNames"),
+        ["SetQueueAttributes"] = new(NoResult(QueueActions.SetAttributesAsync), "QueueUrl Attributes"),
+        ["DeleteQueue"] = new(NoResult(QueueActions.DeleteAsync), "QueueUrl"),
+        ["PurgeQueue"] = new(NoResult(QueueActions.PurgeAsync), "QueueUrl"),
+        ["ListQueueTags"] = new(Local(QueueActions.ListTags), "QueueUrl"),
+        ["TagQueue"] = new(NoResult(QueueActions.TagAsync), "QueueUrl Tags"),
+        ["UntagQueue"] = new(NoResult(QueueActions.UntagAsync), "QueueUrl TagKeys"),
+        ["SendMessage"] = new(Sending.SendAsync, "QueueUrl " + Sending.Fields),
+        ["SendMessageBatch"] = new(Sending.SendBatchAsync, "QueueUrl Entries"),
+        ["ReceiveMessage"] = new(
+            receiving.ReceiveAsync,
+            "QueueUrl MaxNumberOfMessages VisibilityTimeout WaitTimeSeconds AttributeNames MessageSystemAttributeNames MessageAttributeNames ReceiveRequestAttemptId"),
+        ["DeleteMessage"] = new(NoResult(Settling.SettleAsync), "QueueUrl ReceiptHandle"),
+        ["DeleteMessageBatch"] = new(Settling.SettleBatchAsync, "QueueUrl Entries"),
+        ["ChangeMessageVisibility"] = new(NoResult(Settling.SettleAsync), "QueueUrl ReceiptHandle VisibilityTimeout"),
+        ["ChangeMessageVisibilityBatch"] = new(Settling.SettleBatchAsync, "QueueUrl Entries"),
+        ["StartMessageMoveTask"] = new(MoveTask.StartAsync, "SourceArn DestinationArn " + MoveTask.Rate),
+        ["CancelMessageMoveTask"] = new(MoveTask.CancelAsync, "TaskHandle"),
+        ["ListMessageMoveTasks"] = new(Local(MoveTask.List), "SourceArn MaxResults"),
+    };
+
+    private readonly Dictionary<string, Route> _sns = new()
+    {
+        ["CreateTopic"] = new(TopicActions.CreateAsync, "Name Attributes Tags"),
+        ["DeleteTopic"] = new(NoResult(TopicActions.DeleteAsync), "TopicArn"),
+        ["ListTopics"] = new(Local(TopicActions.List), "NextToken"),
+        ["GetTopicAttributes"] = new(Local(TopicActions.GetAttributes), "TopicArn"),
+        ["SetTopicAttributes"] = new(NoResult(TopicActions.SetAttributesAsync), "TopicArn AttributeName AttributeValue"),
+        ["ListTagsForResource"] = new(Local(TopicActions.ListTags), "ResourceArn"),
+        ["TagResource"] = new(TopicActions.ChangeTagsAsync, "ResourceArn Tags"),
+        ["UntagResource"] = new(TopicActions.ChangeTagsAsync, "ResourceArn TagKeys"),
+        ["Subscribe"] = new(subscriptions.SubscribeAsync, "TopicArn Protocol Endpoint Attributes ReturnSubscriptionArn"),
+        ["ConfirmSubscription"] = new(SubscriptionActions.ConfirmAsync, "TopicArn Token AuthenticateOnUnsubscribe"),
+        ["Unsubscribe"] = new(NoResult(SubscriptionActions.UnsubscribeAsync), "SubscriptionArn"),
+        ["ListSubscriptions"] = new(Local(SubscriptionActions.List), "NextToken"),
+        ["ListSubscriptionsByTopic"] = new(Local(SubscriptionActions.List), "TopicArn NextToken"),
+        ["GetSubscriptionAttributes"] = new(Local(SubscriptionActions.GetAttributes), "SubscriptionArn"),
+        ["SetSubscriptionAttributes"] = new(NoResult(SubscriptionActions.SetAttributesAsync), "SubscriptionArn AttributeName AttributeValue"),
+        ["Publish"] = new(publishing.PublishAsync, "TopicArn TargetArn " + Publishing.Fields),
+        ["PublishBatch"] = new(publishing.PublishBatchAsync, "TopicArn PublishBatchRequestEntries"),
+    };
+
+    public bool IsSns(string action) => _sns.ContainsKey(action);
+
+    public Handler Find(AwsRequest request)
+    {
+        var route = (request.IsSns ? _sns : _sqs).GetValueOrDefault(request.Action) ?? throw (request.Action is "AddPermission" or "RemovePermission"
+            ? AwsException.Unsupported($"{request.Action} is not supported. Grant rights with ClusterLog ACLs.")
+            : AwsRequest.UnknownAction(request.Action));
+        request.Input.Only(route.Fields);
+        return route.Handler;
+    }
+
+    private static Handler Local(Func<AwsCall, Reply?> action) => call => Task.FromResult(action(call));
+
+    private static Handler NoResult(Func<AwsCall, Task> action) => async call =>
+    {
+        await action(call);
+        return null;
+    };
+
+    private sealed class Route(Handler handler, string fields)
+    {
+        public Handler Handler => handler;
+
+        public string[] Fields { get; } = fields.Split(' ');
+    }
+}

@@ -1,0 +1,36 @@
+using ClusterLog.Aws.Wire;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Aws;
+
+/// <summary>What an action works with. <paramref name="Names"/> has the region and URL that this caller uses.</summary>
+internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names, ClientLease Lease, ILocalBroker Broker, DateTimeOffset Now, CancellationToken Aborted)
+{
+    public Parameters Input => Request.Input;
+
+    public Admin Admin => Lease.Client.Admin;
+
+    /// <summary>Reading it is not checked by the broker, so actions call <see cref="Authorize"/> or <see cref="MayDescribe"/>.</summary>
+    public CatalogSnapshot Catalog => Broker.Catalog;
+
+    public string Arn(string service, string resource) => $"arn:aws:{service}:{Names.Region}:{Names.AccountId}:{resource}";
+
+    public string QueueUrl(string name) => $"{Names.PublicUrl}/{Names.AccountId}/{name}";
+
+    /// <summary>Checks a right on a topic name, which need not exist.</summary>
+    public void Authorize(string topic, AclOperation operation) => Broker.Authorize(Lease.Caller, Request.Action, AclResourceType.Topic, topic, operation);
+
+    public bool MayDescribe(CatalogEntry entry) => Broker.Allows(Lease.Caller, AclResourceType.Topic, entry.Key.Resource, AclOperation.Describe);
+
+    /// <summary>Updates the pooled client if it still knows an earlier topic of this name.</summary>
+    public Task FollowAsync(string topic)
+    {
+        var metadata = Lease.Client.Access.Metadata;
+        return metadata.Current.FindTopic(topic) is { } known && known.TopicId != Broker.FindTopic(topic)?.Id ? metadata.RefreshAsync().WaitAsync(Aborted) : Task.CompletedTask;
+    }
+
+    public Task ChangeAsync(params CatalogChange[] changes) => Admin.Catalog.ChangeAsync(changes, Aborted);
+}

@@ -1,0 +1,139 @@
+using System.Buffers;
+using System.Net;
+using System.Threading.RateLimiting;
+using ClusterLog.Aws.Sns;
+using ClusterLog.Aws.Wire;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Aws;
+
+/// <summary>Serves one HTTP request: reads it, identifies the caller, runs the action and writes the result or error.</summary>
+internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers callers, ILocalBroker broker, TimeProvider time, ILogger<AwsEndpoint> logger) : IDisposable
+{
+    /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests are throttled.</summary>
+    private const int TotalBytesMax = 64 << 20;
+    private const int ConflictsMax = 20;
+
+    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+
+    public async Task HandleAsync(HttpContext context)
+    {
+        var (response, id, isJson) = (context.Response, Guid.NewGuid().ToString(), AwsRequest.IsJson(context.Request));
+        AwsRequest? request = null;
+        ReadOnlyMemory<byte> output;
+        try
+        {
+            CheckRequest(context.Request);
+            var body = await ReadBodyAsync(context);
+            request = AwsRequest.Decode(context.Request, body.Span, actions.IsSns);
+            var result = await RunAsync(context, request, body);
+            output = isJson ? (result ?? new()).ToJson()
+                : XmlReply.Encode(request.Action, request.IsSns, new() { [request.Action + "Result"] = result, ["ResponseMetadata"] = new Reply { ["RequestId"] = id } });
+        }
+        catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            var (error, isSns) = (Translate(failure, id), request is { IsSns: true });
+            response.StatusCode = error.Status;
+            response.Headers["x-amzn-query-error"] = $"{error.Code(isSns)};{error.Fault}";
+            output = isJson ? new Reply { ["__type"] = "com.amazonaws.sqs#" + error.Type, ["message"] = error.Text }.ToJson()
+                : XmlReply.Encode("Error", isSns, new() { ["Error"] = new Reply { ["Type"] = error.Fault, ["Code"] = error.Code(isSns), ["Message"] = error.Text }, ["RequestId"] = id });
+        }
+
+        response.Headers["x-amzn-RequestId"] = id;
+        response.ContentType = isJson ? "application/x-amz-json-1.0" : "text/xml; charset=utf-8";
+        response.ContentLength = output.Length;
+        await response.Body.WriteAsync(output, context.RequestAborted);
+    }
+
+    public void Dispose() => _memory.Dispose();
+
+    private static void CheckRequest(HttpRequest http)
+    {
+        // The query protocol is a plain form, which any web page could make a browser submit.
+        if (http.Headers.Origin.Count > 0 || http.Headers["Sec-Fetch-Site"].ToString() is not ("" or "none"))
+        {
+            throw new AwsException("AccessDenied", "Requests from web pages are not allowed.", 403);
+        }
+
+        if (!HttpMethods.IsPost(http.Method) && !HttpMethods.IsGet(http.Method))
+        {
+            throw new AwsException("InvalidAction", "The method must be GET or POST.", 405);
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context)
+    {
+        var (reader, body) = (context.Request.BodyReader, new ArrayBufferWriter<byte>());
+        for (var isComplete = false; !isComplete;)
+        {
+            // Only bytes that have arrived count, so a slow sender cannot reserve the budget.
+            var read = await reader.ReadAtLeastAsync(16 << 10, context.RequestAborted);
+            (isComplete, var length) = (read.IsCompleted, (int)read.Buffer.Length);
+            read.Buffer.CopyTo(body.GetSpan(length));
+            body.Advance(length);
+            reader.AdvanceTo(read.Buffer.End);
+            context.Response.RegisterForDispose(_memory.AttemptAcquire(length) is { IsAcquired: true } share ? share
+                : throw new ClusterLogException(ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies."));
+        }
+
+        return body.WrittenMemory;
+    }
+
+    private async Task<Reply?> RunAsync(HttpContext context, AwsRequest request, ReadOnlyMemory<byte> body)
+    {
+        // A stale catalog would report existing queues as missing.
+        var action = broker.IsServing ? actions.Find(request) : throw new AwsException("ServiceUnavailable", "The broker is starting or stopping.", 503);
+        var (http, signature) = (context.Request, SignatureV4.Parse(context.Request));
+        using var lease = await callers.RentAsync(Identify(context, request, signature, body), context.RequestAborted);
+        using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
+        var names = options with { Region = signature?.Region ?? options.Region, PublicUrl = options.PublicUrl ?? $"{http.Scheme}://{http.Headers.Host}" };
+        for (var conflicts = 1; ; conflicts++)
+        {
+            try
+            {
+                return await action(new(request, http.Path.Value ?? "", names, lease, broker, time.GetUtcNow(), aborted.Token));
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)
+            {
+                // Actions change the catalog conditionally and are safe to repeat.
+                await Task.Delay(TimeSpan.FromMilliseconds(10 * conflicts), time, aborted.Token);
+            }
+        }
+    }
+
+    private GatewayCaller Identify(HttpContext context, AwsRequest request, SignatureV4? signature, ReadOnlyMemory<byte> body)
+    {
+        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (signature is not null)
+        {
+            return callers.Verify(address, signature.KeyId, secret => signature.IsMadeWith(secret, signature.StringToSign(context.Request, body.Span, time.GetUtcNow())));
+        }
+
+        // An HTTP endpoint has no access key. Its token completes the subscriber's request.
+        return request.Action == "ConfirmSubscription" && Subscription.OfToken(broker.Catalog, request.Input).Entry is var entry
+            ? callers.Owner(IPAddress.TryParse(entry.WriterHost, out var host) ? host : address, entry.Writer, entry.Version)
+            : callers.Anonymous(address);
+    }
+
+    private AwsException Translate(Exception failure, string requestId)
+    {
+        switch (failure)
+        {
+            case AwsException error:
+                return error;
+            case ClusterLogException error:
+                return AwsException.From(error);
+            case BadHttpRequestException error:
+                return new("InvalidParameterValue", error.Message, error.StatusCode);
+            case OperationCanceledException or ObjectDisposedException or IOException:
+                return new("ServiceUnavailable", "The connection or session ended during the request.", 503);
+            default:
+                logger.RequestFailed(requestId, failure);
+                return new("InternalError", "The broker's log has the cause.", 500);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using ClusterLog.Aws.Sns;
+using ClusterLog.Aws.Sqs;
+using ClusterLog.Gateways.Jobs;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterLog.Aws;
+
+/// <summary>Adds the SQS and SNS gateway to a broker.</summary>
+internal static class AwsSetup
+{
+    public static void AddServices(IServiceCollection services, AwsOptions options) => services
+        .AddSingleton(options)
+        .AddSingleton<AwsEndpoint>()
+        .AddSingleton<Actions>()
+        .AddSingleton<Publishing>()
+        .AddSingleton<SubscriptionActions>()
+        .AddSingleton<Receiving>()
+        .AddSingleton<IBackgroundJob, MoveJob>();
+
+    /// <summary>Serves every request of the listener.</summary>
+    public static RequestDelegate CreateHandler(IServiceProvider services) => services.GetRequiredService<AwsEndpoint>().HandleAsync;
+}

@@ -1,0 +1,96 @@
+using System.Text;
+using ClusterLog.Client;
+using ClusterLog.Client.Queues;
+
+namespace ClusterLog.Aws.Messages;
+
+/// <summary>
+/// An SQS message and its form as a record: the body is the value, the group is the key and each attribute is a header.
+/// Other headers start with <c>aws.</c>, which AWS forbids in attribute names.
+/// </summary>
+internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<MessageAttribute> Attributes)
+{
+    public const int AttributesMax = 10;
+    public const string IdHeader = "aws.message.id";
+    public const string SenderHeader = "aws.sender";
+    private const string DeduplicationHeader = "aws.deduplication.id";
+    private const string TraceHeader = "aws.trace";
+    private const string TypePrefix = "aws.type.";
+
+    /// <summary>Marks a body that was encoded because the record's value is not text.</summary>
+    public static readonly MessageAttribute Base64Marker = new("clusterlog.encoding", "String", "base64"u8.ToArray());
+
+    public string? Group { get; init; }
+
+    public string? DeduplicationId { get; init; }
+
+    public string? Trace { get; init; }
+
+    /// <summary>Null for the queue's delay.</summary>
+    public int? DelaySeconds { get; init; }
+
+    /// <summary>Hashed, because both ids together can exceed the length of a record's message id.</summary>
+    public string DeduplicationIdInGroup => MessageText.Sha256($"{Group} {DeduplicationId}");
+
+    public int Bytes => Body.Length + Attributes.Sum(static attribute => attribute.Bytes);
+
+    /// <summary>Reads a record of any producer. Of repeated headers the last counts; those without a value have no SQS form.</summary>
+    public static QueueMessage From(ConsumedRecord record)
+    {
+        Dictionary<string, ReadOnlyMemory<byte>> headers = [];
+        foreach (var header in LetterHeaders.OfOriginal(record))
+        {
+            headers[header.Name] = header.Value.GetValueOrDefault();
+        }
+
+        var body = record.Value.GetValueOrDefault();
+        List<MessageAttribute> attributes = [];
+        if (!MessageText.IsValid(body.Span))
+        {
+            body = Encoding.UTF8.GetBytes(Convert.ToBase64String(body.Span));
+            headers.Remove(Base64Marker.Name);
+            attributes.Add(Base64Marker);
+        }
+
+        foreach (var (name, value) in headers)
+        {
+            if (!value.IsEmpty && !name.StartsWith("aws.", StringComparison.Ordinal) && name.Length > 0 && MessageText.IsValid(Encoding.UTF8.GetBytes(name)))
+            {
+                var attribute = new MessageAttribute(name, Text(headers.GetValueOrDefault(TypePrefix + name)) is { } type && MessageAttribute.IsType(type) ? type : "String", value);
+                attributes.Add(attribute.IsBinary || MessageText.IsValid(value.Span) ? attribute : attribute with { Type = "Binary" });
+            }
+        }
+
+        return new(body, attributes) { Group = Text(record.Key), DeduplicationId = Header(record, DeduplicationHeader), Trace = Header(record, TraceHeader) };
+    }
+
+    public static string? Header(ConsumedRecord record, string name) => Text(record.Headers.LastOrDefault(header => header.Name == name).Value);
+
+    public ProducerRecord ToRecord(string topic, string id, string sender)
+    {
+        List<RecordHeader> headers = [];
+        foreach (var attribute in Attributes)
+        {
+            headers.Add(new(attribute.Name, attribute.Value));
+            Add(TypePrefix + attribute.Name, attribute.Type == "String" ? null : attribute.Type);
+        }
+
+        Add(IdHeader, id);
+        Add(SenderHeader, sender);
+        Add(DeduplicationHeader, DeduplicationId);
+        Add(TraceHeader, Trace);
+        var record = new ProducerRecord(topic, Body) { Headers = headers };
+        return Group is null ? record : record with { Key = Encoding.UTF8.GetBytes(Group) };
+
+        void Add(string name, string? value)
+        {
+            if (value is not null)
+            {
+                headers.Add(RecordHeader.Text(name, value));
+            }
+        }
+    }
+
+    private static string? Text(ReadOnlyMemory<byte>? value) => value is not { IsEmpty: false } bytes ? null
+        : MessageText.IsValid(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : Convert.ToBase64String(bytes.Span);
+}

@@ -1,0 +1,153 @@
+using System.Security.Cryptography;
+using ClusterLog.Aws.Messages;
+using ClusterLog.Aws.Resources;
+using ClusterLog.Aws.Sqs;
+using ClusterLog.Aws.Wire;
+using ClusterLog.Gateways.Push;
+using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Aws.Sns;
+
+/// <summary>Creates, confirms, describes, changes and deletes SNS subscriptions.</summary>
+internal sealed class SubscriptionActions(PushDestinations destinations)
+{
+    private const int PerTopicMax = 1000;
+    private const string Secret = "SigningSecret";
+
+    public async Task<Reply?> SubscribeAsync(AwsCall call)
+    {
+        var (topic, protocol, endpoint) = (Topic.Of(call, AclOperation.Read), call.Input["Protocol"].Required, call.Input["Endpoint"].Required);
+        var (isHttp, returnsArn) = (protocol != "sqs", call.Input["ReturnSubscriptionArn"].Flag());
+        var attributes = call.Input["Attributes"].Members().ToDictionary(static one => one.Name, one => Normalize(one.Name, one, isHttp));
+        attributes.Remove(Secret, out var secret);
+
+        // The id follows from the target, so concurrent and repeated requests make one subscription.
+        var target = await CheckEndpointAsync(call, topic, protocol, endpoint);
+        var key = Subscription.KeyOf(topic.Name, Guid.Parse(MessageText.Sha256($"{topic.Name} {target}").AsSpan(0, 32)).ToString());
+        var subscription = Subscription.Find(call.Catalog, key);
+        if (subscription is null && Subscription.OfTopic(call.Catalog, topic.Name).Count >= PerTopicMax)
+        {
+            throw new AwsException("SubscriptionLimitExceeded", $"A topic can have {PerTopicMax} subscriptions.", 403);
+        }
+
+        if (subscription is null or { IsPending: true })
+        {
+            var token = RandomNumberGenerator.GetHexString(64, lowercase: true);
+            var definition = subscription?.Definition ?? new(topic.Name, new() { ["RawMessageDelivery"] = "false", ["FilterPolicyScope"] = "MessageAttributes" }, []);
+            subscription = new(subscription?.Entry ?? new(key, default), definition.With(new(attributes)
+            {
+                ["Protocol"] = protocol,
+                ["Endpoint"] = endpoint,
+                [Subscription.Pending] = isHttp ? "true" : "false",
+                [Subscription.TokenHash] = isHttp ? MessageText.Sha256(token) : "",
+            }));
+            await SaveAsync(call, subscription, secret, CatalogChange.Check(topic.Entry.Key, topic.Entry.Version));
+            await (isHttp ? HttpQueue.RequestConfirmationAsync(call, subscription, token) : Task.CompletedTask);
+        }
+        else if (attributes.Any(one => subscription.Definition.Get(one.Key) != one.Value))
+        {
+            throw AwsException.Invalid("Invalid parameter: Attributes Reason: Subscription already exists with different attributes");
+        }
+        else if (secret is not null)
+        {
+            await SaveAsync(call, subscription, secret);
+        }
+
+        return new() { ["SubscriptionArn"] = subscription.IsPending && !returnsArn ? "pending confirmation" : call.Arn("sns", subscription.Name) };
+    }
+
+    public static async Task<Reply?> ConfirmAsync(AwsCall call)
+    {
+        var subscription = Subscription.OfToken(call.Catalog, call.Input);
+        if (subscription.IsPending)
+        {
+            await call.ChangeAsync(subscription.Definition.With(new() { [Subscription.Pending] = "false" }).Replace(subscription.Entry));
+        }
+
+        return new() { ["SubscriptionArn"] = call.Arn("sns", subscription.Name) };
+    }
+
+    public static Task UnsubscribeAsync(AwsCall call) => Subscription.Find(call) is { } subscription ? RemoveAsync(call, subscription) : Task.CompletedTask;
+
+    // The queue of an HTTP subscription owns the entry.
+    public static Task RemoveAsync(AwsCall call, Subscription subscription) => subscription.QueueName is null
+        ? call.Admin.Queues.DeleteAsync(HttpQueue.NameOf(subscription), call.Aborted)
+        : call.ChangeAsync(CatalogChange.Delete(subscription.Entry.Key));
+
+    public static Reply List(AwsCall call) => Page.Of(
+        call,
+        "Subscriptions",
+        call.Request.Action == "ListSubscriptions" ? Subscription.List(call) : Subscription.OfTopic(call.Catalog, Topic.Of(call).Name),
+        TopicActions.PageSize,
+        static one => one.Name,
+        one => new Reply
+        {
+            ["SubscriptionArn"] = one.IsPending ? Subscription.Pending : call.Arn("sns", one.Name),
+            ["TopicArn"] = call.Arn("sns", one.TopicName),
+            ["Owner"] = call.Names.AccountId,
+            ["Protocol"] = one.Protocol,
+            ["Endpoint"] = one.Definition.Get("Endpoint"),
+        });
+
+    public static Reply GetAttributes(AwsCall call)
+    {
+        var subscription = Subscription.Find(call) ?? throw Subscription.NotFound();
+        var stored = subscription.Definition.Attributes.Where(one =>
+            one.Value != "" && one.Key != Subscription.TokenHash && (one.Key != "FilterPolicyScope" || subscription.Filter is not null));
+        return new()
+        {
+            ["Attributes"] = Reply.Map(new Dictionary<string, string>(stored)
+            {
+                ["SubscriptionArn"] = call.Arn("sns", subscription.Name),
+                ["TopicArn"] = call.Arn("sns", subscription.TopicName),
+                ["Owner"] = call.Names.AccountId,
+            }),
+        };
+    }
+
+    public static Task SetAttributesAsync(AwsCall call)
+    {
+        var (subscription, name) = (Subscription.Find(call) ?? throw Subscription.NotFound(), call.Input["AttributeName"].Required);
+        var value = Normalize(name, call.Input["AttributeValue"], subscription.QueueName is null);
+        return name == Secret ? SaveAsync(call, subscription, value) : SaveAsync(call, new(subscription.Entry, subscription.Definition.With(new() { [name] = value })), null);
+    }
+
+    private static async Task SaveAsync(AwsCall call, Subscription subscription, string? secret, params CatalogChange[] conditions)
+    {
+        var deadLetters = subscription.DeadLetterQueue is { } name ? RedrivePolicy.FindTarget(call, name, subscription.TopicName, isOfQueue: false) : null;
+        var isHttp = subscription.QueueName is null;
+        var change = subscription.Definition.Replace(subscription.Entry with { OwnerSubscription = isHttp ? HttpQueue.NameOf(subscription) : "" });
+        await (isHttp ? HttpQueue.ConfigureAsync(call, subscription, deadLetters, secret) : Task.CompletedTask);
+        await call.ChangeAsync([.. conditions, change]);
+    }
+
+    private static string Normalize(string name, Parameters value, bool isHttp) => (name, value.Text ?? "") switch
+    {
+        ("RawMessageDelivery", _) => value.Flag() ? "true" : "false",
+        ("FilterPolicyScope", ("MessageAttributes" or "MessageBody") and var scope) => scope,
+        ("FilterPolicy" or "RedrivePolicy", var json) => json,
+        ("DeliveryPolicy" or Secret, var text) when isHttp => text,
+        _ => throw AwsException.Invalid($"Invalid parameter: Attributes Reason: {name} is not supported, or not with this value or protocol"),
+    };
+
+    /// <summary>Returns the queue's name or the URL.</summary>
+    private async Task<string> CheckEndpointAsync(AwsCall call, Topic topic, string protocol, string endpoint)
+    {
+        if (protocol == "sqs")
+        {
+            var queue = Arn.Resource(endpoint, "sqs") is { } name && MessageText.IsName(name, 80, Queue.IsFifoName(name)) ? name : throw AwsException.Invalid("Invalid parameter: SQS endpoint ARN");
+
+            // Otherwise a subscriber could fill any queue with the publishers' rights.
+            call.Authorize(QueueNames.Of(queue), AclOperation.Write);
+            return topic.IsFifo || !Queue.IsFifoName(queue) ? queue
+                : throw AwsException.Invalid("Invalid parameter: Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics");
+        }
+
+        return protocol is not ("http" or "https") || topic.IsFifo ? throw AwsException.Invalid($"Invalid parameter: this topic does not support the protocol {protocol}")
+            : !Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme != protocol ? throw AwsException.Invalid("Invalid parameter: Endpoint must match the specified protocol")
+            : await destinations.AllowsAsync(url, call.Aborted) ? endpoint
+            : throw new AwsException("AccessDenied", "The broker setting Push.AllowedDestinations does not allow this endpoint.", 403);
+    }
+}

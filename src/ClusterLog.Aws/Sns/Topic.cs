@@ -1,0 +1,38 @@
+using ClusterLog.Aws.Resources;
+using ClusterLog.Aws.Wire;
+using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Aws.Sns;
+
+/// <summary>An SNS topic. It stores no messages: it is a catalog entry, guarded by the ACLs of the topic name <c>sns.NAME</c>.</summary>
+internal sealed record Topic(CatalogEntry Entry, Definition Definition)
+{
+    private const string Kind = "sns.topic";
+    private static readonly EntryCache<Topic> Cache = new(static (entry, definition) => new(entry, definition));
+
+    public string Name => Definition.Name;
+
+    public bool IsFifo => Sqs.Queue.IsFifoName(Name);
+
+    public static CatalogKey KeyOf(string name) => new(Kind, AclResourceType.Topic, QueueNames.Of("sns." + name));
+
+    public static string NameIn(Parameters arn) => Arn.Resource(arn.Required, "sns") ?? throw AwsException.Invalid($"Invalid parameter: {arn.Name}");
+
+    public static Topic? Find(AwsCall call, string name, AclOperation right = AclOperation.Describe)
+    {
+        var key = KeyOf(name);
+        call.Authorize(key.Resource, right);
+        return Cache.Get(call.Catalog.Find(key)) is { } topic && topic.Name == name ? topic : null;
+    }
+
+    public static Topic Of(AwsCall call, AclOperation right = AclOperation.Describe)
+    {
+        var (arn, alias) = (call.Input["TopicArn"], call.Input["TargetArn"]);
+        return arn.IsPresent && alias.IsPresent ? throw AwsException.Invalid("Invalid parameter: give either TopicArn or TargetArn")
+            : Find(call, NameIn(alias.IsPresent ? alias : arn), right) ?? throw new AwsException("NotFound", "Topic does not exist", 404);
+    }
+
+    public static IEnumerable<Topic> List(AwsCall call) => Cache.Get(call.Catalog.List(Kind).Where(call.MayDescribe));
+}

@@ -1,0 +1,87 @@
+using ClusterLog.Aws.Messages;
+using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Aws.Sqs;
+
+/// <summary>SendMessage and SendMessageBatch. They answer after the commit.</summary>
+internal static class Sending
+{
+    public const string Fields = "MessageBody DelaySeconds MessageAttributes MessageSystemAttributes MessageDeduplicationId MessageGroupId";
+    private static readonly string[] EntryFields = ["Id", .. Fields.Split(' ')];
+
+    public static async Task<Reply?> SendAsync(AwsCall call)
+    {
+        var queue = Queue.Of(call, AclOperation.Write);
+        CheckFifo(queue, call.Input);
+        await call.FollowAsync(queue.Topic);
+        return await StoreAsync(call, queue, Read(queue, call.Input));
+    }
+
+    public static Task<Reply?> SendBatchAsync(AwsCall call)
+    {
+        var (queue, batch) = (Queue.Of(call, AclOperation.Write), new Batch(call.Request));
+        batch.Entries.ForEach(entry => CheckFifo(queue, entry));
+        return batch.RunAsync(entry => Read(queue, entry.Only(EntryFields)), async messages =>
+        {
+            Batch.CheckBytes(messages.Sum(static message => message.Bytes), QueueAttributes.MessageBytesMax);
+            await call.FollowAsync(queue.Topic);
+            return messages.ConvertAll(message => StoreAsync(call, queue, message));
+        });
+    }
+
+    /// <summary>Padded, so that it also sorts as text.</summary>
+    public static string SequenceNumber(long offset) => $"1{offset:D19}";
+
+    // These errors fail a whole batch.
+    private static void CheckFifo(Queue queue, Parameters input)
+    {
+        if (queue.IsFifo && !input["MessageGroupId"].IsPresent)
+        {
+            throw AwsException.Missing("MessageGroupId");
+        }
+
+        if (queue["ContentBasedDeduplication"] == "false" && !input["MessageDeduplicationId"].IsPresent)
+        {
+            throw AwsException.Invalid("The queue should either have ContentBasedDeduplication enabled or MessageDeduplicationId provided explicitly");
+        }
+    }
+
+    private static QueueMessage Read(Queue queue, Parameters input)
+    {
+        const string WrongType = "The request include parameter that is not valid for this queue type.";
+        var body = MessageText.Encode(input["MessageBody"].Required);
+        var (id, delay) = (MessageText.Id(input["MessageDeduplicationId"]), input["DelaySeconds"].Number(0, QueueAttributes.DelaySecondsMax));
+        return new(body, MessageAttribute.ReadAll(input["MessageAttributes"], QueueMessage.AttributesMax))
+        {
+            Group = MessageText.Id(input["MessageGroupId"]),
+            DeduplicationId = queue.IsFifo ? id ?? MessageText.Sha256(body) : id is null ? null : throw AwsException.Invalid("MessageDeduplicationId", id, WrongType),
+            DelaySeconds = !queue.IsFifo ? delay : delay > 0 ? throw AwsException.Invalid("DelaySeconds", delay, WrongType) : null,
+            Trace = MessageAttribute.ReadAll(input["MessageSystemAttributes"], 1) switch
+            {
+                [] => null,
+                [{ Name: "AWSTraceHeader", Type: "String" } trace] => trace.Text,
+                _ => throw AwsException.Invalid("The only message system attribute is AWSTraceHeader, of type String."),
+            },
+        };
+    }
+
+    private static async Task<Reply> StoreAsync(AwsCall call, Queue queue, QueueMessage message)
+    {
+        if (message.Bytes > queue.Number("MaximumMessageSize"))
+        {
+            throw AwsException.Invalid($"One or more parameters are invalid. Reason: Message must be shorter than {queue["MaximumMessageSize"]} bytes.");
+        }
+
+        var id = Guid.NewGuid().ToString();
+        var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(message, id, call.Lease.User), call.Aborted);
+        return new()
+        {
+            ["MessageId"] = id,
+            ["MD5OfMessageBody"] = MessageText.Md5(message.Body.Span),
+            ["MD5OfMessageAttributes"] = MessageAttribute.Md5(message.Attributes),
+            ["MD5OfMessageSystemAttributes"] = message.Trace is { } trace ? MessageAttribute.Md5([new("AWSTraceHeader", "String", MessageText.Encode(trace))]) : null,
+            ["SequenceNumber"] = queue.IsFifo ? SequenceNumber(stored.Offset.Value) : null,
+        };
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterLog.Aws.Wire;
+
+/// <summary>A decoded request of either protocol.</summary>
+internal sealed record AwsRequest(string Action, bool IsSns, Parameters Input)
+{
+    private const string TargetPrefix = "AmazonSQS.";
+
+    public static bool IsJson(HttpRequest http) => http.Headers.ContainsKey("X-Amz-Target");
+
+    public static AwsRequest Decode(HttpRequest http, ReadOnlySpan<byte> body, Func<string, bool> isSnsAction)
+    {
+        if (IsJson(http))
+        {
+            var target = http.Headers["X-Amz-Target"].ToString();
+            var name = target.StartsWith(TargetPrefix, StringComparison.Ordinal) ? target[TargetPrefix.Length..] : throw UnknownAction(target);
+            return new(name, false, new(name, JsonText.Parse(body.IsEmpty ? "{}"u8 : body, Parameters.TokensMax)
+                ?? throw new AwsException("SerializationException", $"The body must be valid JSON of at most {Parameters.TokensMax} tokens.")));
+        }
+
+        Dictionary<string, string> fields = [];
+        QueryForm.Decode(Encoding.UTF8.GetBytes(http.QueryString.Value?.TrimStart('?') ?? ""), fields);
+        QueryForm.Decode(body, fields);
+        fields.Remove("Version", out var version);
+        return fields.Remove("Action", out var action)
+            ? new(action, version == "2010-03-31" || isSnsAction(action), new(action, QueryForm.ToJson(fields.Where(static field => !field.Key.StartsWith("X-Amz-", StringComparison.Ordinal)))))
+            : throw new AwsException("MissingAction", "The request must contain the parameter Action.");
+    }
+
+    public static AwsException UnknownAction(string action) => new("InvalidAction", $"The action {action} is not valid for this endpoint.");
+}

@@ -1,0 +1,130 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+using Amazon.SimpleNotificationService;
+using Amazon.SimpleNotificationService.Model;
+using ClusterLog.Aws.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Clusters;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
+
+namespace ClusterLog.Aws.Tests.Sns;
+
+public sealed class TopicTests(AwsCluster aws)
+{
+    [Fact]
+    public async Task PublishBatch_OnAnotherBroker_FiltersAndWrapsPerSubscription()
+    {
+        var (topic, all, large) = (await CreateAsync("sales"), await aws.CreateAsync("all-sales"), await aws.CreateAsync("large-sales"));
+        await aws.Sns[1].SubscribeQueueAsync(topic, aws.Sqs[1], all);
+        await SubscribeAsync(topic, ArnOf(large), ("RawMessageDelivery", "true"), ("FilterPolicyScope", "MessageBody"), ("FilterPolicy", """{"price":[{"numeric":[">",9]}]}"""));
+        Dictionary<string, MessageAttributeValue> attributes = new() { ["store"] = new() { DataType = "String", StringValue = "eu" } };
+        List<PublishBatchRequestEntry> entries = [.. "1 10".Split(' ').Select(price => new PublishBatchRequestEntry { Id = price, Message = $$"""{"price":{{price}}}""", MessageAttributes = attributes })];
+
+        var published = await aws.Sns[2].PublishBatchAsync(new() { TopicArn = topic, PublishBatchRequestEntries = entries }, Token);
+
+        var raw = (await aws.ReceiveAsync(large, 1))[0];
+        Assert.Equal((entries[1].Message, "eu"), (raw.Body, raw.MessageAttributes["store"].StringValue));
+        var envelope = JsonNode.Parse((await aws.ReceiveAsync(all, 2))[0].Body)!;
+        Assert.Equal($"{published.Successful[0].MessageId} {entries[0].Message} eu", $"{envelope["MessageId"]} {envelope["Message"]} {envelope["MessageAttributes"]!["store"]!["Value"]}");
+        await aws.Sns[1].DeleteTopicAsync(topic, Token);
+        await Assert.ThrowsAsync<NotFoundException>(() => aws.Sns[2].PublishAsync(topic, "late", Token));
+        Assert.Empty((await aws.Sns[2].ListSubscriptionsByTopicAsync(await CreateAsync("sales"), Token)).Subscriptions ?? []);
+    }
+
+    [Fact]
+    public async Task Publish_ToAQueueWhosePolicyNamesAnotherTopic_DeadLetters()
+    {
+        var (topic, queue, dead) = (await CreateAsync("stranger"), await aws.CreateAsync("guarded"), await aws.CreateAsync("undelivered"));
+        await aws.Sns[0].SubscribeQueueAsync(await CreateAsync("friend"), aws.Sqs[0], queue);
+        await SubscribeAsync(topic, ArnOf(queue), Redrive(dead));
+
+        await aws.Sns[2].PublishAsync(topic, "hello", Token);
+
+        Assert.Equal((0, 1), ((await aws.CountAsync(queue)).Visible, (await aws.CountAsync(dead)).Visible));
+    }
+
+    [Fact]
+    public async Task Publish_ToFifoTopics_DeduplicatesPerTopic()
+    {
+        var queue = await aws.CreateAsync("merged");
+        foreach (var name in new[] { "one.fifo", "two.fifo" })
+        {
+            var topic = await CreateAsync(name, ("FifoTopic", "true"), ("ContentBasedDeduplication", "true"));
+            await SubscribeAsync(topic, ArnOf(queue));
+            await Task.WhenAll(aws.Sns.Select(sns => sns.PublishAsync(new(topic, "same") { MessageGroupId = "g" }, Token)));
+        }
+
+        Assert.Equal((2, 0, 0), await aws.CountAsync(queue));
+    }
+
+    [Fact]
+    public async Task Http_OnceConfirmed_GetsNotificationsAndDeadLettersFailures()
+    {
+        var posts = Channel.CreateUnbounded<(string Type, string Body)>();
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        await using var endpoint = builder.Build();
+        endpoint.Run(async context =>
+        {
+            using var reader = new StreamReader(context.Request.Body);
+            var body = await reader.ReadToEndAsync(context.RequestAborted);
+            context.Response.StatusCode = body == "bad" ? 500 : 200;
+            posts.Writer.TryWrite((context.Request.Headers["x-amz-sns-message-type"].ToString(), body));
+        });
+        await endpoint.StartAsync(Token);
+        var (topic, dead) = (await CreateAsync("hooks"), await aws.CreateAsync("failed-hooks"));
+        var subscribed = await SubscribeAsync(topic, endpoint.Urls.Single(), ("RawMessageDelivery", "true"), ("DeliveryPolicy", """{"healthyRetryPolicy":{"numRetries":0}}"""));
+        await aws.Sns[2].PublishAsync(topic, "too early", Token);
+
+        var (type, confirmation) = await NextAsync();
+        Assert.Equal(("pending confirmation", "SubscriptionConfirmation"), (subscribed.SubscriptionArn, type));
+        await Assert.ThrowsAsync<InvalidParameterException>(() => aws.Sns[0].ConfirmSubscriptionAsync(topic, "guess", Token));
+        using var http = new HttpClient();
+        await http.GetStringAsync($"{JsonNode.Parse(confirmation)!["SubscribeURL"]}", Token);
+        var arn = (await aws.Sns[0].ListSubscriptionsByTopicAsync(topic, Token)).Subscriptions[0].SubscriptionArn;
+        await aws.Sns[0].SetSubscriptionAttributesAsync(arn, Redrive(dead).Name, Redrive(dead).Value, Token);
+
+        await aws.Sns[2].PublishAsync(topic, "good", Token);
+        Assert.Equal(("Notification", "good"), await NextAsync());
+        await aws.Sns[2].PublishAsync(topic, "bad", Token);
+        Assert.Equal("bad", (await aws.ReceiveAsync(dead, 1))[0].Body);
+        await aws.Sns[0].DeleteTopicAsync(topic, Token);
+        Assert.DoesNotContain(await aws.Native.Admin.ListTopicsAsync(Token), static one => one.Name.StartsWith("sns.hooks", StringComparison.Ordinal));
+
+        Task<(string, string)> NextAsync() => posts.Reader.ReadAsync(Token).AsTask().WaitAsync(TimeSpan.FromSeconds(60), Token);
+    }
+
+    [Fact]
+    public async Task Unsupported_ProtocolParameterOrAction_Fails()
+    {
+        var topic = await CreateAsync("plain");
+
+        Assert.Equal("InvalidParameter", await CodeAsync(aws.Sns[0].SubscribeAsync(topic, "email", "nobody", Token)));
+        Assert.Equal("InvalidParameter", await CodeAsync(aws.Sns[0].PublishAsync(new(topic, "text") { PhoneNumber = "0" }, Token)));
+        Assert.Equal("InvalidAction", await CodeAsync(aws.Sns[0].ListPlatformApplicationsAsync(Token)));
+    }
+
+    [Fact]
+    public async Task Publish_WithoutAController_IsUnavailable()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(2);
+        using var sns = new AmazonSimpleNotificationServiceClient("test", "test", Config<AmazonSimpleNotificationServiceConfig>(cluster.AwsUrl()));
+        var topic = (await sns.CreateTopicAsync("alone", Token)).TopicArn;
+
+        await cluster.Brokers[1].DisposeAsync();
+        cluster.Brokers.RemoveAt(1);
+
+        await GatewayCluster.UntilAsync(async () =>
+            await Record.ExceptionAsync(() => sns.PublishAsync(topic, "x", Token)) is AmazonSimpleNotificationServiceException { ErrorCode: "ServiceUnavailable" });
+    }
+
+    private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");
+
+    private async Task<string> CreateAsync(string name, params (string, string)[] attributes) =>
+        (await aws.Sns[0].CreateTopicAsync(new CreateTopicRequest(name) { Attributes = attributes.ToDictionary() }, Token)).TopicArn;
+
+    private Task<SubscribeResponse> SubscribeAsync(string topic, string endpoint, params (string, string)[] attributes) =>
+        aws.Sns[1].SubscribeAsync(new(topic, endpoint[0] == 'h' ? "http" : "sqs", endpoint) { Attributes = attributes.ToDictionary() }, Token);
+}

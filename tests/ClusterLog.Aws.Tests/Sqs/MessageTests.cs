@@ -1,0 +1,119 @@
+using Amazon.SQS.Model;
+using ClusterLog.Aws.Tests.Clusters;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Queues;
+using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
+
+namespace ClusterLog.Aws.Tests.Sqs;
+
+/// <summary>The SDK verifies every MD5 digest.</summary>
+public sealed class MessageTests(AwsCluster aws)
+{
+    [Fact]
+    public async Task Message_SentReceivedAndDeletedOnThreeBrokers_KeepsBodyAndAttributes()
+    {
+        const string Body = "<héllo> \"😀\"\r\n";
+        var url = await aws.CreateAsync("round-trip");
+        var polling = aws.ReceiveAsync(url, 1);
+        Dictionary<string, MessageAttributeValue> attributes = new()
+        {
+            ["text"] = new() { DataType = "String", StringValue = "é" },
+            ["Price"] = new() { DataType = "Number.eur", StringValue = "1.50" },
+            ["blob"] = new() { DataType = "Binary", BinaryValue = new([0, 255]) },
+        };
+
+        var sent = await aws.Sqs[0].SendMessageAsync(new(url, Body) { MessageAttributes = attributes }, Token);
+
+        var message = (await polling)[0];
+        Assert.Equal((Body, sent.MessageId, sent.MD5OfMessageAttributes), (message.Body, message.MessageId, message.MD5OfMessageAttributes));
+        var stored = Assert.Single(await aws.Native.Admin.PeekAsync("round-trip", new() { State = Protocol.WorkState.Leased }, Token));
+        Assert.Equal("1.50", stored.Record.GetHeader("Price"));
+        Assert.Equal((0, 1, 0), await aws.CountAsync(url));
+        await aws.Sqs[2].DeleteMessageAsync(url, message.ReceiptHandle, Token);
+        await aws.Sqs[0].DeleteMessageAsync(url, message.ReceiptHandle, Token);
+        Assert.Equal((0, 0, 0), await aws.CountAsync(url));
+    }
+
+    [Fact]
+    public async Task Batch_WithBadEntries_FailsOnlyThose()
+    {
+        var url = await aws.CreateAsync("batches", ("MaximumMessageSize", "1024"));
+
+        var sent = await aws.Sqs[0].SendMessageBatchAsync(url, [new("a", "1"), new("b", "\0"), new("c", new string('x', 1025)), new("d", "2") { DelaySeconds = 900 }], Token);
+        var deleted = await aws.Sqs[2].DeleteMessageBatchAsync(url, [new("a", (await aws.ReceiveAsync(url, 1))[0].ReceiptHandle), new("b", "nonsense")], Token);
+
+        Assert.Equal(["b InvalidMessageContents", "c InvalidParameterValue", "b ReceiptHandleIsInvalid"], sent.Failed.Concat(deleted.Failed).Select(static one => $"{one.Id} {one.Code}"));
+        await Assert.ThrowsAsync<BatchEntryIdsNotDistinctException>(() => aws.Sqs[0].SendMessageBatchAsync(url, [new("a", "1"), new("a", "2")], Token));
+        Assert.Equal((0, 0, 1), await aws.CountAsync(url));
+        await aws.Sqs[1].PurgeQueueAsync(url, Token);
+        Assert.Equal((0, 0, 0), await aws.CountAsync(url));
+    }
+
+    [Fact]
+    public async Task ChangeVisibility_Shortened_RedeliversAndOutdatesTheHandle()
+    {
+        var url = await aws.CreateAsync("visibility", ("VisibilityTimeout", "3600"));
+        await aws.Sqs[0].SendMessageAsync(url, "work", Token);
+        var first = (await aws.ReceiveAsync(url, 1))[0];
+
+        await aws.Sqs[2].ChangeMessageVisibilityAsync(url, first.ReceiptHandle, 1, Token);
+
+        Assert.Equal("2", (await aws.ReceiveAsync(url, 1))[0].Attributes["ApproximateReceiveCount"]);
+        await Assert.ThrowsAsync<MessageNotInflightException>(() => aws.Sqs[0].ChangeMessageVisibilityAsync(url, first.ReceiptHandle, 0, Token));
+    }
+
+    [Theory]
+    [InlineData("abandoned-long", true)]
+    [InlineData("abandoned-short", false)]
+    public async Task Poll_Cancelled_KeepsNoLaterMessage(string queue, bool pollsLong)
+    {
+        var url = await aws.CreateAsync(queue);
+        using var leaving = new CancellationTokenSource();
+        var poll = new QueueReceiver(aws.Native, queue, 1, 3_600_000) { PollsLong = pollsLong }.ReceiveAsync(TimeSpan.FromHours(1), leaving.Token);
+        Assert.Null((await aws.Sqs[0].ReceiveMessageAsync(new ReceiveMessageRequest(url) { WaitTimeSeconds = 1 }, Token)).Messages);
+
+        await leaving.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => poll);
+        await aws.Sqs[0].SendMessageAsync(url, "later", Token);
+
+        Assert.Equal("later", (await aws.ReceiveAsync(url, 1))[0].Body);
+    }
+
+    [Theory]
+    [InlineData("queue", "a1")]
+    [InlineData("messageGroup", "a1 b1")]
+    public async Task Fifo_AcrossBrokers_DeduplicatesAndHoldsBackTheGroup(string scope, string heads)
+    {
+        var url = await aws.CreateAsync(scope + ".fifo", ("FifoQueue", "true"), ("DeduplicationScope", scope));
+        foreach (var (index, body) in "a1 a1 a2 b1".Split(' ').Index())
+        {
+            await aws.Sqs[index % 3].SendMessageAsync(new(url, body) { MessageGroupId = body[..1], MessageDeduplicationId = body[1..] }, Token);
+        }
+
+        var messages = await aws.ReceiveAsync(url, heads.Split(' ').Length);
+        Assert.Equal(heads.Split(' '), messages.Select(static one => one.Body));
+        await aws.ReceiveAsync(url, 0);
+        await aws.Sqs[2].DeleteMessageAsync(url, messages[0].ReceiptHandle, Token);
+
+        var attempt = new ReceiveMessageRequest(url) { ReceiveRequestAttemptId = "lost-response", WaitTimeSeconds = 20 };
+        var next = Assert.Single((await aws.Sqs[1].ReceiveMessageAsync(attempt, Token)).Messages);
+        Assert.Equal("a2", next.Body);
+        Assert.Equal(next.ReceiptHandle, Assert.Single((await aws.Sqs[1].ReceiveMessageAsync(attempt, Token)).Messages).ReceiptHandle);
+    }
+
+    [Fact]
+    public async Task Receive_FromAnExistingTopic_GetsItsRecordsAndLeavesTheTopic()
+    {
+        await aws.Native.Admin.CreateTopicAsync("events", 2, cancellationToken: Token);
+        await using var producer = aws.Native.CreateProducer();
+        await producer.ProduceAsync(new("events", "text"u8.ToArray()) { Partition = 0, Headers = [RecordHeader.Text("tenant", "7")] }, Token);
+        await producer.ProduceAsync(new("events", new byte[] { 0, 255 }) { Partition = 1 }, Token);
+
+        var url = await aws.CreateAsync("events");
+
+        var messages = (await aws.ReceiveAsync(url, 2)).ToDictionary(static one => one.Body, static one => one.MessageAttributes);
+        Assert.Equal(("7", "base64"), (messages["text"]["tenant"].StringValue, messages["AP8="]["clusterlog.encoding"].StringValue));
+        await aws.Sqs[2].DeleteQueueAsync(url, Token);
+        Assert.Equal(2, (await aws.Native.Admin.DescribeTopicAsync("events", Token)).Partitions.Count);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Net;
+using Amazon.SimpleNotificationService;
+using Amazon.SQS;
+using ClusterLog.Aws.Wire;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol.Security;
+using Microsoft.AspNetCore.Http;
+using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
+
+namespace ClusterLog.Aws.Tests.Wire;
+
+public sealed class SecurityTests
+{
+    [Fact]
+    public async Task AccessKey_ActsAsItsUser_UntilItIsDeleted()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(1, static options => options.Tls.ClientMode = TlsMode.Optional, isSecure: true);
+        var (security, url) = (cluster.Client.Admin.Security, cluster.AwsUrl().Replace("https", "http"));
+        await security.CreateUserAsync("ann", null, cancellationToken: Token);
+        await security.AddAclsAsync(
+            [
+                new("User:ann", AclResourceType.Topic, "own", AclOperation.All),
+                new("User:ann", AclResourceType.Subscription, "own", AclOperation.All),
+                new("User:ann", AclResourceType.Topic, "sns.own", AclOperation.All),
+            ],
+            Token);
+        var (key, adminKey) = (await security.CreateAccessKeyAsync("ann", Token), await security.CreateAccessKeyAsync("admin", Token));
+        var config = Config<AmazonSQSConfig>(url);
+        using AmazonSQSClient ann = new(key.Id, key.Secret, config), admin = new(adminKey.Id, adminKey.Secret, config), wrong = new(key.Id, "wrong", config);
+        using var sns = new AmazonSimpleNotificationServiceClient(key.Id, key.Secret, Config<AmazonSimpleNotificationServiceConfig>(url));
+        var (own, other) = ((await ann.CreateQueueAsync("own", Token)).QueueUrl, (await admin.CreateQueueAsync("other", Token)).QueueUrl);
+        var topic = (await sns.CreateTopicAsync("own", Token)).TopicArn;
+
+        await sns.SubscribeAsync(topic, "sqs", ArnOf(own), Token);
+        await sns.PublishAsync(topic, "hello", Token);
+
+        var received = await ann.ReceiveMessageAsync(new Amazon.SQS.Model.ReceiveMessageRequest(own) { WaitTimeSeconds = 20, MessageSystemAttributeNames = ["SenderId"] }, Token);
+        Assert.Equal("ann", received.Messages[0].Attributes["SenderId"]);
+        Assert.Equal([own], (await ann.ListQueuesAsync("", Token)).QueueUrls);
+        Task[] denied = [ann.SendMessageAsync(other, "x", Token), ann.ReceiveMessageAsync(other, Token), ann.ListQueueTagsAsync(new() { QueueUrl = other }, Token), ann.GetQueueUrlAsync("absent", Token)];
+        Assert.All(await Task.WhenAll(denied.Select(CodeAsync)), static code => Assert.Equal("AccessDenied", code));
+        denied = [sns.SubscribeAsync(topic, "sqs", ArnOf(other), Token), sns.SubscribeAsync(topic, "http", url, Token), sns.PublishAsync(topic + "2", "x", Token)];
+        Assert.All(await Task.WhenAll(denied.Select(CodeAsync)), static code => Assert.Equal("AuthorizationError", code));
+        using var http = new HttpClient();
+        Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(url + "/?Action=ListQueues", Token)).StatusCode);
+        Assert.Equal("SignatureDoesNotMatch", await CodeAsync(wrong.ListQueuesAsync("", Token)));
+        await security.DeleteAccessKeyAsync(key.Id, Token);
+        Assert.Equal("InvalidClientTokenId", await CodeAsync(ann.ListQueuesAsync("", Token)));
+    }
+
+    [Theory]
+    [InlineData("host;x-amz-target", 16, "RequestExpired")]
+    [InlineData("host;x-amz-target", -16, "RequestExpired")]
+    [InlineData("host", 0, "IncompleteSignature")]
+    public void StringToSign_StaleOrWithoutTheAction_Throws(string signedHeaders, int minutes, string type)
+    {
+        var request = new DefaultHttpContext().Request;
+        request.Headers.Authorization = $"AWS4-HMAC-SHA256 Credential=k/19700101/r/sqs/aws4_request, SignedHeaders={signedHeaders}, Signature=0";
+        (request.Headers["X-Amz-Date"], request.Headers["X-Amz-Target"]) = ("19700101T000000Z", "AmazonSQS.ListQueues");
+
+        Assert.Equal(type, Assert.Throws<AwsException>(() => SignatureV4.Parse(request)!.StringToSign(request, [], DateTimeOffset.UnixEpoch.AddMinutes(minutes))).Type);
+    }
+}
