@@ -51,7 +51,12 @@ public sealed class DevTests : IDisposable
         await dev.SignalAsync(signal, Cancellation);
         Assert.Equal(0, await dev.ExitCodeAsync(Cancellation));
         Assert.Empty(dev.Error);
-        Assert.Equal([line, $"Console: http://127.0.0.1:{ports + 2}/ (HTTP API at /api/v1/topics)", $"Kafka: bootstrap.servers=127.0.0.1:{ports + 3}"], dev.Output);
+        Assert.Equal(
+            [
+                line, $"Console: http://127.0.0.1:{ports + 2}/ (HTTP API at /api/v1/topics)", $"Kafka: bootstrap.servers=127.0.0.1:{ports + 3}",
+                $"AMQP: amqp://127.0.0.1:{ports + 4}", $"SQS and SNS: http://127.0.0.1:{ports + 5}",
+            ],
+            dev.Output);
     }
 
     [Fact]

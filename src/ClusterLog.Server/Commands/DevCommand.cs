@@ -21,7 +21,8 @@ internal sealed class DevCommand
     private const string Examples =
         """
         Client ports are 9400, 9410 and 9420. The web console, HTTP API, health checks and metrics are at 9402, 9412
-        and 9422. Kafka ports are 9403, 9413 and 9423, and 9092 if it is free. Data is kept across restarts.
+        and 9422. The first broker serves Kafka at 9403, AMQP at 9404, and SQS and SNS at 9405, and also at 9092, 5672
+        and 9324 if they are free. Data is kept across restarts.
 
         Examples:
           clusterlog-server dev
@@ -42,8 +43,8 @@ internal sealed class DevCommand
     private readonly Option<string> _port = new("--port-base")
     {
         Description =
-            "Client port of the first broker. Its peer port is +1, HTTP +2 and Kafka +3; the other brokers are at +10 and "
-            + "+20.",
+            "Client port of the first broker. Its peer port is +1, HTTP +2, Kafka +3, AMQP +4, and SQS and SNS +5; "
+            + "the other brokers are at +10 and +20.",
         HelpName = "PORT",
         DefaultValueFactory = _ => DevCluster.PortBaseDefault.ToString(CultureInfo.InvariantCulture),
     };
@@ -65,6 +66,12 @@ internal sealed class DevCommand
         Description = "Run a small order-processing workload on topics named demo.*, to explore in the web console.",
     };
 
+    private readonly Option<string> _push = new("--push-allow")
+    {
+        Description = "Destinations that push and SNS HTTP subscriptions may reach, such as 127.0.0.1. Default: none.",
+        HelpName = "LIST",
+    };
+
     private readonly ServerConsole _console;
 
     private DevCommand(ServerConsole console) => _console = console;
@@ -78,6 +85,7 @@ internal sealed class DevCommand
             dev._port,
             dev._level,
             dev._secure,
+            dev._push,
             dev._demo,
         };
         command.SetAction((parsed, _) => dev.ExecuteAsync(parsed));
@@ -92,6 +100,11 @@ internal sealed class DevCommand
         var data = HomePath.Expand(parsed.GetValue(_data)!);
         ConfigurationText.WriteWarnings(_console.Error, ConfigurationLoader.TildeWarnings([data]));
         var brokers = DevCluster.Create(portBase, data);
+        foreach (var broker in brokers)
+        {
+            broker.Push.AllowedDestinations = parsed.GetValue(_push) ?? "";
+        }
+
         if (data.Contains(',', StringComparison.Ordinal))
         {
             errors.Add(new OptionError("--data-dir", $"\"{data}\"", "one path, without commas"));
@@ -105,7 +118,7 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
-        DevKafka.Enable(brokers, takesUsualPort: parsed.GetResult(_port) is not { Implicit: false });
+        DevListener.All.ForEach(listener => listener.Enable(brokers, takesUsualPort: parsed.GetResult(_port) is not { Implicit: false }));
         var security = new DevSecurity(data, brokers);
         var isSecure = parsed.GetValue(_secure);
         if (Prepare(security, isSecure) is { } problem)

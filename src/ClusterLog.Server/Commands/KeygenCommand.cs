@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Server.Commands;
@@ -28,19 +27,8 @@ internal static class KeygenCommand
     /// <exception cref="IOException">The file exists, or cannot be written.</exception>
     public static uint WriteKey(string path)
     {
-        var folder = Path.GetDirectoryName(Path.GetFullPath(path)) ?? path;
-        DiskSync.CreateDirectory(folder);
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         var key = EncryptionKey.Generate();
-        using var file = new FileStream(path, options);
-        file.Write(MasterKeyFile.Encode(key));
-        DiskSync.SyncFile(file.SafeFileHandle, path);
-        DiskSync.SyncDirectory(folder);
+        SecretFile.Create(path, MasterKeyFile.Encode(key));
         return key.Id;
     }
 

@@ -22,25 +22,19 @@ internal sealed class RunCommand
           clusterlog-server run --config broker-1.json --print-config
         """;
 
-    private readonly Option<string> _config = new("--config")
-    {
-        Description = "JSON configuration file.",
-        HelpName = "FILE",
-    };
-
     private readonly Option<bool> _print = new("--print-config")
     {
         Description = "Print every setting with its value and source, then exit.",
     };
 
-    private readonly SettingOptions _settings = new();
+    private readonly ConfigurationOptions _configuration = new();
     private readonly ServerConsole _console;
 
     public RunCommand(ServerConsole console)
     {
         _console = console;
-        Command = new CommandWithExamples("run", "Run one broker of a cluster.", Examples) { _config };
-        _settings.AddTo(Command);
+        Command = new CommandWithExamples("run", "Run one broker of a cluster.", Examples);
+        _configuration.AddTo(Command);
         Command.Options.Add(_print);
         Command.SetAction((parsed, _) => ExecuteAsync(parsed));
     }
@@ -49,16 +43,7 @@ internal sealed class RunCommand
 
     public bool IsChosen(ParseResult parsed) => parsed.CommandResult.Command == Command;
 
-    /// <summary>Reads all sources, in rising precedence.</summary>
-    public LoadedConfiguration Load(ParseResult parsed)
-    {
-        var file = parsed.GetResult(_config)?.Tokens is [.., var last] ? last.Value : null;
-        return ConfigurationLoader.Load(
-            OpenTelemetrySource.Read(_console.Variables),
-            file is null ? new SourceContent([], []) : JsonSource.Read(file),
-            EnvironmentSource.Read(_console.Variables),
-            _settings.Read(parsed));
-    }
+    public LoadedConfiguration Load(ParseResult parsed) => _configuration.Load(parsed, _console);
 
     private async Task<int> ExecuteAsync(ParseResult parsed)
     {

@@ -21,9 +21,10 @@ internal static class OpenListeners
             (options.HttpListen, !hasApi || options.Authentication.Mode == AuthenticationMode.Required, "Authentication.Mode=required"),
             (options.HttpListen, !hasApi || options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
         ];
-        if (options.Kafka.Listen is { } kafka)
+        ListenAddress?[] others = [options.Kafka.Listen, options.Amqp.Listen, options.Aws.Listen, .. options.External.Enabled.Select(static one => one.Listen)];
+        foreach (var address in others.OfType<ListenAddress>())
         {
-            protections = [.. protections, .. protections.Where(one => one.Address == options.ClientListen).Select(one => one with { Address = kafka })];
+            protections = [.. protections, .. protections.Where(one => one.Address == options.ClientListen).Select(one => one with { Address = address })];
         }
 
         return from protection in protections

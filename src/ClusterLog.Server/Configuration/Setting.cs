@@ -126,7 +126,7 @@ internal sealed record Setting(
 
     public static Setting Address(
         string path,
-        string option,
+        string? option,
         string description,
         Func<BrokerOptions, ListenAddress?> get,
         Action<BrokerOptions, ListenAddress> set) =>

@@ -12,7 +12,8 @@ internal static partial class SettingTable
     private static readonly Lazy<IReadOnlyList<Setting>> AllSettings =
         new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(),
             .. AuditSettings.All(), .. TlsSettingTable.All(), .. AuthenticationSettings.All(), .. EncryptionSettings.All(), .. WebSettingTable.All(),
-            .. KafkaSettings.All()]);
+            .. TieredStorageSettings.All(),
+            .. KafkaSettings.All(), .. ExternalSettings.All(), .. GatewaySettingTable.All()]);
 
     public static IReadOnlyList<Setting> All => AllSettings.Value;
 
@@ -56,6 +57,8 @@ internal static partial class SettingTable
         },
         Setting.Number("Shards", null, "Number of single-threaded event loops that run Raft groups.",
             o => o.Shards, (o, v) => o.Shards = v) with { DefaultText = "cores, at most 4" },
+        Setting.Time("StallThreshold", null, "An fsync, GC pause or shard turn that takes this long is counted and logged.",
+            o => o.StallThreshold, (o, v) => o.StallThreshold = v),
         Setting.Time("ShutdownTimeout", "--shutdown-timeout", "Time limit for a graceful shutdown.",
             o => o.ShutdownTimeout, (o, v) => o.ShutdownTimeout = v),
     ];

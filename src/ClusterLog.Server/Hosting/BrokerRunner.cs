@@ -69,6 +69,7 @@ internal sealed class BrokerRunner
             var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);
             options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
             WebHosting.AddTo(options);
+            GatewayHosting.AddTo(options);
             try
             {
                 _brokers.Add(await RestartingBroker.StartAsync(

@@ -34,7 +34,7 @@ internal static class DevCluster
         return $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
             + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)"
             + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)"
-            + Environment.NewLine + DevKafka.Describe(brokers);
+            + string.Concat(DevListener.All.Select(listener => Environment.NewLine + listener.Describe(brokers)));
     }
 
     private static BrokerOptions Create(PeerAddress member, List<PeerAddress> members, string dataDirectory) => new()
@@ -48,6 +48,8 @@ internal static class DevCluster
         DataDirectory = Path.Combine(dataDirectory, $"broker-{member.BrokerId}"),
         Shards = Math.Clamp(Environment.ProcessorCount / Brokers, 1, 4),
         Storage = { WalFileBytes = 32L << 20, WalSpareFilesMax = 1 },
+        TieredStorage = { Location = Path.Combine(dataDirectory, "objects"), CollectInterval = TimeSpan.FromSeconds(30) },
+        Kafka = { AutoCreateTopics = true },
         Web = { Mode = WebMode.Console },
     };
 }

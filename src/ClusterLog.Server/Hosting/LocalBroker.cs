@@ -1,20 +1,50 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
+using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
-using ClusterLog.Web.Sessions;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
 
 namespace ClusterLog.Server.Hosting;
 
-/// <summary>Adapts the broker to the HTTP API and console, which do not reference it.</summary>
+/// <summary>Adapts the broker to the gateways, which do not reference it.</summary>
 internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 {
     public string ClientAddress => broker.ClientAddress().ToString();
 
+    public bool IsServing => Services.Metadata.HasCaughtUp && !Services.IsStopping;
+
+    public bool ReachesController => Services.Metadata.IsLeader || Services.Peers.IsConnected(Services.Metadata.Leader);
+
+    public IReadOnlyList<int> LiveBrokers =>
+        [.. Services.Metadata.Snapshot.Brokers.Keys.Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new ReplicaId(id)))];
+
+    public long Version => (long)Services.Metadata.Snapshot.Version.Value;
+
+    public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
+
+    private ClientServices Services => broker.Services;
+
+    private SecuritySnapshot Security => Services.Metadata.Snapshot.Security;
+
     private HttpLogin Login =>
         broker.Login ?? throw new ClusterLogException(ErrorCode.AuthenticationFailed, "Authentication is off on this broker.");
+
+    public Task WaitForChangeAsync(long version, CancellationToken cancellationToken) =>
+        Services.Metadata.WaitForVersionAsync(new((ulong)version + 1), cancellationToken);
+
+    public (Guid Id, int Partitions)? FindTopic(string name) =>
+        Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
+
+    public (string Topic, long Version)? FindSubscription(string name) =>
+        Services.Metadata.Snapshot.Subscriptions.TryGetValue(name, out var found) ? (found.Topic, (long)found.Id.Value) : null;
 
     public async Task<(string User, Func<bool> IsValid)> LogInAsync(IPAddress address, string? user, string secret, CancellationToken cancellationToken)
     {
@@ -39,6 +69,41 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
             throw Convert(error);
         }
     }
+
+    public string? CheckAccessKey(IPAddress address, string keyId, Func<string, bool> isProof)
+    {
+        try
+        {
+            return Login.CheckAccessKey(address, keyId, isProof);
+        }
+        catch (BrokerException error)
+        {
+            throw Convert(error);
+        }
+    }
+
+    public bool HasAccessKey(string keyId) => Security.AccessKeys.ContainsKey(keyId);
+
+    public Session? ActAs(string user, long since) => Security.Users.TryGetValue(user, out var account) && account.CreatedVersion <= since
+        ? Session.WithTickets(
+            user,
+            () => Services.Tickets.Issue(new(user, account.CredentialVersion)),
+            () => Security.Users.GetValueOrDefault(user)?.CredentialVersion == account.CredentialVersion)
+        : null;
+
+    public bool Allows(GatewayCaller caller, AclResourceType type, string name, AclOperation operation) =>
+        Services.Options.Authorization.Mode != AuthorizationMode.Enforce
+        || (Services.Metadata.HasCaughtUp && AccessOf(caller, "").Allows(type, name, operation));
+
+    public void Authorize(GatewayCaller caller, string action, AclResourceType type, string name, AclOperation operation)
+    {
+        if (Services.Options.Authorization.Mode != AuthorizationMode.Off && AccessOf(caller, action).Refuse(type, name, operation) is { } refusal)
+        {
+            throw Convert(refusal);
+        }
+    }
+
+    private Authorizer AccessOf(GatewayCaller caller, string action) => new AccessCheck(Services, caller.Session.User, caller.Address, action).Access;
 
     private static ClusterLogException Convert(BrokerException error) =>
         new(error.Code, error.Message) { RetryAfter = TimeSpan.FromMilliseconds(error.RetryAfterMs) };

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Kafka;
+using ClusterLog.ObjectStorage;
 using ClusterLog.Server.Logging;
 using ClusterLog.Storage.Disk;
 using Microsoft.Extensions.Logging;
@@ -69,8 +70,11 @@ internal sealed class RestartingBroker : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task StartHostAsync() =>
+    private async Task StartHostAsync()
+    {
+        _options.TieredStorage.Open = static store => ObjectStores.Open(store.Location, store.Endpoint, store.Region);
         _host = await BrokerHost.StartAsync(_options, _loggers, _time, CancellationToken.None, _diskLayer, kafka: static services => new KafkaProtocol(services));
+    }
 
     private async Task<Exception> RunAsync()
     {

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Web;
-using ClusterLog.Web.Sessions;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Server.Hosting;
@@ -20,15 +20,12 @@ internal static class WebHosting
 
     public static string UrlOf(BrokerOptions options) => $"{(options.Tls.HttpMode == TlsMode.Off ? "http" : "https")}://{options.HttpListen}";
 
-    private static WebOptions ToWebOptions(BrokerOptions options) => new()
+    private static WebOptions ToWebOptions(BrokerOptions options) => new(GatewayHosting.ToGatewayOptions(options))
     {
-        BrokerId = options.BrokerId,
+        Section = "Web",
+        Producer = ("http", TimeSpan.FromMilliseconds(2)),
         CookieSuffix = $"{options.BrokerId}-{options.HttpListen.Port}",
         HasConsole = options.Web.Mode == WebMode.Console,
-        AcceptsLogin = options.Authentication.Mode != AuthenticationMode.Off,
-        RequiresLogin = options.Authentication.Mode == AuthenticationMode.Required,
-        AcceptsTokens = options.Tls.ClientMode != TlsMode.Off && options.Authentication.Oidc.Issuer.Length > 0,
-        Tls = options.Tls.ClientMode == TlsMode.Off ? new() : new() { Enabled = true, CaFile = options.Tls.CaFile is { Length: > 0 } ca ? ca : null },
         AllowedHosts =
         [
             "localhost", options.HttpListen.Host, (options.ClientAdvertised ?? options.ClientListen).Host,

@@ -75,7 +75,7 @@ public sealed class ReferenceTests
         {
             // The options of `run` that are settings are described in settings.md.
             var options = command.Options
-                .Where(option => command.Name != "run" || SettingTable.All.All(setting => setting.Option != option.Name));
+                .Where(option => command.Name is not ("run" or "recover") || SettingTable.All.All(setting => setting.Option != option.Name));
             page.Add($"## {command.Name}");
             page.Add(command.Description);
             page.AddTable(

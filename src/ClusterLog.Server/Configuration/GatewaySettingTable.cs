@@ -1,0 +1,28 @@
+namespace ClusterLog.Server.Configuration;
+
+/// <summary>The settings of the AMQP and AWS gateways and of push subscriptions.</summary>
+internal static class GatewaySettingTable
+{
+    public static IEnumerable<Setting> All() =>
+    [
+        Setting.Address("Amqp.Listen", "--amqp-listen", "Listen address for AMQP 0-9-1 clients. Set it on every broker.",
+            o => o.Amqp.Listen, (o, v) => o.Amqp.Listen = v) with { DefaultText = "no listener" },
+        Setting.Number("Amqp.ConnectionsMax", null, "Maximum AMQP connections. Further ones are closed.",
+            o => o.Amqp.ConnectionsMax, (o, v) => o.Amqp.ConnectionsMax = v),
+        Setting.Address("Aws.Listen", "--aws-listen", "Listen address for SQS and SNS clients. Set it on every broker.",
+            o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
+        Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",
+            o => o.Aws.ConnectionsMax, (o, v) => o.Aws.ConnectionsMax = v),
+        Setting.Text("Aws.Region", null, "The region in ARNs.", o => o.Aws.Region, (o, v) => o.Aws.Region = v),
+        Setting.Text("Aws.AccountId", null, "The account in ARNs and queue URLs.", o => o.Aws.AccountId, (o, v) => o.Aws.AccountId = v),
+        Setting.Text("Aws.PublicUrl", null, "The start of queue URLs, for use behind a proxy.",
+            o => o.Aws.PublicUrl, (o, v) => o.Aws.PublicUrl = v) with { DefaultText = "the request's scheme and host" },
+        Setting.Number("Gateways.ClientsMax", null, "Maximum pairs of user and address that the AMQP and AWS gateways and push serve at once.",
+            o => o.Gateways.ClientsMax, (o, v) => o.Gateways.ClientsMax = v),
+        Setting.Time("Gateways.RequestTimeout", null, "How long the gateways retry while brokers are unavailable.",
+            o => o.Gateways.RequestTimeout, (o, v) => o.Gateways.RequestTimeout = v),
+        Setting.Text("Push.AllowedDestinations", "--push-allow",
+            "Comma-separated addresses, CIDR networks and public host names that push subscriptions may reach. Set it on every broker.",
+            o => o.Push.AllowedDestinations, (o, v) => o.Push.AllowedDestinations = v) with { DefaultText = "none: push is off" },
+    ];
+}

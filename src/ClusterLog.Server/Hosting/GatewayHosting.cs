@@ -1,0 +1,48 @@
+using ClusterLog.Amqp;
+using ClusterLog.Aws;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Gateways;
+using ClusterLog.Gateways.Sessions;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterLog.Server.Hosting;
+
+/// <summary>Adds the gateways that are switched on to a broker. Only lambdas name their assemblies, so one that is off does not load.</summary>
+internal static class GatewayHosting
+{
+    public static void AddTo(BrokerOptions options)
+    {
+        if (options.Amqp.Listen is not null || options.Aws.Listen is not null || options.Push.AllowedDestinations.Length > 0)
+        {
+            options.AddHttpServices += services =>
+                GatewaySetup.AddServices(services.AddSingleton<ILocalBroker, LocalBroker>(), ToGatewayOptions(options), options.Push.AllowedDestinations);
+        }
+
+        if (options.Amqp.Listen is not null)
+        {
+            options.AddHttpServices += services => AmqpSetup.AddServices(services, new(options.Limits.RecordBytesMax, options.Limits.BytesBufferedMax / 2));
+            options.Gateways.AmqpHandler = static services => AmqpSetup.CreateHandler(services);
+        }
+
+        if (options.Aws is { Listen: not null } aws)
+        {
+            options.AddHttpServices += services =>
+                AwsSetup.AddServices(services, new(aws.Region, aws.AccountId, aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null));
+            options.Gateways.AwsHandler = static services => AwsSetup.CreateHandler(services);
+        }
+    }
+
+    public static GatewayOptions ToGatewayOptions(BrokerOptions options) => new()
+    {
+        BrokerId = options.BrokerId,
+        Section = "Gateways",
+        AcceptsLogin = options.Authentication.Mode != AuthenticationMode.Off,
+        RequiresLogin = options.Authentication.Mode == AuthenticationMode.Required,
+        AcceptsTokens = options.Tls.ClientMode != TlsMode.Off && options.Authentication.Oidc.Issuer.Length > 0,
+        Tls = options.Tls.ClientMode == TlsMode.Off ? new() : new() { Enabled = true, CaFile = options.Tls.CaFile is { Length: > 0 } ca ? ca : null },
+        ClientsMax = options.Gateways.ClientsMax,
+        SessionLifetime = TimeSpan.MaxValue,
+        RequestTimeout = options.Gateways.RequestTimeout,
+        Producer = ("gateway", TimeSpan.Zero),
+    };
+}
