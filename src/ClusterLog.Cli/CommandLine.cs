@@ -21,55 +21,47 @@ internal sealed class CommandLine
     /// <summary>What the program is called in its own texts.</summary>
     public const string ProgramName = "clusterlog";
 
-    private readonly CliHost _host;
-    private readonly RootCommand _root;
+    private static readonly (string Name, Func<CliHost, Command> Create)[] Factories =
+    [
+        ("topic", TopicCommand.Create),
+        ("produce", ProduceCommand.Create),
+        ("consume", ConsumeCommand.Create),
+        ("get", GetCommand.Create),
+        ("group", GroupCommand.Create),
+        ("transaction", TransactionCommand.Create),
+        ("subscription", SubscriptionCommand.Create),
+        ("queue", QueueCommand.Create),
+        ("catalog", CatalogCommand.Create),
+        ("push", PushCommand.Create),
+        ("dlq", DeadLetterCommand.Create),
+        ("partition", PartitionCommand.Create),
+        ("rebalance", RebalanceCommand.Create),
+        ("cluster", ClusterCommand.Create),
+        ("broker", BrokerCommand.Create),
+        ("backup", BackupCommand.Create),
+        ("user", UserCommand.Create),
+        ("access-key", AccessKeyCommand.Create),
+        ("role", RoleCommand.Create),
+        ("acl", AclCommand.Create),
+        ("quota", QuotaCommand.Create),
+        ("audit", AuditCommand.Create),
+        ("profile", ProfileCommand.Create),
+        ("bench", BenchCommand.Create),
+        ("completion", CompletionCommand.Create),
+    ];
 
-    /// <summary>Builds all commands.</summary>
-    public CommandLine(CliHost host)
-    {
-        _host = host;
-        _root = new RootCommand(
-            "Manage a ClusterLog cluster, produce and consume records, and run benchmarks.")
-        {
-            TopicCommand.Create(host),
-            ProduceCommand.Create(host),
-            ConsumeCommand.Create(host),
-            GetCommand.Create(host),
-            GroupCommand.Create(host),
-            TransactionCommand.Create(host),
-            SubscriptionCommand.Create(host),
-            DeadLetterCommand.Create(host),
-            PartitionCommand.Create(host),
-            RebalanceCommand.Create(host),
-            ClusterCommand.Create(host),
-            BrokerCommand.Create(host),
-            UserCommand.Create(host),
-            RoleCommand.Create(host),
-            AclCommand.Create(host),
-            QuotaCommand.Create(host),
-            AuditCommand.Create(host),
-            ProfileCommand.Create(host),
-            BenchCommand.Create(host),
-            CompletionCommand.Create(host),
-        };
-        GlobalOptions.All.ToList().ForEach(_root.Options.Add);
-        var libraryHelp = _root.Options.OfType<HelpOption>().Single();
-        _root.Options.Remove(libraryHelp);
-        _root.Options.Add(new HelpOption("--help", "-h")
-        {
-            Description = "Show this help",
-            Action = new HelpAction(host),
-            Recursive = true,
-        });
-        _root.Options.OfType<VersionOption>().Single().Description = "Show the version";
-    }
+    private readonly CliHost _host;
+
+    /// <summary>Commands are built when arguments are parsed.</summary>
+    public CommandLine(CliHost host) => _host = host;
 
     /// <summary>Parses the arguments; errors are in the result.</summary>
     public ParseResult Parse(IReadOnlyList<string> arguments)
     {
         // The library reads "@name" as a file of arguments. Without such a file it is a value: a key, or a Unix time.
         var hasResponseFile = arguments.Any(word => word.StartsWith('@') && Path.Exists(word[1..]));
-        return _root.Parse(arguments, hasResponseFile ? null : new ParserConfiguration { ResponseFileTokenReplacer = null });
+        return CreateRoot(arguments is [var first, ..] ? first : null)
+            .Parse(arguments, hasResponseFile ? null : new ParserConfiguration { ResponseFileTokenReplacer = null });
     }
 
     /// <summary>Runs what the arguments ask for.</summary>
@@ -99,6 +91,32 @@ internal sealed class CommandLine
             await _host.Console.Error.WriteAsync(PrintableText.EscapeIndented(e.ToString()));
             return exitCode;
         }
+    }
+
+    /// <summary>Builds only the command that the first argument names, if it names one. That shortens the start.</summary>
+    private RootCommand CreateRoot(string? first)
+    {
+        var root = new RootCommand("Manage a ClusterLog cluster, produce and consume records, and run benchmarks.");
+        var isNamed = Array.Exists(Factories, factory => factory.Name == first);
+        foreach (var (name, create) in Factories)
+        {
+            if (!isNamed || name == first)
+            {
+                root.Subcommands.Add(create(_host));
+            }
+        }
+
+        GlobalOptions.All.ToList().ForEach(root.Options.Add);
+        var libraryHelp = root.Options.OfType<HelpOption>().Single();
+        root.Options.Remove(libraryHelp);
+        root.Options.Add(new HelpOption("--help", "-h")
+        {
+            Description = "Show this help",
+            Action = new HelpAction(_host),
+            Recursive = true,
+        });
+        root.Options.OfType<VersionOption>().Single().Description = "Show the version";
+        return root;
     }
 
     private async Task<int> InvokeAsync(ParseResult parse, CancellationToken cancellationToken)

@@ -32,9 +32,10 @@ internal static class ConsumeCommand
         {
             Description = "Print partition, offset and time before each record, with a tab after each",
         };
+        var rack = new Option<string?>("--rack") { Description = "Read from replicas in this rack where possible", HelpName = "NAME" };
         var command = new CliCommand("consume", "Print the records of a topic, one per line", Examples)
         {
-            topic, group, from, last, until, follow, partition, max, reset, separator, metadata,
+            topic, group, from, last, until, follow, partition, max, reset, separator, metadata, rack,
         };
         command.Validators.Add(result => Validate(result, group, from, partition, follow, until));
         command.Validators.Add(result => ValidateLast(result, last, from, group));
@@ -49,6 +50,7 @@ internal static class ConsumeCommand
                 Partitions = parse.GetValue(partition) is { } one ? [one] : null,
                 UntilEnd = !parse.GetValue(follow),
                 WhenOutOfRange = parse.GetValue(reset),
+                Rack = parse.GetValue(rack),
             };
             var layout = new RecordLayout(context.Format, parse.GetValue(separator), parse.GetValue(metadata));
             var recordsMax = parse.GetValue(max) ?? long.MaxValue;

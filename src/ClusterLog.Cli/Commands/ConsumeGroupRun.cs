@@ -52,6 +52,7 @@ internal sealed class ConsumeGroupRun : IDisposable
             Topics = [options.Topic],
             WhenNotCommitted = options.From == StartPosition.Latest ? OffsetResetPolicy.Latest : OffsetResetPolicy.Earliest,
             WhenOutOfRange = options.WhenOutOfRange,
+            Rack = options.Rack,
         };
         using var run = new ConsumeGroupRun(context, asMember, layout, recordsMax, isEndless: !options.UntilEnd);
         return await run.RunAsync(cancellationToken);

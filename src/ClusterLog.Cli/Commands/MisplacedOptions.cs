@@ -18,7 +18,7 @@ internal static partial class MisplacedOptions
         var words = arguments.TakeWhile(word => word != "--").ToHashSet(StringComparer.Ordinal);
         foreach (var result in parse.CommandResult.Children)
         {
-            foreach (var word in result.Tokens.Select(token => token.Value).Where(words.Contains))
+            foreach (var word in result.Tokens.Select(token => token.Value).Where(word => word.StartsWith('-') && words.Contains(word)))
             {
                 if (result is OptionResult { Option.Name: var name }
                     && (LongOption().IsMatch(word) || UsageErrors.OptionsOf(command).Any(option => option.Aliases.Contains(word))))

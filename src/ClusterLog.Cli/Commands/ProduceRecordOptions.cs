@@ -14,6 +14,7 @@ internal sealed class ProduceRecordOptions
     private readonly Option<int?> _partition = Options.Integer("--partition", "Send every record to this partition", 0).WithAlias("-p");
     private readonly Option<int?> _priority = Options.Integer("--priority", "Queue priority, from 0 to 31 (highest). Default: 0", 0, 31);
     private readonly Option<TimeSpan?> _delay = Options.Duration("--deliver-after", "Delay before subscriptions deliver each record");
+    private readonly Option<TimeSpan?> _expiry = Options.Duration("--expire-after", "Time after which subscriptions no longer deliver each record");
 
     private readonly Option<string?> _key =
         Options.Text("--key", "KEY", "Key for every record that has none of its own").WithAlias("-k");
@@ -48,7 +49,7 @@ internal sealed class ProduceRecordOptions
     /// <summary>The options, in the order of the help.</summary>
     public IReadOnlyList<Option> All =>
     [
-        _format, _key, _separator, _headers, _tombstone, _partition, _keepPartitions, _priority, _delay, _routingKey,
+        _format, _key, _separator, _headers, _tombstone, _partition, _keepPartitions, _priority, _delay, _expiry, _routingKey,
         _messageId, _messageIdFrom,
     ];
 
@@ -67,6 +68,7 @@ internal sealed class ProduceRecordOptions
             Headers = parse.GetValue(_headers) is { Count: > 0 } headers ? headers : null,
             Priority = (byte)(parse.GetValue(_priority) ?? 0),
             DeliverAfter = parse.GetValue(_delay),
+            ExpireAfter = parse.GetValue(_expiry),
             RoutingKey = parse.GetValue(_routingKey),
         };
         if (parse.GetValue(_key) is { } key)

@@ -9,7 +9,7 @@ namespace ClusterLog.Cli.Output;
 
 /// <summary>
 /// A record as one JSON object on one line: partition, offset, timestamp, key, value and, if there are any, headers, priority,
-/// deliverAt, routingKey and messageId.
+/// deliverAt, expireAt, routingKey and messageId.
 /// Bytes that are no UTF-8 stand under keyBase64 and valueBase64 instead, so that no reader has to guess.
 /// </summary>
 internal sealed class JsonRecordWriter : IRecordWriter
@@ -81,6 +81,11 @@ internal sealed class JsonRecordWriter : IRecordWriter
         if (record.DeliverAt is { } deliverAt)
         {
             _json.WriteString("deliverAt", deliverAt.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture));
+        }
+
+        if (record.ExpireAt is { } expireAt)
+        {
+            _json.WriteString("expireAt", expireAt.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture));
         }
 
         if (record.RoutingKey is { } routingKey)

@@ -6,6 +6,8 @@ internal sealed record SecurityChangeJson(string Action, string Name, string? Ro
 
 internal sealed record UserListJson(IReadOnlyList<UserDescription> Users);
 
+internal sealed record AccessKeyListJson(IReadOnlyList<AccessKey> AccessKeys);
+
 internal sealed record RoleListJson(IReadOnlyList<RoleJson> Roles);
 
 internal sealed record RoleJson(string Name, IReadOnlyList<string> Users, int Acls);

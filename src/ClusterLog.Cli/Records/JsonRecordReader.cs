@@ -21,7 +21,7 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
 
     private static readonly string[] RecordFields =
     [
-        "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition", "priority", "deliverAt",
+        "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition", "priority", "deliverAt", "expireAt",
         "routingKey", "messageId", "offset", "topic",
     ];
 
@@ -50,7 +50,7 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
             throw new FormatException("the field 'value' is missing. For a tombstone, write \"value\": null");
         }
 
-        var deliverAt = json.Time("deliverAt");
+        var (deliverAt, expireAt) = (json.Time("deliverAt"), json.Time("expireAt"));
         var record = template with
         {
             Key = Bytes(json, "key", "keyBase64") ?? template.Key,
@@ -60,6 +60,8 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
             Priority = (byte)(json.Integer("priority", PriorityMax) ?? template.Priority),
             DeliverAt = deliverAt,
             DeliverAfter = deliverAt is null ? template.DeliverAfter : null,
+            ExpireAt = expireAt,
+            ExpireAfter = expireAt is null ? template.ExpireAfter : null,
             RoutingKey = Label(json, "routingKey") ?? template.RoutingKey,
             MessageId = Label(json, "messageId") ?? template.MessageId,
         };

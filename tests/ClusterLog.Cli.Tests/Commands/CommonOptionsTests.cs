@@ -23,7 +23,9 @@ public sealed class CommonOptionsTests
     {
         var names = command.Options.SelectMany(option => option.Aliases.Append(option.Name)).ToHashSet();
         Assert.Equal(names.Contains("--max"), names.Contains("--limit"));
-        Assert.Equal(command.Name is "create", names.Contains("--if-not-exists"));
+
+        // Backups and access keys get a new id each time.
+        Assert.Equal(command.Name is "create" && command.Parents.First().Name is not ("backup" or "access-key"), names.Contains("--if-not-exists"));
         Assert.Equal(command.Name is "delete" or "remove", names.Contains("--if-exists"));
         var help = HelpText.Write(command, Palette.Plain, int.MaxValue);
         Assert.All(command.Options, option => Assert.Contains("   " + option.Description, help, StringComparison.Ordinal));

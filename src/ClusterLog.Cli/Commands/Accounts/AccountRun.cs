@@ -6,9 +6,11 @@ using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Accounts;
 
-/// <summary>One run of a user, role, acl or quota command. Its output methods return the exit code.</summary>
-internal sealed record AccountRun(CommandContext Context, ParseResult Parse, SecurityAdmin Admin, CancellationToken Cancel)
+/// <summary>One run of a user, role, acl, quota, access-key or push command. Its output methods return the exit code.</summary>
+internal sealed record AccountRun(CommandContext Context, ParseResult Parse, ClusterLogClient Client, CancellationToken Cancel)
 {
+    public SecurityAdmin Admin => Client.Admin.Security;
+
     public static Command Bind(CliHost host, CliCommand command, Func<AccountRun, Task<int>> action)
     {
         if (command.Name is "list" or "delete" or "remove")
@@ -20,7 +22,7 @@ internal sealed record AccountRun(CommandContext Context, ParseResult Parse, Sec
         {
             var context = new CommandContext(host, parse);
             await using var client = context.CreateClient();
-            return await action(new(context, parse, client.Admin.Security, cancellationToken));
+            return await action(new(context, parse, client, cancellationToken));
         });
         return command;
     }
@@ -43,7 +45,7 @@ internal sealed record AccountRun(CommandContext Context, ParseResult Parse, Sec
         return WriteAsync(json, text.ToString());
     }
 
-    private async Task<int> WriteAsync<T>(T json, string text)
+    public async Task<int> WriteAsync<T>(T json, string text)
     {
         await Context.Console.WriteAsync(Context.Format == OutputFormat.Json ? CliJson.Write(json) : text, Cancel);
         return ExitCode.Success;

@@ -1,0 +1,30 @@
+using System.Text.Json.Serialization;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Cli.Backups;
+
+/// <summary>Everything in a backup except the records.</summary>
+/// <param name="Metadata">Topics, subscriptions and accounts, in the brokers' encoding.</param>
+internal sealed record BackupManifest(byte[] Metadata, IReadOnlyList<BackupPartition> Partitions, IReadOnlyList<ExportedOffset> Offsets)
+{
+    public IEnumerable<string> TopicNames() => Partitions.Select(static partition => partition.Topic).Distinct();
+
+    public IEnumerable<BackupSegment> Segments() => Partitions.SelectMany(static partition => partition.Segments);
+}
+
+/// <param name="State">Queue state, in the brokers' encoding.</param>
+/// <param name="Segments">Cover the offsets from <paramref name="Start"/> to <paramref name="End"/>, in order.</param>
+internal sealed record BackupPartition(string Topic, int Partition, long Start, long End, long SortedFrom, byte[] State, IReadOnlyList<BackupSegment> Segments);
+
+/// <param name="Fingerprint">Of the last batch. Shows whether a log still continues this segment.</param>
+internal sealed record BackupSegment(string Key, long First, long End, long SizeBytes, uint Checksum, uint Fingerprint);
+
+/// <summary>The first line of a manifest. Never encrypted, so that listing needs no key.</summary>
+/// <param name="KeyId">Identifies the encryption key; null if there is none.</param>
+/// <param name="NewBytes">What this run uploaded.</param>
+internal sealed record BackupSummary(int Format, string Id, string? KeyId, int Topics, int Partitions, long SizeBytes, long NewBytes);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BackupManifest))]
+[JsonSerializable(typeof(BackupSummary))]
+internal sealed partial class ManifestJson : JsonSerializerContext;

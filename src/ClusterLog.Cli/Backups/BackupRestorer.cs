@@ -1,0 +1,125 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Client;
+using ClusterLog.Client.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Cli.Backups;
+
+/// <summary>Restores a backup. The cluster holds all progress, so running it again resumes it.</summary>
+internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repository, BackupRun run)
+{
+    private const int RequestBytes = 1 << 20;
+
+    private readonly CoordinatorClient _anyBroker = new(access, string.Empty);
+
+    /// <param name="newName">For a manifest that is reduced to one topic; null restores a whole cluster.</param>
+    public async Task RestoreAsync(BackupManifest manifest, string? newName, int replicas, CancellationToken cancellationToken)
+    {
+        var target = await _anyBroker.CallAsync<ExportClusterRequest, ExportClusterResponse>(new(), cancellationToken);
+        if (repository.Cipher is not null && !target.IsEncrypted)
+        {
+            run.Warn("The backup is encrypted, but this cluster stores its data unencrypted.");
+        }
+
+        await repository.VerifyAsync(manifest, run, cancellationToken);
+        run.Begin("Restoring", manifest.Partitions.Sum(static partition => partition.End - partition.Start));
+        var request = new RestoreClusterRequest(IdOf(manifest, newName), new(manifest.Metadata), [.. manifest.TopicNames()], newName ?? "", replicas, Finish: false);
+        RestoreClusterResponse begun;
+        do
+        {
+            begun = await _anyBroker.CallAsync<RestoreClusterRequest, RestoreClusterResponse>(request, cancellationToken);
+        }
+        while (begun.Pending > 0);
+
+        begun.Warnings.ToList().ForEach(run.Warn);
+        var topics = begun.Topics.ToDictionary(static topic => topic.Name);
+        var offsets = manifest.Offsets.Select(one => one with { Topic = newName ?? one.Topic, TopicCreatedAt = topics[newName ?? one.Topic].CreatedAt });
+        await BackupRun.CallEachAsync(offsets.GroupBy(static one => one.Group), (group, token) => ImportAsync(group, newName is null, token), cancellationToken);
+        await run.ForEachAsync(manifest.Partitions, (one, token) => ImportAsync(one, topics[newName ?? one.Topic], begun.MetadataVersion, token), cancellationToken);
+        await _anyBroker.CallAsync<RestoreClusterRequest, RestoreClusterResponse>(request with { Finish = true }, cancellationToken);
+    }
+
+    // Every backup has its own version of the metadata.
+    private static long IdOf(BackupManifest manifest, string? newName) =>
+        (BitConverter.ToInt64(SHA256.HashData([.. manifest.Metadata, .. Encoding.UTF8.GetBytes(string.Join('/', [newName, .. manifest.TopicNames()]))])) >>> 1) | 1;
+
+    private async ValueTask ImportAsync(IGrouping<string, ExportedOffset> group, bool isRequired, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new CoordinatorClient(access, group.Key).CallAsync<ImportOffsetsRequest, ImportOffsetsResponse>(new([.. group]), cancellationToken);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.GroupNotEmpty && !isRequired)
+        {
+            run.Warn($"Group '{group.Key}' has members, so its offsets are not restored.");
+        }
+    }
+
+    private async ValueTask ImportAsync(BackupPartition partition, ExportedTopic topic, long version, CancellationToken cancellationToken)
+    {
+        var leader = new CoordinatorClient(access, topic.Name);
+        var (batches, bytes, next) = (new List<ReadOnlySequence<byte>>(), 0L, 0L);
+        await SendAsync([]);
+        await foreach (var batch in ReadAsync(partition, next, cancellationToken))
+        {
+            if (bytes > 0 && bytes + batch.Length > RequestBytes)
+            {
+                await SendAsync([]);
+            }
+
+            batches.Add(new(batch));
+            bytes += batch.Length;
+        }
+
+        await SendAsync([]);
+        await SendAsync(partition.State);
+        if (next != partition.End)
+        {
+            throw new ClusterLogException(ErrorCode.OffsetOutOfRange, $"{topic.Name}/{partition.Partition} ends at {next} instead of {partition.End}. Run the restore again.");
+        }
+
+        async Task SendAsync(byte[] state)
+        {
+            var response = await leader.CallAsync<ImportPartitionRequest, ImportPartitionResponse>(
+                new(topic.Name, partition.Partition, topic.Id, version, batches, new(state), partition.SortedFrom), cancellationToken);
+            run.Advance(Math.Max(0, response.NextOffset - Math.Max(next, partition.Start)), bytes);
+            (batches, bytes, next) = ([], 0, response.NextOffset);
+        }
+    }
+
+    private async IAsyncEnumerable<byte[]> ReadAsync(BackupPartition partition, long next, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var from = Math.Max(next, partition.Start);
+        foreach (var segment in partition.Segments.Where(segment => segment.End > from))
+        {
+            await foreach (var entry in (await repository.OpenAsync(segment, cancellationToken)).ReadAllAsync(cancellationToken).Where(entry => entry.NextOffset > from))
+            {
+                while (next < Math.Min(entry.BaseOffset, partition.Start))
+                {
+                    yield return Fill(ref next, entry.BaseOffset);
+                }
+
+                next = entry.NextOffset;
+                yield return entry.Payload.ToArray();
+            }
+        }
+
+        while (next < partition.Start)
+        {
+            yield return Fill(ref next, partition.Start);
+        }
+    }
+
+    // Empty batches take the offsets below the start, until the imported state trims them.
+    private static byte[] Fill(ref long next, long end)
+    {
+        var header = new RecordBatchHeader { BaseOffset = next, LastOffsetDelta = (int)Math.Min(end - next, int.MaxValue) - 1 };
+        next = header.NextOffset;
+        return TransactionMarker.Empty(header);
+    }
+}

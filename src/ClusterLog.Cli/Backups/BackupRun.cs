@@ -1,0 +1,54 @@
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Cli.Backups;
+
+/// <summary>The parallelism, progress and warnings of one backup command. Thread safe.</summary>
+internal sealed class BackupRun(int transfers, Action<string> warn)
+{
+    private const int CallsMax = 64;
+
+    private readonly Lock _gate = new();
+    private (string Phase, long Total, long Done, long Bytes) _progress = ("Preparing", 0, 0, 0);
+
+    /// <summary>Runs small requests, many at a time.</summary>
+    public static Task CallEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, ValueTask> call, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = cancellationToken }, call);
+
+    /// <summary>Runs transfers, few at a time because each has buffers.</summary>
+    public Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, ValueTask> transfer, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = transfers, CancellationToken = cancellationToken }, transfer);
+
+    public void Begin(string phase, long offsets)
+    {
+        lock (_gate)
+        {
+            _progress = (phase, offsets, 0, 0);
+        }
+    }
+
+    public void Advance(long offsets, long bytes)
+    {
+        lock (_gate)
+        {
+            (_progress.Done, _progress.Bytes) = (_progress.Done + offsets, _progress.Bytes + bytes);
+        }
+    }
+
+    public void Warn(string message)
+    {
+        lock (_gate)
+        {
+            warn(message);
+        }
+    }
+
+    public string Describe(bool hasBar)
+    {
+        lock (_gate)
+        {
+            var share = Math.Min(1, (double)_progress.Done / Math.Max(1, _progress.Total));
+            return $"{_progress.Phase} {(hasBar ? ProgressBar.Draw(share, 24) + " " : "")}{(int)(100 * share)}%, {HumanFormat.Bytes(_progress.Bytes)}";
+        }
+    }
+}

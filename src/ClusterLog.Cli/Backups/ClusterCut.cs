@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using ClusterLog.Client;
+using ClusterLog.Client.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Cli.Backups;
+
+/// <summary>
+/// A consistent view of a running cluster, whose records are held until it is disposed. All consumer progress is read before any log end,
+/// so the output of finished work is included. No transaction commits meanwhile, so each is wholly in or out.
+/// </summary>
+internal sealed class ClusterCut : IAsyncDisposable
+{
+    private const int AttemptsMax = 10;
+    private const string Groups = "__groups";
+    private const string Transactions = "__transactions";
+
+    private static readonly TimeSpan RenewInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly ClusterAccess _access;
+    private readonly CoordinatorClient _anyBroker;
+    private readonly long _holdId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+    private readonly ConcurrentDictionary<(string, Guid, int), SourcePartition> _known = [];
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _renewing;
+    private List<SourcePartition> _paused = [];
+
+    public ClusterCut(ClusterAccess access)
+    {
+        (_access, _anyBroker) = (access, new(access, string.Empty));
+        _renewing = RenewAsync(_stopping.Token);
+    }
+
+    public ExportClusterResponse Cluster { get; private set; } = null!;
+
+    public IEnumerable<SourcePartition> Partitions => Cluster.Topics.SelectMany(PartitionsOf);
+
+    public IEnumerable<SourcePartition> GroupCoordinators => PartitionsOf(new(Groups, Guid.Empty, 0, Cluster.GroupCoordinators, 0));
+
+    public Task<ExportClusterResponse> ReadClusterAsync(CancellationToken cancellationToken) =>
+        _anyBroker.CallAsync<ExportClusterRequest, ExportClusterResponse>(new(), cancellationToken);
+
+    public async Task TakeAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; !await TryTakeAsync(cancellationToken); attempt++)
+        {
+            if (attempt == AttemptsMax)
+            {
+                throw new ClusterLogException(
+                    ErrorCode.RequestTimedOut, $"Transactions committed or topics kept changing during {AttemptsMax} attempts to read the cluster's state.");
+            }
+
+            await _access.Backoff.DelayAsync(attempt, TimeSpan.Zero, cancellationToken);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stopping.Dispose();
+        using var timeout = new CancellationTokenSource(ReleaseTimeout, _access.Time);
+        await Task.WhenAll(_paused.Select(one => one.RunAsync(ExportStep.ResumeCommits, timeout.Token)).Append(TryForHeldAsync(ExportStep.Release, timeout.Token)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
+    {
+        // Holds are writes, so they are taken before the pause.
+        Cluster = await ReadClusterAsync(cancellationToken);
+        await RunAsync(Partitions, ExportStep.Hold, cancellationToken);
+        var coordinators = _paused = PartitionsOf(new(Transactions, Guid.Empty, 0, Cluster.TransactionCoordinators, 0)).ToList();
+        var pausedAt = await Task.WhenAll(coordinators.Select(one => one.RunAsync(ExportStep.PauseCommits, cancellationToken)));
+        var isRead = await TryReadProgressAsync(cancellationToken);
+        await RunAsync(Partitions, ExportStep.End, cancellationToken);
+
+        // The pause only makes success likely: it ends with a timeout or a failover. This comparison decides.
+        var lastCommits = await Task.WhenAll(coordinators.Select(one => one.RunAsync(ExportStep.ResumeCommits, cancellationToken)));
+        _paused = [];
+        return isRead
+            && lastCommits.Zip(pausedAt).All(static pair => pair.First <= pair.Second)
+            && (coordinators.Count > 0 || (await ReadClusterAsync(cancellationToken)).TransactionCoordinators == 0);
+    }
+
+    // Finished work may have written to a new partition, so this repeats until the metadata shows none.
+    private async Task<bool> TryReadProgressAsync(CancellationToken cancellationToken)
+    {
+        HashSet<SourcePartition> read = [];
+        for (var round = 0; round < AttemptsMax; round++)
+        {
+            var unread = Partitions.Concat(GroupCoordinators).Where(read.Add).ToList();
+            if (unread.Count == 0)
+            {
+                return true;
+            }
+
+            await RunAsync(Partitions.Where(static one => !one.IsHeld), ExportStep.Hold, cancellationToken);
+
+            // A redrive revives the original and then acks its dead letter, so dead-letter topics go first.
+            foreach (var stage in unread.GroupBy(static one => one.Topic.Depth).OrderByDescending(static stage => stage.Key))
+            {
+                await RunAsync(stage, ExportStep.Progress, cancellationToken);
+            }
+
+            Cluster = await ReadClusterAsync(cancellationToken);
+        }
+
+        return false;
+    }
+
+    private IEnumerable<SourcePartition> PartitionsOf(ExportedTopic topic) => Enumerable.Range(0, topic.Partitions).Select(number =>
+    {
+        var partition = _known.GetOrAdd((topic.Name, topic.Id, number), _ => new(_access, topic, number, _holdId));
+        partition.Topic = topic;
+        return partition;
+    });
+
+    private static Task RunAsync(IEnumerable<SourcePartition> partitions, ExportStep step, CancellationToken cancellationToken) =>
+        BackupRun.CallEachAsync(partitions, (partition, token) => new(partition.RunAsync(step, token)), cancellationToken);
+
+    private async Task RenewAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(RenewInterval, _access.Time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            await TryForHeldAsync(ExportStep.Renew, cancellationToken);
+        }
+    }
+
+    // After a failure the hold expires, which the copy of its partition detects.
+    private Task TryForHeldAsync(ExportStep step, CancellationToken cancellationToken) => BackupRun.CallEachAsync(
+        _known.Values.Where(static partition => partition.IsHeld),
+        async (partition, token) => await ((Task)partition.RunAsync(step, token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing),
+        cancellationToken);
+}

@@ -1,0 +1,50 @@
+using System.CommandLine;
+using ClusterLog.Cli.Backups;
+using ClusterLog.ObjectStorage;
+using ClusterLog.Storage.Encryption;
+using ClusterLog.Storage.Foundation;
+
+namespace ClusterLog.Cli.Commands;
+
+/// <summary>The options of the backup commands.</summary>
+internal sealed class BackupFlags
+{
+    public const int ParallelDefault = 2;
+
+    public BackupFlags() => To.Required = From.Required = Keep.Required = true;
+
+    public Option<string?> To { get; } = Options.Text("--to", "LOCATION", "A directory or s3://BUCKET/PREFIX");
+
+    public Option<string?> From { get; } = Options.Text("--from", "LOCATION", "A directory or s3://BUCKET/PREFIX");
+
+    public Option<string?> Endpoint { get; } = Options.Text("--s3-endpoint", "URL", "An S3-compatible service. Default: AWS_ENDPOINT_URL, or AWS");
+
+    public Option<string?> KeyFile { get; } = Options.Text("--key-file", "FILE", "The backup's encryption key, as written by clusterlog-server keygen");
+
+    public Option<int?> Parallel { get; } = Options.Integer("--parallel", $"Concurrent transfers. Default: {ParallelDefault}", 1, 16);
+
+    public Option<bool> Full { get; } = new("--full") { Description = "Copy all records again instead of reusing earlier backups" };
+
+    public Option<string?> Id { get; } = Options.Text("--id", "ID", "The backup. Default: the newest");
+
+    public Option<string?> Topic { get; } = Options.Text("--topic", "TOPIC", "Restore only this topic");
+
+    public Option<string?> As { get; } = Options.Text("--as", "NAME", "A new name for that topic");
+
+    public Option<int?> Replicas { get; } = Options.Integer("--replicas", "Replicas per partition. Default: as backed up, up to the number of brokers", 1);
+
+    public Option<int?> Keep { get; } = Options.Integer("--keep", "How many of the newest backups to keep", 1);
+
+    public BackupRepository Open(ParseResult parse)
+    {
+        try
+        {
+            var cipher = parse.GetValue(KeyFile) is { } path ? new DataCipher([MasterKeyFile.Read(path)]) : null;
+            return new(ObjectStores.Open(parse.GetValue(parse.GetResult(To) is null ? From : To)!, parse.GetValue(Endpoint)), cipher);
+        }
+        catch (Exception error) when (error is ArgumentException or DataDirectoryException)
+        {
+            throw new UsageException(error.Message);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Output;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Cli.Commands;
+
+/// <summary>`clusterlog queue create|count|purge|delete`.</summary>
+internal static class QueueCommand
+{
+    public static Command Create(CliHost host) => new CliCommand(
+        "queue",
+        "Manage queues: a topic and a subscription of one name",
+        new("Create a queue", "clusterlog queue create jobs"),
+        new("Count its records", "clusterlog queue count jobs")) { New(host), Count(host), Purge(host), Delete(host) };
+
+    private static Command New(CliHost host)
+    {
+        var (name, config, ifNotExists) = (SubscriptionArgument.New(), SubscriptionConfigOption.New(), Existence.IfNotExists("queue"));
+        var partitions = Options.Integer("--partitions", "Partitions of a new topic. Default: 1", 1);
+        var command = new CliCommand(
+            "create",
+            "Create a subscription, and its topic unless that exists",
+            new("Records expire after an hour", "clusterlog queue create jobs --config ttl=1h"),
+            new("Deleted when unused", "clusterlog queue create replies --config idle.timeout=10m")) { name, partitions, config, ifNotExists };
+        command.Details = "A new topic has cleanup=acked. Records are retried forever unless dead.letter.topic names an existing topic. "
+            + "The `subscription` commands list, alter and consume queues.";
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var queue = run.Parse.GetRequiredValue(name);
+            var options = new QueueOptions { Partitions = run.Parse.GetValue(partitions) ?? 1, Settings = run.Parse.GetValue(config) ?? [] };
+            var isNew = await Existence.TryAsync(
+                () => run.Client.Admin.Queues.CreateAsync(queue, options, run.Cancel), ErrorCode.SubscriptionAlreadyExists, run.Parse.GetValue(ifNotExists));
+            return await run.WriteAsync(new QueueChangedJson(queue, isNew ? "created" : "none"), isNew ? $"Created queue {queue}.\n" : $"Queue {queue} already exists.\n");
+        });
+    }
+
+    private static Command Count(CliHost host)
+    {
+        var name = SubscriptionArgument.Existing(host);
+        var command = new CliCommand(
+            "count",
+            "Count unfinished records and attached consumers",
+            new("Print a table", "clusterlog queue count jobs"),
+            new("Print JSON", "clusterlog queue count jobs -o json")) { name };
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var queue = run.Parse.GetRequiredValue(name);
+            var (ready, delayed, retrying, inFlight, consumers) = await run.Client.Admin.Queues.CountAsync(queue, run.Cancel);
+            return await run.ListAsync(
+                new QueueCountJson(queue, ready, delayed, retrying, inFlight, consumers),
+                ["READY", "DELAYED", "RETRYING", "IN FLIGHT", "CONSUMERS"],
+                [[$"{ready}", $"{delayed}", $"{retrying}", $"{inFlight}", $"{consumers}"]]);
+        });
+    }
+
+    private static Command Purge(CliHost host)
+    {
+        var (name, yes) = (SubscriptionArgument.Existing(host), Confirmation.Option());
+        var command = new CliCommand(
+            "purge",
+            "Drop all records that no worker holds",
+            new("Ask for confirmation", "clusterlog queue purge jobs"),
+            new("In a script", "clusterlog queue purge jobs --yes")) { name, yes };
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var queue = run.Parse.GetRequiredValue(name);
+            if (!await run.ConfirmDeleteAsync(yes, $"the waiting records of queue '{queue}'"))
+            {
+                return ExitCode.Failed;
+            }
+
+            var purged = await run.Client.Admin.Queues.PurgeAsync(queue, run.Cancel);
+            return await run.WriteAsync(new QueuePurgedJson(queue, purged), $"Purged {purged} {(purged == 1 ? "record" : "records")} of queue {queue}.\n");
+        });
+    }
+
+    private static Command Delete(CliHost host)
+    {
+        var (name, yes, ifExists) = (SubscriptionArgument.Existing(host), Confirmation.Option(), Existence.IfExists("queue"));
+        var command = new CliCommand(
+            "delete",
+            "Delete a queue and its records",
+            new("Ask for confirmation", "clusterlog queue delete jobs"),
+            new("In a script", "clusterlog queue delete jobs --yes")) { name, yes, ifExists };
+        command.Details = "The topic is kept if it existed before the queue, or has another subscription.";
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var queue = run.Parse.GetRequiredValue(name);
+            if (!await run.ConfirmDeleteAsync(yes, $"queue '{queue}' and its records"))
+            {
+                return ExitCode.Failed;
+            }
+
+            var existed = await Existence.TryAsync(
+                () => run.Client.Admin.Queues.DeleteAsync(queue, run.Cancel), ErrorCode.UnknownSubscription, run.Parse.GetValue(ifExists));
+            return await run.WriteAsync(new QueueChangedJson(queue, existed ? "deleted" : "none"), existed ? $"Deleted queue {queue}.\n" : $"Queue {queue} does not exist.\n");
+        });
+    }
+}

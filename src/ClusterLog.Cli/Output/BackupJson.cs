@@ -1,0 +1,10 @@
+namespace ClusterLog.Cli.Output;
+
+/// <summary>One backup. Its state is complete, incomplete or corrupt; only a complete one has the fields after it.</summary>
+internal sealed record BackupJson(string Id, DateTimeOffset? StartedAt, string State, string? KeyId, int? Topics, int? Partitions, long? SizeBytes, long? NewBytes);
+
+/// <summary>`backup list`.</summary>
+internal sealed record BackupListJson(IReadOnlyList<BackupJson> Backups);
+
+/// <summary>`backup prune`.</summary>
+internal sealed record BackupsPrunedJson(IReadOnlyList<string> Deleted, long FreedBytes);

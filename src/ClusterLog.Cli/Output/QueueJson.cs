@@ -1,0 +1,22 @@
+using System.Text;
+using System.Text.Unicode;
+using ClusterLog.Protocol.Catalog;
+
+namespace ClusterLog.Cli.Output;
+
+internal sealed record QueueChangedJson(string Queue, string Action);
+
+internal sealed record QueuePurgedJson(string Queue, long Purged);
+
+internal sealed record QueueCountJson(string Queue, long Ready, long Delayed, long Retrying, long InFlight, int Consumers);
+
+internal sealed record CatalogListJson(IReadOnlyList<CatalogEntryJson> Entries);
+
+internal sealed record CatalogEntryJson(string Kind, string ResourceType, string Resource, string Name, long Version, string Writer, string? Value, byte[]? ValueBase64)
+{
+    public static CatalogEntryJson From(CatalogEntry entry)
+    {
+        var (key, text) = (entry.Key, Utf8.IsValid(entry.Value.Span) ? Encoding.UTF8.GetString(entry.Value.Span) : null);
+        return new(key.Kind, key.Type.ToString().ToLowerInvariant(), key.Resource, key.Name, entry.Version, entry.Writer, text, text is null ? entry.Value.ToArray() : null);
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text;
+using System.Text.Json;
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Cli.Tests.Backups;
+
+public sealed class QueueRestoreTests : BackupTestBase
+{
+    [Fact]
+    public async Task Restore_OfAQueue_KeepsItsCatalogEntriesExpiryTimesAndTopicOwnership()
+    {
+        await CliAsync("queue create jobs --config ttl=1h");
+        await CliAsync("produce jobs --expire-after 1h", "a\nb\n");
+        await CliAsync($"produce jobs --format json --spool {Path.Combine(Folder, "spool")}", """{"value": "c", "expireAt": "2001-01-01T00:00:00Z"}""");
+        Directory.Delete(Path.Combine(Folder, "spool"), recursive: true);
+        var binding = new CatalogEntry(new("binding", AclResourceType.Topic, "exchange", "jobs"), "#"u8.ToArray()) { OwnerSubscription = "jobs" };
+        await Client.Admin.Catalog.ChangeAsync([CatalogChange.Put(binding)], Token);
+        await BackupAsync("create");
+        await ReplaceClusterAsync();
+
+        await BackupAsync("restore");
+        await Cluster.StopBrokerAsync();
+        await Cluster.StartBrokerAsync(cancellationToken: Token);
+
+        Assert.Equal("#", (await CliAsync("catalog --kind binding")).GetProperty("entries")[0].GetProperty("value").GetString());
+        Assert.Equal(2, (await CliAsync("queue count jobs")).GetProperty("ready").GetInt64());
+        Assert.Equal(2, (await CliAsync("queue purge jobs --yes")).GetProperty("purged").GetInt64());
+        await CliAsync("queue delete jobs --yes");
+        Assert.DoesNotContain(await Client.Admin.ListTopicsAsync(Token), static topic => topic.Name == "jobs");
+        Assert.Empty(await Client.Admin.Catalog.ListAsync(cancellationToken: Token));
+    }
+
+    private async Task<JsonElement> CliAsync(string arguments, string input = "")
+    {
+        using var output = new MemoryStream();
+        using var error = new StringWriter();
+        var console = new CliConsole { Input = new MemoryStream(Encoding.UTF8.GetBytes(input)), Output = output, Error = error };
+        var code = await new CommandLine(new CliHost { Console = console }).RunAsync([.. arguments.Split(' '), "--bootstrap", Cluster.Bootstrap[0], "-o", "json"], Token);
+        Assert.True(code == 0, $"Exit code {code}: {error}");
+        return JsonElement.Parse(output.ToArray());
+    }
+}
