@@ -5,18 +5,18 @@
 # Give a container 45 seconds to stop (docker run --stop-timeout 45): a broker hands its partitions over first, and the
 # engine's 10 seconds may cut that short.
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+FROM mcr.microsoft.com/dotnet/sdk:10.0-noble-aot AS build
 WORKDIR /source
 COPY . .
 # The packages are those of the lock files. What becomes known of them later is no reason not to build a version again.
-ENV RestoreLockedMode=true NuGetAudit=false
-RUN dotnet publish src/ClusterLog.Server -c Release -o /image/opt/clusterlog \
- && dotnet publish src/ClusterLog.Cli -c Release -o /image/opt/clusterlog \
- && cp LICENSE /image/opt/clusterlog/ \
+ENV NuGetAudit=false
+RUN dotnet restore src/ClusterLog.Server --locked-mode \
+ && dotnet restore src/ClusterLog.Cli --locked-mode \
+ && deploy/publish /image/opt/clusterlog \
  && mkdir -p /data/clusterlog
 
 # The setup job of compose.yaml, which needs a shell. Its volumes take their owner from these directories.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble AS setup
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble AS setup
 COPY --from=build /image/opt/ /opt/
 COPY deploy/create-secrets deploy/docker/setup /opt/clusterlog/
 RUN install -d -o 1654 -g 1654 /secrets/ca /secrets/broker /secrets/client /brokers/1 /brokers/2 /brokers/3
@@ -24,7 +24,7 @@ USER 1654
 ENV PATH=/opt/clusterlog:/usr/bin:/bin XDG_CONFIG_HOME=/secrets/client
 ENTRYPOINT ["setup", "/secrets", "/brokers"]
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0-noble-chiseled
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 COPY --from=build /image/opt/ /opt/
 # A volume takes its owner from here: 1654 is the user "app" of the base image, which the process runs as.
 COPY --from=build --chown=1654:1654 /data/ /var/lib/

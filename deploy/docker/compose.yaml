@@ -7,16 +7,15 @@
 #
 # A new cluster has TLS, logins, ACLs, audit and encryption at rest. The service "client" logs in as admin.
 # The web console is at https://localhost:9402/. Its password is admin.password in the volume client-secrets.
-# Clients are told the brokers' names in the network "clusterlog", so they run in containers of that network. For brokers
-# on machines of their own see docs/operations/deployment.md.
+# Clients on this machine connect to 127.0.0.1:9400, and containers in the network "clusterlog" to broker-1:9400.
+# See docs/operations/deployment.md.
 
 name: clusterlog
 
 x-broker: &broker
   image: clusterlog
-  build:
-    context: ../..
-    dockerfile: deploy/docker/Dockerfile
+  # Only broker-1 builds the image.
+  pull_policy: never
   command: [run, --config, /secrets/broker/security.json]
   depends_on:
     setup: {condition: service_completed_successfully}
@@ -37,6 +36,8 @@ x-broker: &broker
 x-settings: &settings
   CLUSTERLOG__ClusterName: compose
   CLUSTERLOG__Cluster: 1=broker-1:9401,2=broker-2:9401,3=broker-3:9401
+  CLUSTERLOG__External__Client__Listen: 0.0.0.0:9500
+  CLUSTERLOG__External__Client__Advertised: 1=127.0.0.1:9400,2=127.0.0.1:9410,3=127.0.0.1:9420
   # Three brokers share the machine.
   CLUSTERLOG__Storage__WalFileBytes: 32 MiB
 
@@ -57,11 +58,12 @@ services:
 
   broker-1:
     <<: *broker
+    build: {context: ../.., dockerfile: deploy/docker/Dockerfile}
     environment:
       <<: *settings
       CLUSTERLOG__BrokerId: 1
       CLUSTERLOG__ClientAdvertised: broker-1:9400
-    ports: ["127.0.0.1:9402:9402"]
+    ports: ["127.0.0.1:9400:9500", "127.0.0.1:9402:9402"]
     volumes: ["broker-1:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   broker-2:
@@ -70,7 +72,7 @@ services:
       <<: *settings
       CLUSTERLOG__BrokerId: 2
       CLUSTERLOG__ClientAdvertised: broker-2:9400
-    ports: ["127.0.0.1:9412:9402"]
+    ports: ["127.0.0.1:9410:9500", "127.0.0.1:9412:9402"]
     volumes: ["broker-2:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   broker-3:
@@ -79,11 +81,12 @@ services:
       <<: *settings
       CLUSTERLOG__BrokerId: 3
       CLUSTERLOG__ClientAdvertised: broker-3:9400
-    ports: ["127.0.0.1:9422:9402"]
+    ports: ["127.0.0.1:9420:9500", "127.0.0.1:9422:9402"]
     volumes: ["broker-3:/var/lib/clusterlog", "broker-secrets:/secrets/broker:ro"]
 
   client:
     image: clusterlog
+    pull_policy: never
     profiles: [client]
     entrypoint: [clusterlog]
     command: [cluster, status]

@@ -128,6 +128,20 @@ tests:
           - {labels: '{alertname="ClusterLogCertificateExpiring", instance="a"}', value: 1}
           - {labels: '{alertname="ClusterLogCertificateReloadFailed", instance="a"}', value: 1}
 
+  - name: a long outage of the object store, and a short one
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_tiered_overdue_bytes{instance="a"}', values: "0+1000x20"}
+      - {series: 'clusterlog_broker_tiered_errors_total{instance="a", operation="Upload"}', values: "0+60x20"}
+      - {series: 'clusterlog_broker_tiered_overdue_bytes{instance="b"}', values: "0x15 1000x5"}
+      - {series: 'clusterlog_broker_tiered_errors_total{instance="b", operation="Upload"}', values: "0x15 60x5"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogUploadsOverdue", instance="a"}', value: 1}
+          - {labels: '{alertname="ClusterLogObjectStoreErrors", instance="a"}', value: 1}
+
   - name: a transaction that stays open, and one that times out
     interval: 1m
     input_series:

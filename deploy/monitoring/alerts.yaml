@@ -170,3 +170,19 @@ groups:
         annotations:
           summary: A transaction on {{ $labels.instance }} has held back readers for {{ $value | humanizeDuration }}.
           runbook: docs/operations/alerts.md#clusterlogtransactionopen
+
+      - alert: ClusterLogUploadsOverdue
+        expr: clusterlog_broker_tiered_overdue_bytes > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.instance }} has {{ $value | humanize1024 }}B past local retention that are not uploaded.
+          runbook: docs/operations/alerts.md#clusterloguploadsoverdue
+
+      - alert: ClusterLogObjectStoreErrors
+        expr: increase(clusterlog_broker_tiered_errors_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Object store operation {{ $labels.operation }} keeps failing on {{ $labels.instance }}.
+          runbook: docs/operations/alerts.md#clusterlogobjectstoreerrors

@@ -5,7 +5,7 @@
 #   install.sh --secrets DIR installs or renews the files in DIR, the folder "broker" that deploy/create-secrets writes
 #   install.sh --uninstall   removes the program and the service; configuration and data stay
 #
-# A build is made by: dotnet publish src/ClusterLog.Server -c Release -o out/clusterlog, and the same for src/ClusterLog.Cli.
+# A build is made by: deploy/publish out/clusterlog
 # The way back is an upgrade to the build before, which stays in /opt/clusterlog/builds.
 
 set -euo pipefail
@@ -32,8 +32,8 @@ main() {
 install_build() {
   local build
   build=$(cd "$1" 2>/dev/null && pwd) || fail "there is no folder $1"
-  [[ -f $build/clusterlog-server.dll && -f $build/clusterlog.dll ]] || fail "$build is no build of both the server and the command line"
-  "$build/clusterlog-server" --version >/dev/null || fail "the server does not run here: is the ASP.NET Core runtime 10 installed?"
+  [[ -f $build/clusterlog-server.dll && -f $build/clusterlog ]] || fail "$build is no build of both the server and the command line"
+  "$build/clusterlog-server" --version >/dev/null || fail "the server does not run here: was it built for this platform?"
 
   make_places
   local kept

@@ -8,3 +8,5 @@ spec:
     matchLabels:
       app.kubernetes.io/name: clusterlog
   maxUnavailable: 1
+  # An unready broker may still vote, so it can be evicted only while all others are ready.
+  unhealthyPodEvictionPolicy: IfHealthyBudget

@@ -13,11 +13,11 @@ labels:
       app.kubernetes.io/name: clusterlog
     includeTemplates: true
 
-# Its name ends with a hash of its content: a changed setting restarts the brokers, one after the other.
+# Its name ends with a hash of its content: after a change, deploy/rollout restarts the brokers.
 configMapGenerator:
   - name: clusterlog-settings
     envs: [settings.env]
 
 images:
   - name: clusterlog
-    newTag: latest
+    newTag: 0.1.0

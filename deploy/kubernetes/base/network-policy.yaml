@@ -40,3 +40,7 @@ spec:
     - ports:
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
+    # OTLP over gRPC and HTTP.
+    - ports: [{port: 4317}, {port: 4318}]
+    # S3 over HTTPS (also OIDC), SeaweedFS and MinIO.
+    - ports: [{port: 443}, {port: 8333}, {port: 9000}]

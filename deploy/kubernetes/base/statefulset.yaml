@@ -11,11 +11,11 @@ spec:
   # Pod clusterlog-1 is broker 1.
   ordinals:
     start: 1
-  # The first start of a cluster needs all of its founders at once. Updates go one by one all the same: the next pod is
-  # replaced when the one before has caught up with its leaders, which is what ready means.
+  # No broker is ready without a majority, so they must start together.
   podManagementPolicy: Parallel
+  # RollingUpdate would delete a pod while another is down. Run deploy/rollout after each change instead.
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
   minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain

@@ -1,0 +1,75 @@
+{{/* Broker settings by their names in docs/reference/settings.md. Empty ones are dropped. None depends on replicas, so scaling needs no restart. */}}
+{{- define "clusterlog.settings" -}}
+{{- $name := .Release.Name }}
+{{- $founders := list }}
+{{- $peers := list }}
+{{- range until (int .Values.founders) }}
+{{- $peers = append $peers (printf "%s-%d.%s-brokers:9401" $name (add1 .) $name) }}
+{{- $founders = append $founders (printf "%d=%s" (add1 .) (last $peers)) }}
+{{- end }}
+ClusterName: {{ quote $name }}
+Cluster: {{ join "," $founders }}
+Join: {{ join "," $peers }}
+PeerAdvertised: $(POD).{{ $name }}-brokers:9401
+Log.Format: json
+Otlp.Endpoint: {{ quote .Values.monitoring.otlpEndpoint }}
+
+{{- $external := .Values.external }}
+{{- range include "clusterlog.listeners" . | fromYaml }}
+{{ .setting }}Listen: 0.0.0.0:{{ .port }}
+{{- if .externalSetting }}
+{{ .setting }}Advertised: $(POD).{{ $name }}-brokers.$(NAMESPACE).svc:{{ .port }}
+{{- if $external.enabled }}
+{{ .externalSetting }}Listen: 0.0.0.0:{{ .externalPort }}
+{{ .externalSetting }}Advertised: "{{ $external.host }}:{{ eq $external.type "NodePort" | ternary (print "{id+" .nodePortBase "}") .servicePort }}"
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- if .Values.security.enabled }}
+Tls.ClientMode: required
+Tls.PeerMode: required
+Tls.HttpMode: required
+Tls.CaFile: /etc/clusterlog/tls/ca.crt
+Tls.CertificateFile: /etc/clusterlog/tls/tls.crt
+Tls.KeyFile: /etc/clusterlog/tls/tls.key
+Authentication.Mode: required
+Authentication.AdminPasswordFile: /etc/clusterlog/secrets/admin.password
+Authorization.Mode: enforce
+Audit.Enabled: true
+Encryption.KeyFile: /etc/clusterlog/secrets/master.key
+{{- end }}
+
+{{- if .Values.console.enabled }}
+{{- $service := print $name ".$(NAMESPACE)" }}
+Web.Mode: console
+Web.AllowedHosts: {{ list $name $service (print $service ".svc") (print $service ".svc.cluster.local") .Values.console.ingress.host | compact | join "," }}
+{{- end }}
+
+{{- with .Values.objectStorage }}
+TieredStorage.Location: {{ quote .location }}
+TieredStorage.Endpoint: {{ quote .endpoint }}
+TieredStorage.Region: {{ quote .region }}
+{{- end }}
+{{- end }}
+
+{{/* Flattens nested settings, as --set settings.Log.Level=debug creates them. Takes a prefix and a map. */}}
+{{- define "clusterlog.flatten" -}}
+{{- range $key, $value := last . }}
+{{- if kindIs "map" $value }}
+{{- include "clusterlog.flatten" (list (print (first $) $key ".") $value) }}
+{{- else }}
+{{ first $ }}{{ $key }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The derived settings and then the user's, all as strings. */}}
+{{- define "clusterlog.effectiveSettings" -}}
+{{- $own := include "clusterlog.flatten" (list "" .Values.settings) | fromYaml }}
+{{- range $key, $value := mergeOverwrite (include "clusterlog.settings" . | fromYaml) $own }}
+{{- if not (has (toJson $value) (list "null" `""`)) }}
+{{ $key }}: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
+{{- end }}
+{{- end }}
+{{- end }}

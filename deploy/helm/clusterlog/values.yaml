@@ -1,0 +1,112 @@
+# See docs/operations/helm.md. Objects are named after the release.
+
+image:
+  repository: clusterlog
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+replicas: 3
+# Brokers 1 to this number create the cluster, and the others join it. Cannot be changed later.
+founders: 3
+
+# TLS, logins, ACLs, audit and encryption at rest.
+security:
+  enabled: true
+  # Holds the files of deploy/create-secrets. Default: RELEASE-security.
+  secret: ""
+  # Takes the certificate from another Secret, with the keys tls.crt, tls.key and ca.crt.
+  tlsSecret: ""
+
+# Client protocols. Each entry becomes container ports, settings, Service ports and network policy rules.
+#   setting:         prefix of the broker's Listen and Advertised settings
+#   externalSetting: the same for the external listener at port + 100; omit it if the protocol advertises no addresses
+#   nodePortBase:    with external.type NodePort, broker N gets this port + N
+listeners:
+  client: {enabled: true, port: 9400, servicePort: 9400, nodePortBase: 30400, setting: Client, externalSetting: External.Client.}
+  kafka: {enabled: true, port: 9403, servicePort: 9092, nodePortBase: 30700, setting: Kafka., externalSetting: External.Kafka.}
+  amqp: {enabled: false, port: 9404, servicePort: 5672, nodePortBase: 31000, setting: Amqp.}
+  aws: {enabled: false, port: 9405, servicePort: 9324, nodePortBase: 31300, setting: Aws.}
+
+# One Service per broker, for clients outside Kubernetes. {id} in host and annotations is the broker id.
+external:
+  enabled: false
+  # LoadBalancer or NodePort.
+  type: LoadBalancer
+  # Such as log-{id}.example.com. With NodePort, one name or address that reaches any node is enough.
+  host: ""
+  annotations: {}
+  # Local preserves the client's address, but each name must then reach its broker's node.
+  trafficPolicy: Cluster
+  # CIDRs that the load balancers admit. Default: all.
+  sourceRanges: []
+
+# The web console and HTTP API.
+console:
+  enabled: true
+  ingress:
+    # A host name turns the Ingress on.
+    host: ""
+    className: ""
+    tlsSecret: ""
+    annotations: {}
+    # The network policy admits this namespace.
+    controllerNamespace: ingress-nginx
+
+# Tiered storage.
+objectStorage:
+  # s3://bucket/prefix
+  location: ""
+  # For stores other than AWS, such as http://seaweedfs.storage:8333.
+  endpoint: ""
+  region: ""
+  # Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+
+monitoring:
+  # Such as http://collector.monitoring:4317.
+  otlpEndpoint: ""
+  # Needs the Prometheus operator.
+  serviceMonitor: false
+  serviceMonitorLabels: {}
+  # The network policy admits scrapes from this namespace.
+  namespace: monitoring
+
+# Admits pods labeled clusterlog-client=true. Lets brokers reach DNS and the ports of the object store, collector and OIDC issuer.
+networkPolicy:
+  enabled: true
+  extraIngress: []
+  extraEgress: []
+
+rollout:
+  # An image with bash and kubectl. If set, a Job restarts the brokers after each upgrade or rollback.
+  image: ""
+  minReadySeconds: 10
+  # AlwaysAllow lets a node drain evict an unready broker even while another broker is down.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
+
+# Scales your worker Deployments, by name, on queue depth. See docs/operations/autoscaling.md.
+#   mailer: {subscription: emails, recordsPerWorker: 100, minReplicas: 1, maxReplicas: 20}
+autoscalers: {}
+
+# Broker settings, such as Storage.WalFileBytes: 32 MiB. They override those that the chart derives. Quote "off", which YAML reads as false.
+settings: {}
+
+storage:
+  size: 100Gi
+  className: ""
+
+resources:
+  requests: {cpu: "1", memory: 1Gi}
+  # No CPU limit, because throttling raises tail latency.
+  limits: {memory: 2Gi}
+
+# Turn this off on a cluster with one node.
+oneBrokerPerNode: true
+# ScheduleAnyway or DoNotSchedule.
+zoneSpread: ScheduleAnyway
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+serviceAccountAnnotations: {}

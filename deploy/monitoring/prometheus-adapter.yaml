@@ -1,0 +1,13 @@
+# Values for the prometheus-adapter chart: serves each subscription's depth to autoscalers. See docs/operations/autoscaling.md.
+rules:
+  external:
+    - name: {as: clusterlog_queue_depth}
+      seriesQuery: clusterlog_broker_subscription_ready_records{namespace!=""}
+      resources:
+        overrides:
+          namespace: {resource: namespace}
+      # Each broker reports the partitions that it leads. Leased records count, so that busy workers are not removed.
+      metricsQuery: >-
+        sum by (subscription) (
+        clusterlog_broker_subscription_ready_records{<<.LabelMatchers>>}
+        + clusterlog_broker_subscription_leased_records{<<.LabelMatchers>>})
