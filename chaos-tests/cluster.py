@@ -88,6 +88,8 @@ class Cluster:
     with are the founders; `join` adds others, and `forget` takes some out again.
     """
 
+    peer_host = "127.0.0.1"
+
     def __init__(self, size=3, extra=(), server=SERVER, arguments_of=lambda broker: (), environment_of=lambda broker: {}):
         self.size = size
         self.extra = list(extra)
@@ -156,7 +158,7 @@ class Cluster:
         with open(self.folder / f"broker-{broker}.log", "ab") as log:
             self.processes[broker] = subprocess.Popen(
                 [*launcher(self.server), "run", "--broker-id", str(broker),
-                 "--client-listen", f"127.0.0.1:{port}", "--peer-listen", f"127.0.0.1:{port + 1}",
+                 "--client-listen", f"127.0.0.1:{port}", "--peer-listen", f"{self.peer_host}:{port + 1}",
                  "--http-listen", f"127.0.0.1:{port + 2}", "--data-dir", str(self.data(broker)),
                  *self.way_in(broker), *self.extra, *self.arguments_of(broker)],
                 stdout=log, stderr=log, env={**os.environ, **self.environment_of(broker)})

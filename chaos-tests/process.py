@@ -3,9 +3,13 @@ import os
 import pathlib
 
 
-def resident_mib(process):
+def resident_mib(process, field="VmRSS"):
     status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
-    return next(int(line.split()[1]) for line in status.splitlines() if line.startswith("VmRSS")) / 1024
+    return next(int(line.split()[1]) for line in status.splitlines() if line.startswith(field)) / 1024
+
+
+def peak_mib(process):
+    return resident_mib(process, "VmHWM")
 
 
 def cpu_seconds(process):

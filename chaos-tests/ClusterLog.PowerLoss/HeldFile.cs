@@ -115,7 +115,7 @@ internal sealed class HeldFile
         lock (_gate)
         {
             CutStored(store);
-            var run = new byte[RunPagesMax * PageBytes];
+            var run = new byte[Math.Min(RunPagesMax, _pages.Count) * PageBytes];
             var (first, count) = (0L, 0);
             foreach (var (page, bytes) in _pages)
             {

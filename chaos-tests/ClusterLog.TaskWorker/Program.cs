@@ -1,6 +1,13 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.TaskWorker;
+
+if (args is ["pipeline", var brokers, var rate])
+{
+    await Pipeline.RunAsync(brokers, int.Parse(rate, CultureInfo.InvariantCulture));
+    return 1;
+}
 
 if (args.Length != 5)
 {
@@ -10,6 +17,7 @@ if (args.Length != 5)
         A task is a number, and takes so many milliseconds. Those that end with 000 always fail, one in ten of the others at its first
         attempt. Each that is done is a line of the file before it counts as done: what was written is there after kill -9. The line
         has the number, when the task was begun and ended by the machine's monotonic clock, and 1 if that began before it was due.
+        Or: ClusterLog.TaskWorker pipeline BROKERS ORDERS_PER_SECOND, the load of the backup scenario.
         """);
     return 2;
 }

@@ -46,6 +46,7 @@ internal static class BrokerCommand
         string[] own =
         [
             $"BrokerId={place.Id}",
+            $"Rack=rack-{place.Id}",
             $"ClientListen={place.Client}",
             $"ClientAdvertised={place.ClientDoor}",
             $"PeerListen={place.Peer}",
@@ -54,6 +55,7 @@ internal static class BrokerCommand
             $"DataDirectory={place.Data}",
             wayIn,
             .. cluster.HasKafka ? [$"Kafka.Listen={place.Kafka}", $"Kafka.Advertised={place.KafkaProxy}"] : Array.Empty<string>(),
+            .. cluster.HasGateways ? [$"Amqp.Listen={place.Amqp}", $"Aws.Listen={place.Aws}"] : Array.Empty<string>(),
             .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];

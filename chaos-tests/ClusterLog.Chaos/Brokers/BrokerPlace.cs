@@ -25,6 +25,10 @@ internal sealed record BrokerPlace(int Id, int PortBase, string Folder)
 
     public IPEndPoint KafkaProxy => At(6);
 
+    public IPEndPoint Amqp => At(7);
+
+    public IPEndPoint Aws => At(8);
+
     public string Data => Path.Combine(Folder, $"broker-{Id}");
 
     public string Log => Path.Combine(Folder, $"broker-{Id}.log");

@@ -57,6 +57,8 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Where clients begin: the founders' doors.</summary>
     public IReadOnlyList<string> Bootstrap => [.. Enumerable.Range(1, _settings.BrokersMax).Select(id => PlaceOf(id).ClientDoor.ToString())];
 
+    public IReadOnlyList<BrokerPlace> Places => [.. Enumerable.Range(1, _settings.BrokersMax).Select(PlaceOf)];
+
     public string KafkaBootstrap => string.Join(',', Enumerable.Range(1, _settings.BrokersMax).Select(id => PlaceOf(id).KafkaProxy));
 
     /// <summary>Changes to the cluster, by the way that clients take.</summary>
@@ -184,7 +186,7 @@ internal sealed class Cluster : IAsyncDisposable
     private async Task AddAsync(int id, string wayIn)
     {
         var place = PlaceOf(id);
-        ThrowIfTaken([place.Client, place.Peer, place.Http, place.Kafka]);
+        ThrowIfTaken([place.Client, place.Peer, place.Http, place.Kafka, place.Amqp, place.Aws]);
         if (_doors.TrueForAll(door => !door.Address.Equals(place.ClientDoor)))
         {
             _doors.Add(Open(place.ClientDoor, place.Client, id, isForBrokers: false));

@@ -16,6 +16,8 @@ internal sealed class ClusterSecurity(string folder)
     /// <summary>Applies to each broker at its next start.</summary>
     public SecurityMode Mode { get; set; }
 
+    public string WorkloadPassword => File.ReadAllText(PathOf(Workload));
+
     public string CertificateFile => PathOf("broker.crt");
 
     public IEnumerable<string> BrokerSettings => Mode == SecurityMode.Off ? [] :
@@ -56,7 +58,7 @@ internal sealed class ClusterSecurity(string folder)
         SslCaLocation = PathOf("ca.crt"),
         SaslMechanism = Confluent.Kafka.SaslMechanism.ScramSha256,
         SaslUsername = Workload,
-        SaslPassword = File.ReadAllText(PathOf(Workload)),
+        SaslPassword = WorkloadPassword,
     };
 
     public SslClientAuthenticationOptions Trust() => new()
@@ -92,7 +94,7 @@ internal sealed class ClusterSecurity(string folder)
 
         AclResourceType[] types = [AclResourceType.Topic, AclResourceType.Group, AclResourceType.Subscription, AclResourceType.TransactionalId];
         await admin.AddAclsAsync(
-            types.Select(static type => new AclEntry(Principal, type, "chaos.", AclOperation.All) { IsPrefix = true })
+            types.Select(static type => new AclEntry(Principal, type, "chaos", AclOperation.All) { IsPrefix = true })
                 .Append(new AclEntry(Principal, AclResourceType.Cluster, SecurityNames.Any, AclOperation.Describe)),
             token);
     }

@@ -15,5 +15,7 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
 
     public bool HasKafka { get; init; }
 
+    public bool HasGateways { get; init; }
+
     public ClusterSecurity Security { get; } = new(Folder);
 }

@@ -3,6 +3,7 @@ using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Scenarios;
 using ClusterLog.Chaos.Schedules;
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.CommandLine;
@@ -78,7 +79,8 @@ internal sealed class ChaosRun
 
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
-        var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "");
+        var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
+            + (_settings.HasGateways ? " --gateways" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
             : _settings.Scenario is { } scenario ? $"FAILED. To repeat: {verb} --scenario {scenario.Name} --seed {schedule.Seed}"
@@ -95,6 +97,7 @@ internal sealed class ChaosRun
             {
                 BrokersMax = scenario?.BrokersMax ?? schedule.Brokers,
                 HasKafka = _settings.HasKafka,
+                HasGateways = _settings.HasGateways,
                 IsReal = scenario is { IsTimed: true },
             },
             _clock,
@@ -140,7 +143,7 @@ internal sealed class ChaosRun
         }
     }
 
-    private Task<Load> StartLoadAsync(Cluster cluster, AckWindow acks, RunFolder folder, CancellationToken cancellationToken)
+    private async Task<Load> StartLoadAsync(Cluster cluster, AckWindow acks, RunFolder folder, CancellationToken cancellationToken)
     {
         var usesTls = cluster.UsesTls;
         var kafka = usesTls ? cluster.Security.KafkaLogin() : new();
@@ -150,11 +153,12 @@ internal sealed class ChaosRun
             Acks = _settings.Scenario is null ? null : acks,
             HasQueue = _settings.Scenario?.HasQueue ?? true,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
+            Gateways = _settings.HasGateways ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             IsTransfers = _settings.IsTransfers,
             Prefix = usesTls ? "chaos.secure." : "chaos.",
             LogIn = options => usesTls ? cluster.Security.LogIn(options, ClusterSecurity.Workload) : options,
         };
-        return Load.StartAsync(settings, folder, _clock, cancellationToken);
+        return await Load.StartAsync(settings, folder, _clock, cancellationToken);
     }
 
     // A broker whose disk fails ends with 1 and is started again: that is as it should be. Nothing else may end one.

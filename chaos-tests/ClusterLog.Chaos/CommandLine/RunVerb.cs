@@ -56,6 +56,8 @@ internal static class RunVerb
 
     private static readonly Option<bool> Kafka = new("--kafka") { Description = "Add Confluent.Kafka producers and consumer groups" };
 
+    private static readonly Option<bool> Gateways = new("--gateways") { Description = "Add RabbitMQ.Client and AWSSDK.SQS senders and consumers" };
+
     private static readonly Option<bool> Transfers = new("--transfers") { Description = "Run the transactional transfer workload instead of the others" };
 
     public static Command Create()
@@ -73,7 +75,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
-            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Transfers,
+            Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -99,6 +101,7 @@ internal static class RunVerb
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
                 HasKafka = parsed.GetValue(Kafka),
+                HasGateways = parsed.GetValue(Gateways),
                 IsTransfers = parsed.GetValue(Transfers),
                 IsSecure = parsed.GetValue(Secure) && scenario is not { TurnsSecure: true },
             },

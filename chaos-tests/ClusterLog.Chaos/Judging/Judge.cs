@@ -31,7 +31,7 @@ internal static class Judge
             .. RegisterChecks.Run(history), .. GroupCheck.Run(history), .. QueueCheck.Run(history),
             RecreationCheck.Run(history), RecoveryCheck.Run(history),
         ];
-        CheckResult[] checks = [.. LogChecks.Run(history), .. others];
+        CheckResult[] checks = [.. LogChecks.Run(history), .. others, .. history.Gateways.Select(GatewayCheck.Run)];
         var summary = Summarize(history, checks, all, partitions) with { Faults = FaultFigures.Of(faults, all, partitions) };
         File.WriteAllText(folder.Summary, JsonSerializer.Serialize(summary, Format) + "\n");
         return new Verdict(summary, history, faults, partitions);

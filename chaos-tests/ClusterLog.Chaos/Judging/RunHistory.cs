@@ -1,4 +1,5 @@
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Linearizability;
@@ -31,6 +32,8 @@ internal sealed class RunHistory
     public List<Generation> Generations { get; } = [];
 
     public List<LedgerAudit> Audits { get; } = [];
+
+    public List<GatewayAudit> Gateways { get; } = [];
 
     public List<LeaderSpan> Leaders { get; } = [];
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Histories;
@@ -80,6 +81,9 @@ internal sealed class RunHistoryReader
             case RunFunctions.Grow:
                 Count(operation);
                 break;
+            case RunFunctions.Gateway:
+                _history.Gateways.Add(Value<GatewayAudit>(operation));
+                break;
             case RunFunctions.Audit:
                 _history.Audits.Add(Value<LedgerAudit>(operation));
                 break;
@@ -95,7 +99,7 @@ internal sealed class RunHistoryReader
                 _history.Leaders.Add(new LeaderSpan(
                     operation.Key ?? "", operation.Invoked, operation.Process, operation.Value.GetProperty("term").GetInt64()));
                 break;
-            default:
+            case not RunFunctions.Reconnect:
                 AddToLog(operation);
                 break;
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Chaos.Runs;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Chaos.Workloads.Transfers;
@@ -123,6 +124,7 @@ internal sealed class Load : IAsyncDisposable
     private void Start()
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
+        _writing.AddRange(_run.Settings.Gateways is { } gateways ? GatewayWork.Start(_run, gateways) : []);
         if (_run.Settings.IsTransfers)
         {
             _reading.Add(new AdminWork(_run, "transfers", static (run, finishing, token) => new TransferWork(run).RunAsync(finishing, token)));

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Client;
 
@@ -17,6 +18,10 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
 
     [JsonIgnore]
     public bool HasQueue { get; init; } = true;
+
+    /// <summary>Adds AMQP and SQS clients.</summary>
+    [JsonIgnore]
+    public GatewayTargets? Gateways { get; init; }
 
     /// <summary>Adds Kafka groups, and Kafka producers that send as many records as the native ones.</summary>
     [JsonIgnore]

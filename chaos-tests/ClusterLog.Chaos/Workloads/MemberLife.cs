@@ -45,6 +45,7 @@ internal sealed class MemberLife : IDisposable
         {
             Group = $"{_run.Name}.group",
             Topics = [_run.RecordsTopic],
+            Rack = "rack-2",
             SessionTimeout = TimeSpan.FromSeconds(10),
             HeartbeatInterval = TimeSpan.FromSeconds(1),
             CommitMode = CommitMode.Manual,

@@ -16,6 +16,8 @@ namespace ClusterLog.Chaos.Workloads;
 /// letters the dead letters of the partition, read after that: [{"offset":100,"token":0,"value":301}]
 /// grow    the records' topic has this many partitions now: 5
 /// audit   one reader's view of one transfer pipeline, see <see cref="Transfers.LedgerAudit"/>
+/// gateway what one gateway confirmed and delivered, see <see cref="Gateways.GatewayAudit"/>
+/// reconnect    why a gateway's client moved to another broker
 /// generation   one lifetime of the re-created topics, see <see cref="Recreation.Generation"/>
 /// </code>
 /// </summary>
@@ -36,6 +38,8 @@ internal static class RunFunctions
     public const string Letters = "letters";
     public const string Grow = "grow";
     public const string Audit = "audit";
+    public const string Gateway = "gateway";
+    public const string Reconnect = "reconnect";
     public const string Generation = "generation";
 
     /// <summary>Keys of registers whose writes are records of a compacted topic, and whose reads ask for the latest one.</summary>

@@ -10,6 +10,9 @@ public class JudgeTests
     private static readonly Dictionary<string, (Action<RecordedRun> Break, (long, long)[] Final, string Check, string Named)> Faults = new()
     {
         ["lost"] = (static _ => { }, [(0, 10), (1, 11)], "Durability", "value 12 of producer 1, acknowledged at offset 2"),
+        ["lost by a gateway"] = (static run => run.Gateway(9, ["7"], []), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "message 7 was confirmed"),
+        ["invented by a gateway"] = (static run => run.Gateway(9, [], ["x"]), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "message x was delivered"),
+        ["gateway unusable"] = (static run => run.Gateway(0, [], []), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "no message"),
         ["doubled"] = (
             static run => run.Handle(2, 2, 3, 4), [(0, 10), (1, 11), (2, 12), (3, 11)], "Idempotence", "value 11 is at offsets 1, 3"),
         ["reordered"] = (

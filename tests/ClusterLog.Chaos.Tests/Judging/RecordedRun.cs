@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
+using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Linearizability;
@@ -80,6 +81,9 @@ internal sealed class RecordedRun : IDisposable
     /// <summary>Adds a correct second generation of the re-created topics, after the given change to it.</summary>
     public RecordedRun Recreate(Func<Generation, Generation> change) => Add(
         RunFunctions.Generation, null, change(new Generation(2, [7, 8], [6, 7, 8, 9], new() { ["group"] = [5, 7, 8] }, 2, null)));
+
+    public RecordedRun Gateway(int confirmed, string[] lost, string[] invented) =>
+        Add(RunFunctions.Reconnect, "SQS", "timeout").Add(RunFunctions.Gateway, "SQS", new GatewayAudit("SQS", confirmed, 0, lost, invented));
 
     public RecordedRun Fail(string who, string why) => Add(RunFunctions.Fail, who, why, outcome: Outcome.Failed);
 

@@ -15,6 +15,9 @@ public class LogEventTests
         ["ClusterLog.Server"] = (6000, 6999),
         ["ClusterLog.Cli"] = (7000, 7999),
         ["ClusterLog.Web"] = (8000, 8999),
+        ["ClusterLog.Gateways"] = (9000, 9099),
+        ["ClusterLog.Amqp"] = (9100, 9199),
+        ["ClusterLog.Aws"] = (9200, 9299),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();
