@@ -5,6 +5,7 @@ Usage: benchmarks/run against [ROUNDS] [--commit COMMIT | --binaries SERVER CLI]
 The default baseline is the last release. --env applies to the working tree's brokers only.
 Prints medians, and the median of each round's ratio. The first round warms up and is not counted.
 """
+import contextlib
 import pathlib
 import statistics
 import sys
@@ -17,6 +18,7 @@ from process import cpu_seconds, resident_mib
 
 LOADS = {
     "produce, 1 KiB": "produce --topic stream --record-size=1024 --warm-up=1s --duration=3s",
+    "produce, 1 partition": "produce --topic one --record-size=1024 --warm-up=1s --duration=3s",
     "produce, 100 B": "produce --topic stream --record-size=100 --warm-up=1s --duration=3s",
     "consume, 1 KiB": "consume --topic kept --warm-up=2s",
 }
@@ -33,7 +35,7 @@ class Version(harness.Cluster):
         return super().port(broker) + self.port_offset
 
     def command(self, *arguments):
-        return ["dotnet", str(self.program), *arguments, "--bootstrap", self.bootstrap]
+        return [*harness.launcher(self.program), *arguments, "--bootstrap", self.bootstrap]
 
     def counters(self, api):
         lines = [line for broker in self.ids() for line in self.http(broker, "/metrics").splitlines()]
@@ -53,9 +55,11 @@ class Version(harness.Cluster):
 
 def compare(released, current, rounds, batch):
     for version in (released, current):
-        version.cli("topic", "create", "stream", "--partitions", "12", "--config", "retention.bytes=32MiB")
+        version.cli("topic", "create", "stream", "--partitions", "12", "--config", "retention.time=1s")
+        version.cli("topic", "create", "one", "--partitions", "1", "--config", "retention.time=1s")
         version.cli("topic", "create", "kept", "--partitions", "12")
         version.cli("bench", "produce", "--topic", "kept", "--record-size=1024", "--count=1000000")
+        version.cli("bench", "produce", "--topic", "stream", "--duration=15s")
     for name, load in LOADS.items():
         rates = {released: [], current: []}
         for turn in range(rounds + 1):
@@ -68,16 +72,26 @@ def compare(released, current, rounds, batch):
                         f" ratio {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})")
 
 
+def add_baseline_options(parser):
+    parser.add_argument("--binaries", nargs=2, metavar=("SERVER", "CLI"))
+    parser.add_argument("--commit")
+
+
+@contextlib.contextmanager
+def baseline(options):
+    """Gives the server and the CLI to compare with."""
+    with tempfile.TemporaryDirectory(prefix="clusterlog-release-") as folder:
+        yield (options.binaries or versions.build(options.commit or versions.previous(), pathlib.Path(folder) / "source"))[:2]
+
+
 def main():
     parser = harness.parser(__doc__, ("rounds", 6))
-    parser.add_argument("--binaries", nargs=2)
-    parser.add_argument("--commit")
+    add_baseline_options(parser)
     parser.add_argument("--brokers", type=int, default=3)
-    parser.add_argument("--batch", default="128KiB")
+    parser.add_argument("--batch", default="256KiB")
     parser.add_argument("--env", nargs="+", default=[])
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="clusterlog-release-") as folder:
-        server, cli, *_ = options.binaries or versions.build(options.commit or versions.previous(), pathlib.Path(folder) / "source")
+    with baseline(options) as (server, cli):
         harness.build()
         with (Version(options.brokers, server, cli, 100) as released,
               Version(options.brokers, harness.SERVER, harness.CLI, 0, options.env) as current):

@@ -11,13 +11,15 @@ import pathlib
 import statistics
 import subprocess
 import sys
+import time
 import urllib.request
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
 from process import resident_mib
 
-LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=3s"
+LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=5s"
+SETTLE_SECONDS = 3  # Loading a page and drawing its first charts is a one-time cost, which page_times covers.
 PAGES = ["/", "/brokers", "/partitions", "/partitions?page=200", "/topics", "/topics/view?name=topic-0", "/groups", "/queues",
          "/dead-letters", "/users", "/acls", "/quotas", "/audit"]
 
@@ -43,6 +45,7 @@ def cost(cluster, browser, rounds, baseline_mib):
     for turn in range(rounds):
         for path in (None, "/") if turn % 2 else ("/", None):
             visit(browser, path)
+            time.sleep(SETTLE_SECONDS)
             rates[path].append(cluster.cli(*LOAD.split())["mbPerSecond"])
             if path:
                 memory.append(extra_mib(cluster) - baseline_mib)

@@ -12,7 +12,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
-from cluster import CLI, PORT_BASE, SERVER, arguments, say
+from cluster import CLI, PORT_BASE, SERVER, arguments, launcher, say
 from process import cpu_seconds, resident_mib
 
 PARTITIONS = 100
@@ -23,12 +23,12 @@ def main():
     harness.build()
     with tempfile.TemporaryDirectory(prefix="clusterlog-idle-") as folder:
         process = subprocess.Popen(
-            ["dotnet", str(SERVER), "dev", "--data-dir", folder, "--port-base", str(PORT_BASE)],
+            [*launcher(SERVER), "dev", "--data-dir", folder, "--port-base", str(PORT_BASE)],
             stdout=subprocess.PIPE, text=True)
         try:
             say(process.stdout.readline().strip())
             subprocess.run(
-                ["dotnet", str(CLI), "topic", "create", "idle", "--partitions", str(PARTITIONS),
+                [*launcher(CLI), "topic", "create", "idle", "--partitions", str(PARTITIONS),
                  "--bootstrap", f"127.0.0.1:{PORT_BASE}"], check=True)
             time.sleep(10)
             before = cpu_seconds(process)

@@ -8,7 +8,6 @@ The time of kcat includes its start. Needs kcat and liblz4. Exit code 1 means th
 import collections
 import os
 import pathlib
-import re
 import shutil
 import statistics
 import subprocess
@@ -17,7 +16,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
-from process import cpu_seconds
+from process import cpu_seconds, peak_mib
 
 RECORD_BYTES = 1024
 Sample = collections.namedtuple("Sample", "mb_per_second broker_cpu client_cpu peak_mib")
@@ -53,9 +52,8 @@ def measure(cluster, client, action, topic, codec, records):
     for folder in folders:
         (folder / "clear_refs").write_text("5")  # Resets VmHWM.
     before, seconds, after = cpu(), client(cluster, action, topic, codec, records), cpu()
-    peak_kib = max(int(re.search(r"VmHWM:\s*(\d+)", (folder / "status").read_text())[1]) for folder in folders)
     gb = records * RECORD_BYTES / 1e9
-    return Sample(1000 * gb / seconds, (after[0] - before[0]) / gb, (after[1] - before[1]) / gb, peak_kib / 1024)
+    return Sample(1000 * gb / seconds, (after[0] - before[0]) / gb, (after[1] - before[1]) / gb, max(map(peak_mib, cluster.processes.values())))
 
 
 def write_input(cluster, records):

@@ -17,7 +17,7 @@ from cluster import PORT_BASE, ROOT, Cluster, listens, refuse_used, say, wait_fo
 
 LOAD = ROOT / "benchmarks/ClusterLog.Peers/bin/Release/net10.0/ClusterLog.Peers.dll"
 PACKAGES = ("nats-server", "redis-server", "rabbitmq-server")
-RABBITMQ = pathlib.Path("/usr/lib/rabbitmq/bin")
+RABBITMQ = pathlib.Path(os.environ.get("RABBITMQ_BIN", "/usr/lib/rabbitmq/bin"))
 START_SECONDS = 90
 
 # RabbitMQ may refuse to make a queue anew right after it was deleted.
@@ -192,6 +192,7 @@ class RabbitMq(Peer):
     def command(self, server, folder):
         nodes = "\n".join(f"cluster_formation.classic_config.nodes.{i + 1} = r{i}@localhost" for i in range(3))
         (folder / "rabbitmq.conf").write_text(f"""
+queue_leader_locator = client-local
 listeners.tcp.1 = 127.0.0.1:{self.port(server)}
 stream.listeners.tcp.1 = 127.0.0.1:{self.port(server, 1)}
 cluster_formation.peer_discovery_backend = classic_config
@@ -202,6 +203,7 @@ cluster_formation.peer_discovery_backend = classic_config
 
     def environment(self, server, folder):
         return {
+            "PATH": f"{RABBITMQ}:{os.environ['PATH']}",
             "HOME": str(self.folder),
             "ERL_EPMD_ADDRESS": "127.0.0.1",
             "ERL_EPMD_PORT": str(self.port(3)),
@@ -209,6 +211,7 @@ cluster_formation.peer_discovery_backend = classic_config
             "RABBITMQ_NODE_PORT": str(self.port(server)),
             "RABBITMQ_DIST_PORT": str(self.port(server, 2)),
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1}",
+            "RABBITMQ_CTL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1}",
             "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq.conf"),
             "RABBITMQ_ENABLED_PLUGINS_FILE": str(folder / "plugins"),
             "RABBITMQ_MNESIA_BASE": str(folder),

@@ -18,13 +18,13 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
     private const int SendBytes = 64 * 1024;
 
     /// <inheritdoc/>
-    public void Create(int partitions)
+    public void Create(int partitions) => Parallel.For(0, ports.Length, node =>
     {
-        var connections = ports.Select(static port => new AmqpConnection(port)).ToArray();
-        Array.ForEach(connections, static connection => OpenChannel(connection, 1));
-        for (var i = 0; i < partitions; i++)
+        var connection = new AmqpConnection(ports[node]);
+        OpenChannel(connection, 1);
+        for (var i = node; i < partitions; i += ports.Length)
         {
-            var (connection, name) = (connections[i % connections.Length], Name(i));
+            var name = Name(i);
             connection.Call(1, AmqpMethod.QueueDelete, AmqpMethod.QueueDeleteOk, (ref BigEndianWriter frame) =>
             {
                 frame.U16(0);
@@ -34,8 +34,8 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
             connection.Call(1, AmqpMethod.QueueDeclare, AmqpMethod.QueueDeclareOk, (ref BigEndianWriter frame) => Declare(ref frame, name));
         }
 
-        Array.ForEach(connections, static connection => connection.Wire.Dispose());
-    }
+        connection.Wire.Dispose();
+    });
 
     /// <inheritdoc/>
     public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes)
@@ -122,13 +122,9 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
         frame.U8(Durable);
         var table = frame.Length;
         frame.U32(0);
-        foreach (var (key, value) in new[] { ("x-queue-type", "quorum"), ("x-queue-leader-locator", "client-local") })
-        {
-            frame.Text(key, 1);
-            frame.U8((byte)'S');
-            frame.Text(value, 4);
-        }
-
+        frame.Text("x-queue-type", 1);
+        frame.U8((byte)'S');
+        frame.Text("quorum", 4);
         frame.Patch(table, frame.Length - table - 4);
     }
 
