@@ -8,12 +8,15 @@ internal sealed class SimulatedSynchronizationContext : SynchronizationContext
 {
     private readonly Queue<(SendOrPostCallback Callback, object? State)> _posted = new();
     private readonly int _thread = Environment.CurrentManagedThreadId;
+    private volatile string? _stray;
 
     public override void Post(SendOrPostCallback d, object? state)
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            throw new InvalidOperationException("Something in the simulation runs on a thread of its own.");
+            // Throwing here would end the process without naming the seed.
+            _stray ??= $"{(state as Delegate)?.Target} was resumed from another thread:\n{Environment.StackTrace}";
+            return;
         }
 
         _posted.Enqueue((d, state));
@@ -25,6 +28,11 @@ internal sealed class SimulatedSynchronizationContext : SynchronizationContext
 
     public void Drain()
     {
+        if (_stray is { } stray)
+        {
+            throw new InvalidOperationException(stray);
+        }
+
         while (_posted.TryDequeue(out var next))
         {
             next.Callback(next.State);

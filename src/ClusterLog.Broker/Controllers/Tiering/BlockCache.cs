@@ -91,7 +91,7 @@ internal sealed class BlockCache<T>(long bytesMax)
         {
             if ((_items.GetValueOrDefault(key) ?? TryAdd(key, bytes, load)) is not { } node)
             {
-                room = (_unpinned ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                room = WaitForRoomAsync();
                 return null;
             }
 
@@ -103,6 +103,9 @@ internal sealed class BlockCache<T>(long bytesMax)
             return node.Value;
         }
     }
+
+    // WaitAsync on the source's own task would always pass through the thread pool, which the simulator cannot replay.
+    private async Task WaitForRoomAsync() => await (_unpinned ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     private LinkedListNode<Item>? TryAdd((string, long) key, int bytes, Func<Item, Task<T>> load)
     {
