@@ -41,6 +41,9 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
     /// <summary>Whether the client understands basic.cancel from the server.</summary>
     public bool WantsCancels { get; set; }
 
+    /// <summary>Started after the latest socket read, so it covers all of that read's messages. For the reader only.</summary>
+    public Task<bool>? MetadataSync { get; set; }
+
     public int Consumers => _consumers;
 
     public void CountConsumers(int change) => Interlocked.Add(ref _consumers, change);

@@ -129,7 +129,7 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
     {
         foreach (var publication in _transaction!)
         {
-            await _publisher.PublishAsync(publication);
+            await _publisher.PublishAsync(publication, isTransactional: true);
         }
 
         ClearTransaction();

@@ -81,6 +81,7 @@ internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState stat
             var read = await transport.Input.ReadAsync(cancellationToken);
             (var buffer, isEnd, _readingSince) = (read.Buffer, read.IsCompleted, 0);
             var examined = buffer.End;
+            state.MetadataSync = null;
             try
             {
                 // Socket threads also carry Raft's traffic, so routing and encoding move to the pool.

@@ -41,6 +41,12 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
             || await host.Admin.Queues.CountAsync(name, cancellationToken) is not { Ready: 0, Retrying: 0, InFlight: 0 })
         {
             var letters = await poller.ReceiveAsync(BatchRecordsMax, QueuePoller.WaitMs, cancellationToken);
+            if (letters.Count > 0 && !await broker.TrySyncAsync().WaitAsync(cancellationToken))
+            {
+                leases.Settle([.. letters], SettleVerb.Release);
+                continue;
+            }
+
             List<Task<ClusterLogException?>> sent = [];
             foreach (var letter in letters)
             {
@@ -71,7 +77,7 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
             var queues = route.Exchange is null ? [] : router.Route(message).FindAll(queue => !Deaths.IsCycle(message, queue.Name));
             var open = queues.Count + 1;
             await writer.WriteAsync(message, queues, OnDelivery, cancellationToken);
-            OnDelivery(new() { Error = router.CheckEmpty(queues) });
+            OnDelivery(default);
 
             void OnDelivery(DeliveryReport report)
             {

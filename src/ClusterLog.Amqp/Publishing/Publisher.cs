@@ -39,18 +39,21 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         QueueWriter.ExpirationOf(message);
     }
 
-    public async ValueTask PublishAsync(Publication publication)
+    public async ValueTask PublishAsync(Publication publication, bool isTransactional = false)
     {
         await connection.WaitToPublishAsync();
         var message = publication.Message;
-        var queues = _router.Route(message);
+
+        // Outdated bindings would confirm a message that misses some of its queues.
+        var canRoute = !(Confirms.IsEnabled || isTransactional) || _router.IsRouteFixed(message)
+            || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
+        var queues = canRoute ? _router.Route(message) : [];
         foreach (var queue in queues)
         {
             writer.Authorize(queue.Topic);
         }
 
-        var doubt = _router.CheckEmpty(queues);
-        if (queues.Count == 0 && publication.IsMandatory)
+        if (canRoute && queues.Count == 0 && publication.IsMandatory)
         {
             lock (connection.Gate)
             {
@@ -60,7 +63,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
-        var onDelivery = Confirms.Add(queues.Count, (int)bytes, queues.Exists(static queue => queue.Definition.RejectsPublish), doubt);
+        var onDelivery = Confirms.Add(queues.Count, (int)bytes, queues.Exists(static queue => queue.Definition.RejectsPublish), canRoute ? null : Router.UnknownRoute());
         try
         {
             await writer.WriteAsync(message, queues, onDelivery, connection.Closing);

@@ -41,10 +41,13 @@ internal sealed class Router(VirtualHost host)
         return _queues;
     }
 
-    /// <summary>Why an empty route cannot be trusted, or null. It needs no commit, so nothing else would stop a cut-off broker from confirming it.</summary>
-    public ClusterLogException? CheckEmpty(List<Queue> queues) => queues.Count > 0 || host.Broker.ReachesController
-        ? null
-        : new(ErrorCode.MetadataNotAvailable, "This broker cannot reach the controller, so it may not know the message's queues.");
+    /// <summary>Whether a message goes to a single known queue by name, so that no new queue or binding can add to its route.</summary>
+    public bool IsRouteFixed(Message message) => message.Exchange.Length == 0
+        && (message.Headers is not { } headers || (headers.Find("CC").Type == '\0' && headers.Find("BCC").Type == '\0'))
+        && host.FindQueue(message.RoutingKey) is not null;
+
+    public static ClusterLogException UnknownRoute() =>
+        new(ErrorCode.MetadataNotAvailable, "This broker cannot reach the controller, so it may not know the message's queues.");
 
     private void ReadKeys(Message message)
     {

@@ -68,7 +68,7 @@ internal sealed class Publishing(ILogger<Publishing> logger)
 
     private async Task<List<Task<Reply>>> FanOutAsync(AwsCall call, Topic topic, List<Notification> notifications)
     {
-        var subscriptions = call.Broker.ReachesController ? Subscription.OfTopic(call.Catalog, topic.Name)
+        var subscriptions = await call.Broker.TrySyncAsync().WaitAsync(call.Aborted) ? Subscription.OfTopic(call.Catalog, topic.Name)
             : throw new AwsException("ServiceUnavailable", "This broker cannot reach the controller, so it may not know all subscriptions.", 503);
         var routes = notifications.ConvertAll(notification => subscriptions.FindAll(notification.IsFor));
         foreach (var subscription in routes.SelectMany(static route => route).DistinctBy(static one => one.Entry.Key))

@@ -78,6 +78,8 @@ internal sealed class ClientServices
     /// <summary>First used while the broker is built, on one thread.</summary>
     public CatalogPeers CatalogPeers => field ??= new(Metadata, Peers, Shards, Time);
 
+    public MetadataBarrier MetadataBarrier => field ??= new(Shards, Time);
+
     public required ColdFetches ColdFetches { get; init; }
 
     /// <summary>Has delayed records that are due soon.</summary>

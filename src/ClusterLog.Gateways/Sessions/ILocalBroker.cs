@@ -13,9 +13,6 @@ internal interface ILocalBroker
     /// <summary>Whether its metadata has caught up since the start, and it is not stopping.</summary>
     bool IsServing { get; }
 
-    /// <summary>Whether it is the controller or connected to it. Otherwise its metadata may lack queues and bindings.</summary>
-    bool ReachesController { get; }
-
     /// <summary>The ids of this broker and of those that it is connected to.</summary>
     IReadOnlyList<int> LiveBrokers { get; }
 
@@ -23,6 +20,9 @@ internal interface ILocalBroker
     long Version { get; }
 
     CatalogSnapshot Catalog { get; }
+
+    /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>
+    Task<bool> TrySyncAsync();
 
     /// <summary>Completes when <see cref="Version"/> exceeds <paramref name="version"/>.</summary>
     Task WaitForChangeAsync(long version, CancellationToken cancellationToken);

@@ -21,8 +21,6 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool IsServing => Services.Metadata.HasCaughtUp && !Services.IsStopping;
 
-    public bool ReachesController => Services.Metadata.IsLeader || Services.Peers.IsConnected(Services.Metadata.Leader);
-
     public IReadOnlyList<int> LiveBrokers =>
         [.. Services.Metadata.Snapshot.Brokers.Keys.Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new ReplicaId(id)))];
 
@@ -36,6 +34,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     private HttpLogin Login =>
         broker.Login ?? throw new ClusterLogException(ErrorCode.AuthenticationFailed, "Authentication is off on this broker.");
+
+    public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAsync();
 
     public Task WaitForChangeAsync(long version, CancellationToken cancellationToken) =>
         Services.Metadata.WaitForVersionAsync(new((ulong)version + 1), cancellationToken);

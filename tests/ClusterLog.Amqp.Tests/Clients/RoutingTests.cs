@@ -1,7 +1,5 @@
 using ClusterLog.Amqp.Tests.Clusters;
-using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Clusters;
-using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 using static ClusterLog.Amqp.Tests.Clusters.Rabbit;
@@ -59,17 +57,6 @@ public sealed class RoutingTests(SharedCluster shared) : AmqpTest(shared)
         await connection.CloseAsync();
         await FailsAsync(404, () => Two.ExchangeDeclarePassiveAsync("x"));
         await GatewayCluster.UntilAsync(async () => !(await Cluster.Client.Admin.Catalog.ListAsync()).Any(entry => entry.Key.Resource.Contains(Host, StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public async Task Unroutable_OnABrokerWithoutAController_IsNacked()
-    {
-        await using var cluster = await GatewayCluster.StartAsync(3);
-        await using var connection = await new ConnectionFactory { HostName = GatewayCluster.Host, Port = cluster.AmqpPort() }.CreateConnectionAsync();
-        var channel = await connection.CreateChannelAsync(new(true, true));
-        await Task.WhenAll(cluster.Brokers.Skip(1).Select(static broker => broker.DisposeAsync().AsTask()));
-        await GatewayCluster.UntilAsync(() => Task.FromResult(!cluster.Services[0].GetRequiredService<ILocalBroker>().ReachesController));
-        await Assert.ThrowsAsync<PublishException>(() => channel.SendAsync("unknown", "a"));
     }
 
     [Fact]

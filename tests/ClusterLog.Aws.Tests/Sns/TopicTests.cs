@@ -116,8 +116,7 @@ public sealed class TopicTests(AwsCluster aws)
         await cluster.Brokers[1].DisposeAsync();
         cluster.Brokers.RemoveAt(1);
 
-        await GatewayCluster.UntilAsync(async () =>
-            await Record.ExceptionAsync(() => sns.PublishAsync(topic, "x", Token)) is AmazonSimpleNotificationServiceException { ErrorCode: "ServiceUnavailable" });
+        Assert.Equal("ServiceUnavailable", await CodeAsync(sns.PublishAsync(topic, "x", Token)));
     }
 
     private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");

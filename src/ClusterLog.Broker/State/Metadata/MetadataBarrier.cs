@@ -1,0 +1,84 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Linearizable reads of the local metadata. One Raft read runs at a time, and those who arrive meanwhile share the next. Thread safe.</summary>
+internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
+{
+    private const int AttemptMilliseconds = 1_000;
+
+    // Long enough for an election.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _gate = new();
+    private Task _last = Task.CompletedTask;
+    private Task<bool>? _next;
+
+    /// <summary>True once this broker has applied all that was committed before the call; false if no majority confirms that in time.</summary>
+    public Task<bool> TryPassAsync()
+    {
+        lock (_gate)
+        {
+            _last = _next ??= ReadAfterAsync(_last);
+            return _next;
+        }
+    }
+
+    private async Task<bool> ReadAfterAsync(Task previous)
+    {
+        await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_gate)
+        {
+            _next = null;
+        }
+
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        try
+        {
+            while (new Read { DeadlineMilliseconds = time.GetMilliseconds() + AttemptMilliseconds } is var read && shards.Post(GroupId.Metadata, read))
+            {
+                if (await read.IsConfirmed.WaitAsync(timeout.Token))
+                {
+                    return true;
+                }
+
+                await Task.Delay(RetryDelay, time, timeout.Token);
+            }
+
+            return false;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private sealed class Read : PendingRead, IShardWork
+    {
+        private readonly TaskCompletionSource<bool> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<bool> IsConfirmed => _result.Task;
+
+        public void Run(Shard shard)
+        {
+            if (shard.Find(GroupId.Metadata) is { } replica)
+            {
+                replica.RequestRead(this);
+            }
+            else
+            {
+                Abandon();
+            }
+        }
+
+        public void Abandon() => _result.TrySetResult(false);
+
+        protected override void OnCompleted() => _result.TrySetResult(true);
+
+        protected override void OnFailed(ErrorCode code, string message) => Abandon();
+    }
+}
