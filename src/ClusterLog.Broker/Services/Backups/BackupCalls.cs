@@ -16,7 +16,7 @@ internal static class BackupCalls
     public static void Authorize(ServiceRequest request)
     {
         new SecurityService(request.Services).AuthorizeChange(request);
-        FeatureGate.Require(FeatureLevel.ObjectStorage, "an online backup or restore", request.Services.Metadata.Snapshot);
+        FeatureGate.Require(FeatureLevel.ObjectStorage, "an online backup or restore", request.Services.Metadata);
     }
 
     /// <summary>The metadata with every change committed so far. Commits a harmless entry, which works on any broker.</summary>

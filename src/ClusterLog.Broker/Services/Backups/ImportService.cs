@@ -23,7 +23,7 @@ internal sealed class ImportService(ClientServices services)
         try
         {
             var plan = new RestorePlan(id, MetadataSnapshotCodec.Decode(state.ToArray()), topics.ToHashSet(), newName, replicas);
-            FeatureGate.Require(plan.Source.FeatureLevel, "this backup", request.Services.Metadata.Snapshot);
+            FeatureGate.Require(plan.Source.FeatureLevel, "this backup", request.Services.Metadata);
             plan.Validate();
             TopicConfigText.RequireStore(plan.Names.Any(name => plan.Source.Topics[name].Config.RemoteStorage), request.Services.Options.TieredStorage.Location);
             return plan;

@@ -56,7 +56,7 @@ internal sealed class GroupRouter(ClientServices services)
         where TAnswer : class
     {
         var coordinator = Find(group);
-        FeatureGate.Require(FeatureLevel.Kafka, "a Kafka consumer group", services.Metadata.Snapshot);
+        FeatureGate.Require(FeatureLevel.Kafka, "a Kafka consumer group", services.Metadata);
         return AskAsync(new KafkaGroupWork<TAnswer>(coordinator, serve) { DeadlineMilliseconds = Deadline(0) });
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -62,12 +63,11 @@ internal sealed class ProduceService(ClientServices services)
         var reply = request.ProduceReply;
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);
+        var isLevelFinal = services.Metadata.HasCaughtUp && !FeatureGate.IsAboutToRise(FeatureLevel.Spoken.Highest, services.Metadata.Snapshot);
         if (Check(request, partition, batch, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
-
-            // Until the broker has caught up, its feature level may be outdated.
-            var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression && !services.Metadata.HasCaughtUp;
+            var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression && !isLevelFinal;
             reply.Fail(isStale ? ErrorCode.MetadataNotAvailable : refused.Error, $"{partition}: {refused.Message}");
             return;
         }

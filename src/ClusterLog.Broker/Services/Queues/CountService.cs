@@ -24,7 +24,7 @@ internal sealed class CountService(ClientServices services)
         {
             request.AuditChange($"subscription:{name}", $"purge topic={target.Topic} partition={target.Partition}");
             services.RequireCaughtUp();
-            FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata.Snapshot);
+            FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata);
         }
 
         var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition);

@@ -21,7 +21,7 @@ internal sealed class SeekService(ClientServices services)
         }
 
         services.RequireCaughtUp();
-        FeatureGate.Require(FeatureLevel.QueueControl, "seeking in a subscription", services.Metadata.Snapshot);
+        FeatureGate.Require(FeatureLevel.QueueControl, "seeking in a subscription", services.Metadata);
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
         if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
         {

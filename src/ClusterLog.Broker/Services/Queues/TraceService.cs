@@ -25,7 +25,7 @@ internal sealed class TraceService(ClientServices services)
     {
         request.Access.Queue(subscription, target.Topic);
         services.RequireCaughtUp();
-        FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", services.Metadata.Snapshot);
+        FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", services.Metadata);
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
         var notes = new NotesWork(found.Partition)
         {

@@ -23,23 +23,27 @@ internal static class FeatureGate
     /// <summary>Refuses what is no command of the metadata, and needs a level all the same.</summary>
     /// <param name="needed">The level.</param>
     /// <param name="what">What it is for, in words.</param>
-    /// <param name="snapshot">What is known of the cluster.</param>
-    /// <exception cref="BrokerException">FeatureLevelTooLow.</exception>
-    public static void Require(int needed, string what, MetadataSnapshot snapshot)
+    /// <param name="metadata">What is known of the cluster.</param>
+    /// <exception cref="BrokerException">FeatureLevelTooLow, or MetadataNotAvailable if a retry may find the level.</exception>
+    public static void Require(int needed, string what, IMetadataGroup metadata)
     {
+        var (hasCaughtUp, snapshot) = (metadata.HasCaughtUp, metadata.Snapshot);
         if (snapshot.FeatureLevel < needed)
         {
-            throw new BrokerException(ErrorCode.FeatureLevelTooLow, Explain(needed, what, snapshot));
+            var isFinal = hasCaughtUp && !IsAboutToRise(needed, snapshot);
+            throw new BrokerException(isFinal ? ErrorCode.FeatureLevelTooLow : ErrorCode.MetadataNotAvailable, Explain(needed, what, snapshot));
         }
     }
 
-    /// <summary>Whether every broker speaks the level that a command needs, so that the cluster comes to it by itself.</summary>
-    public static bool IsAboutToRise(MetadataCommand command, MetadataSnapshot snapshot) =>
-        snapshot.Brokers.IsEmpty || WhoDoesNotSpeak(snapshot, Needed(command).Level).Length == 0;
+    /// <summary>Whether the cluster is below a level that every registered broker supports, and so will reach it without an upgrade.</summary>
+    public static bool IsAboutToRise(int level, MetadataSnapshot snapshot) =>
+        snapshot.FeatureLevel < level && AllSupport(snapshot, level);
 
     /// <summary>Why the cluster has not come to a level yet, in words.</summary>
     public static string WhoHoldsBack(MetadataSnapshot snapshot, int level) =>
-        WhoDoesNotSpeak(snapshot, level) is { Length: > 0 } who ? who : "it is about to rise";
+        WhoDoesNotSpeak(snapshot, level) is { Length: > 0 } who ? who
+        : snapshot.ClusterId == 0 ? "it rises when all founding brokers have registered"
+        : "it is about to rise";
 
     /// <summary>The brokers that do not speak a level, in words; empty where all do.</summary>
     public static string WhoDoesNotSpeak(MetadataSnapshot snapshot, int level)
@@ -51,6 +55,8 @@ internal static class FeatureGate
             : snapshot.Brokers.IsEmpty ? "no broker is registered"
             : string.Empty;
     }
+
+    private static bool AllSupport(MetadataSnapshot snapshot, int level) => snapshot.Brokers.Values.All(broker => broker.Levels.Contains(level));
 
     private static string Explain(int needed, string what, MetadataSnapshot snapshot) =>
         $"The cluster's feature level is {snapshot.FeatureLevel}, and {what} needs {needed}: {WhoHoldsBack(snapshot, needed)}.";

@@ -46,6 +46,9 @@ internal sealed class MetadataProposer
                 ErrorCode.MetadataNotAvailable, "This broker is still loading the cluster's metadata.", (int)_options.RetryDelay.TotalMilliseconds);
         }
 
+        var started = _time.GetTimestamp();
+        await WaitForLevelAsync(FeatureGate.Needed(command).Level, timeout, cancellationToken);
+
         // An earlier version may lead, and could not even read it.
         if (FeatureGate.Refuse(command, _group.Snapshot) is { } early)
         {
@@ -63,7 +66,6 @@ internal sealed class MetadataProposer
             command = command with { Guard = null };
         }
 
-        var started = _time.GetTimestamp();
         var outcomeUnknown = false;
         var last = MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "no time was given", outcomeUnknown: false);
         for (var left = timeout; left > TimeSpan.Zero; left = timeout - _time.GetElapsedTime(started))
@@ -135,6 +137,16 @@ internal sealed class MetadataProposer
         {
             return MetadataAttempt.Failed(
                 ErrorCode.RequestTimedOut, $"not committed within {timeout.TotalMilliseconds:F0} ms", outcomeUnknown: true);
+        }
+    }
+
+    /// <summary>A new or just upgraded cluster takes a moment to raise its level.</summary>
+    private async Task WaitForLevelAsync(int level, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var started = _time.GetTimestamp();
+        while (FeatureGate.IsAboutToRise(level, _group.Snapshot) && timeout - _time.GetElapsedTime(started) > _options.RetryDelay)
+        {
+            await Task.Delay(_options.RetryDelay, _time, cancellationToken);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class MetadataService
     {
         var started = _time.GetTimestamp();
         var command = new CreateTopicCommand(name, partitions, ReplicaCount: 0, InternalTopics.CreationId, []);
-        var result = await ProposeWhenRisenAsync(command, timeout, cancellationToken);
+        var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
         if (result.Error == ErrorCode.TopicAlreadyExists)
         {
             throw new BrokerException(
@@ -31,27 +31,5 @@ internal sealed partial class MetadataService
         ThrowUnlessOk(result);
         await WaitUntilKnownAsync(result, $"Topic '{name}' is made", Left(timeout, started), cancellationToken);
         return _group.Snapshot.Topics[name];
-    }
-
-    /// <summary>
-    /// Has a command applied that needs a feature level; where every broker speaks that, waits until the cluster has come to it: as
-    /// a rule one that has only just begun.
-    /// </summary>
-    private async Task<MetadataResult> ProposeWhenRisenAsync(
-        MetadataCommand command, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        var started = _time.GetTimestamp();
-        while (true)
-        {
-            var (result, _) = await _proposer.ProposeAsync(command, Left(timeout, started), cancellationToken);
-            if (result.Error != ErrorCode.FeatureLevelTooLow
-                || !FeatureGate.IsAboutToRise(command, _group.Snapshot)
-                || Left(timeout, started) <= _options.RetryDelay)
-            {
-                return result;
-            }
-
-            await Task.Delay(_options.RetryDelay, _time, cancellationToken);
-        }
     }
 }

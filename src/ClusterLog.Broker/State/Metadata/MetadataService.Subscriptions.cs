@@ -80,7 +80,7 @@ internal sealed partial class MetadataService
     public async Task<MetadataResult> CommitAsync(CatalogCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var started = _time.GetTimestamp();
-        var result = await ProposeWhenRisenAsync(command, timeout, cancellationToken);
+        var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
 
         // Also after a conflict, so that the caller finds what it conflicted with.
         await WaitUntilKnownAsync(result, "The change is decided", Left(timeout, started), cancellationToken);
@@ -97,7 +97,7 @@ internal sealed partial class MetadataService
         CancellationToken cancellationToken)
     {
         var started = _time.GetTimestamp();
-        var result = await ProposeWhenRisenAsync(command, timeout, cancellationToken);
+        var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
         if (result.Error == ErrorCode.UnknownTopic)
         {
             // The last thing that is asked for: so no topic is made for the dead letters of a subscription that cannot be.
@@ -105,7 +105,7 @@ internal sealed partial class MetadataService
             if (topic is null || _group.Snapshot.Topics.GetValueOrDefault(topic) is { IsInternal: false })
             {
                 await MakeDeadLetterTopicAsync(deadLetters, Left(timeout, started), cancellationToken);
-                result = await ProposeWhenRisenAsync(command, Left(timeout, started), cancellationToken);
+                (result, _) = await _proposer.ProposeAsync(command, Left(timeout, started), cancellationToken);
             }
         }
 

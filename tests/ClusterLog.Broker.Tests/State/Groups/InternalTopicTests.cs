@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -92,10 +93,10 @@ public sealed class InternalTopicTests
         // The earlier versions among the brokers could not serve it.
         Assert.Equal(ErrorCode.FeatureLevelTooLow, FeatureGate.Refuse(own, topics.Snapshot with { FeatureLevel = 3 })?.Error);
         Assert.Null(FeatureGate.Refuse(own, topics.Snapshot with { FeatureLevel = 4 }));
-        Assert.False(FeatureGate.IsAboutToRise(own, topics.Snapshot));
+        Assert.False(FeatureGate.IsAboutToRise(FeatureLevel.Groups, topics.Snapshot));
 
         // A client can reach a new cluster before its first broker has registered.
-        Assert.True(FeatureGate.IsAboutToRise(own, MetadataSnapshot.Empty));
+        Assert.True(FeatureGate.IsAboutToRise(FeatureLevel.Groups, MetadataSnapshot.Empty));
 
         // A client had the name before it was the brokers': that topic goes on as it is, and can be deleted.
         topics.Set(Name, 1);

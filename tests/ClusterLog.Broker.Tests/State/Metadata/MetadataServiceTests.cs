@@ -95,6 +95,7 @@ public sealed class MetadataServiceTests
     public async Task Change_AboveTheKnownLevel_IsTransientUntilCaughtUp(bool hasCaughtUp, ErrorCode expected)
     {
         (_group.IsLeader, _group.HasCaughtUp) = (true, hasCaughtUp);
+        _group.Register(1);
         var error = await Assert.ThrowsAsync<BrokerException>(() => Service().DeleteSubscriptionAsync("s", Long, Token));
         var forwarded = await Service().OnRequestAsync(new ReplicaId(2), MetadataForward.EncodeRequest(new DeleteSubscriptionCommand("s")), Token);
         Assert.Equal((expected, expected), (error.Code, MetadataForward.DecodeResponse(forwarded, out _)!.Error));

@@ -1,6 +1,4 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
@@ -36,15 +34,5 @@ public sealed class QueueControlRequestTests
 
         // What the partition does not hold stands for the nearest that it does.
         Assert.Equal(1, (await client.AskAsync<SeekRequest, SeekResponse>(new("mails", "orders", 0, 0, 7, true))).Next);
-    }
-
-    [Fact]
-    public void Require_BelowTheLevel_SaysWhatNeedsIt()
-    {
-        var snapshot = MetadataSnapshot.Empty with { FeatureLevel = FeatureLevel.Deliveries };
-        var refusal = Assert.Throws<BrokerException>(() => FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", snapshot));
-        Assert.Equal(ErrorCode.FeatureLevelTooLow, refusal.Code);
-        Assert.StartsWith("The cluster's feature level is 8, and tracing a record needs 9: ", refusal.Message, StringComparison.Ordinal);
-        FeatureGate.Require(FeatureLevel.Deliveries, "tracing a record", snapshot);
     }
 }

@@ -1,0 +1,45 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterLog.Broker.Tests.State.Metadata;
+
+/// <summary>A low feature level is a final error only if a broker needs an upgrade.</summary>
+public sealed class RisingLevelTests
+{
+    private readonly FakeMetadataGroup _group = new() { IsLeader = true };
+
+    [Theory]
+    [InlineData(true, FeatureLevel.Deliveries, ErrorCode.FeatureLevelTooLow)]
+    [InlineData(true, FeatureLevel.QueueControl, ErrorCode.MetadataNotAvailable)]
+    [InlineData(false, FeatureLevel.Deliveries, ErrorCode.MetadataNotAvailable)]
+    public void Require_BelowTheLevel_SaysWhatNeedsIt(bool hasCaughtUp, int supported, ErrorCode expected)
+    {
+        Raise(FeatureLevel.Deliveries, supported);
+        _group.HasCaughtUp = hasCaughtUp;
+        var refusal = Assert.Throws<BrokerException>(() => FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", _group));
+        Assert.Equal(expected, refusal.Code);
+        Assert.StartsWith("The cluster's feature level is 8, and tracing a record needs 9: ", refusal.Message, StringComparison.Ordinal);
+        FeatureGate.Require(FeatureLevel.Deliveries, "tracing a record", _group);
+    }
+
+    [Fact]
+    public async Task Propose_OnANewCluster_WaitsForTheLevel()
+    {
+        var proposer = new MetadataProposer(new() { BrokerCount = 1 }, _group, new FakePeers(), TimeProvider.System, NullLogger.Instance);
+        var command = new CreateTopicCommand("t", 1, 1, 9, []) { Config = TopicConfig.Default with { MaxRecordBytes = 2048 } };
+        var proposal = proposer.ProposeAsync(command, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.False(proposal.IsCompleted);
+
+        Raise(FeatureLevel.Settings, FeatureLevel.Settings);
+        Assert.Equal(ErrorCode.None, (await proposal).Result.Error);
+    }
+
+    private void Raise(int level, int supported)
+    {
+        _group.Apply(new RegisterBrokerCommand(new(1, "h", 1, "h:2", "", new FeatureLevels(FeatureLevel.First, supported).Announce("1"), 1)));
+        _group.Apply(new SetFeatureLevelCommand(level));
+    }
+}
