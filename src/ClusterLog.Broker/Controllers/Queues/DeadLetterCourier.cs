@@ -96,7 +96,8 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
 
     private async Task<bool> TryDeliverAsync(DeadRecord dead, bool isRetry, CancellationToken cancellationToken)
     {
-        await _places.WaitAsync(cancellationToken);
+        // Cancelled holders free their places. With a token, the wait would leave the simulator's thread.
+        await _places.WaitAsync(CancellationToken.None);
         var (reason, cause) = (string.Empty, (Exception?)null);
         try
         {
