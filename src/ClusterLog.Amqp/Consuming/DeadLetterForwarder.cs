@@ -36,14 +36,16 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
 
         // The buffer is created before its queue, which therefore gets time to appear.
         var start = time.GetTimestamp();
-        while (host.FindQueue(route.Queue)?.Definition.DeadLetterBuffer == name
+        while (IsInUse()
             || time.GetElapsedTime(start) < host.Access.Options.RequestTimeout
+            || !await broker.TrySyncAsync().WaitAsync(cancellationToken) || IsInUse()
             || await host.Admin.Queues.CountAsync(name, cancellationToken) is not { Ready: 0, Retrying: 0, InFlight: 0 })
         {
             var letters = await poller.ReceiveAsync(BatchRecordsMax, QueuePoller.WaitMs, cancellationToken);
             if (letters.Count > 0 && !await broker.TrySyncAsync().WaitAsync(cancellationToken))
             {
                 leases.Settle([.. letters], SettleVerb.Release);
+                await Task.Delay(TimeSpan.FromMilliseconds(RetryMs), time, cancellationToken);
                 continue;
             }
 
@@ -64,6 +66,8 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
         }
 
         await host.Admin.Queues.DeleteAsync(name, cancellationToken);
+
+        bool IsInUse() => host.FindQueue(route.Queue)?.Definition.DeadLetterBuffer == name;
     }
 
     /// <summary>Buffers the letter's copies, and returns their outcome.</summary>

@@ -21,11 +21,12 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     public ClusterLogException? Failure { get; private set; }
 
     /// <summary>Returns the callback for the copies' reports.</summary>
-    public Action<DeliveryReport> Add(int copies, int bytes, bool mayOverflow, ClusterLogException? routingError)
+    /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
+    public Action<DeliveryReport> Add(int copies, int bytes, bool mayOverflow, bool isByName, ClusterLogException? routingError)
     {
         lock (connection.Gate)
         {
-            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0) { Copies = copies, Error = routingError };
+            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName) { Copies = copies, Error = routingError };
             connection.AddPublishing(bytes);
             _pending.Enqueue(pending);
             Advance();
@@ -54,9 +55,25 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     private void OnDelivery(Pending pending, in DeliveryReport report)
     {
+        var isGone = writer.IsQueueGone(report);
+        if (isGone && pending.IsByName)
+        {
+            _ = RecheckAsync(pending, report);
+        }
+        else
+        {
+            EndCopy(pending, isGone ? null : report.Error);
+        }
+    }
+
+    private async Task RecheckAsync(Pending pending, DeliveryReport report) =>
+        EndCopy(pending, await writer.IsQueueStillGoneAsync(report) ? null : report.Error);
+
+    private void EndCopy(Pending pending, ClusterLogException? error)
+    {
         lock (connection.Gate)
         {
-            pending.Error ??= writer.IsQueueGone(report) ? null : report.Error;
+            pending.Error ??= error;
             pending.Copies--;
             Advance();
         }
@@ -113,7 +130,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
     }
 
-    private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted)
+    private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted, bool IsByName)
     {
         public int Copies { get; set; }
 

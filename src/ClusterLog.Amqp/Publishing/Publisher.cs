@@ -45,9 +45,11 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var message = publication.Message;
 
         // Outdated bindings would confirm a message that misses some of its queues.
-        var canRoute = !(Confirms.IsEnabled || isTransactional) || _router.IsRouteFixed(message)
+        var isReported = Confirms.IsEnabled || isTransactional;
+        var named = isReported ? _router.RouteByName(message) : null;
+        var canRoute = !isReported || named is not null
             || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
-        var queues = canRoute ? _router.Route(message) : [];
+        var queues = named ?? (canRoute ? _router.Route(message) : []);
         foreach (var queue in queues)
         {
             writer.Authorize(queue.Topic);
@@ -63,7 +65,8 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
-        var onDelivery = Confirms.Add(queues.Count, (int)bytes, queues.Exists(static queue => queue.Definition.RejectsPublish), canRoute ? null : Router.UnknownRoute());
+        var mayOverflow = queues.Exists(static queue => queue.Definition.RejectsPublish);
+        var onDelivery = Confirms.Add(queues.Count, (int)bytes, mayOverflow, isByName: named is not null, canRoute ? null : Router.UnknownRoute());
         try
         {
             await writer.WriteAsync(message, queues, onDelivery, connection.Closing);

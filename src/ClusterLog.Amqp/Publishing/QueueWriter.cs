@@ -22,6 +22,9 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
     /// <summary>Whether a failed copy's queue has been deleted. The copy then counts as delivered.</summary>
     public bool IsQueueGone(in DeliveryReport report) => report.Error is not null && host.Broker.FindTopic(report.Topic) is null;
 
+    /// <summary>The same with current metadata: a lagging broker may know of a deletion, but not of the queue that replaced it.</summary>
+    public async Task<bool> IsQueueStillGoneAsync(DeliveryReport report) => await host.Broker.TrySyncAsync() && IsQueueGone(report);
+
     public static long? ExpirationOf(Message message) => message[Property.Expiration] is not { Type: 'S' } field ? null
         : long.TryParse(field.Bytes.Span, NumberStyles.None, CultureInfo.InvariantCulture, out var ms) && ms <= QueueDefinition.TtlMsMax
             ? ms == 0 ? QueueDefinition.ZeroTtlMs : ms

@@ -41,10 +41,10 @@ internal sealed class Router(VirtualHost host)
         return _queues;
     }
 
-    /// <summary>Whether a message goes to a single known queue by name, so that no new queue or binding can add to its route.</summary>
-    public bool IsRouteFixed(Message message) => message.Exchange.Length == 0
+    /// <summary>The route of a message that names one known queue, to which no new queue or binding can add. Null for any other.</summary>
+    public List<Queue>? RouteByName(Message message) => message.Exchange.Length == 0
         && (message.Headers is not { } headers || (headers.Find("CC").Type == '\0' && headers.Find("BCC").Type == '\0'))
-        && host.FindQueue(message.RoutingKey) is not null;
+        && Route(message) is [_] queues ? queues : null;
 
     public static ClusterLogException UnknownRoute() =>
         new(ErrorCode.MetadataNotAvailable, "This broker cannot reach the controller, so it may not know the message's queues.");

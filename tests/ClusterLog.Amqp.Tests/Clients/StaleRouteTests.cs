@@ -1,7 +1,9 @@
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Raft;
+using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -28,6 +30,7 @@ public sealed class StaleRouteTests
         await stall;
         Assert.False(Assert.IsType<PublishException>(error).IsReturn);
 
+        await GatewayCluster.UntilAsync(cluster.Services[follower.Options.BrokerId - 1].GetRequiredService<ILocalBroker>().TrySyncAsync);
         await channel.DeclareAsync("q");
         await channel.QueueBindAsync("q", "amq.fanout", "");
         await channel.SendAsync("", "c", exchange: "amq.fanout");
@@ -52,6 +55,10 @@ public sealed class StaleRouteTests
         else
         {
             await Assert.ThrowsAsync<PublishException>(() => channel.SendAsync("unknown", "a"));
+
+            // Later callers are refused without waiting.
+            var broker = cluster.Services[0].GetRequiredService<ILocalBroker>();
+            await GatewayCluster.UntilAsync(() => Task.FromResult(broker.TrySyncAsync() is { IsCompleted: true, Result: false }));
         }
     }
 

@@ -17,44 +17,56 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
     private Task<bool>? _next;
+    private long? _readingSince;
 
     /// <summary>True once this broker has applied all that was committed before the call; false if no majority confirms that in time.</summary>
-    public Task<bool> TryPassAsync()
+    public async Task<bool> TryPassAsync()
     {
+        Task<bool> read;
+        TimeSpan left;
         lock (_gate)
         {
-            _last = _next ??= ReadAfterAsync(_last);
-            return _next;
+            _last = read = _next ??= ReadAfterAsync(_last);
+
+            // In a long outage callers fail at once, so that pipelined requests do not each wait for a timeout.
+            left = _readingSince is { } since ? Timeout - time.GetElapsedTime(since) : Timeout;
+        }
+
+        try
+        {
+            return left > TimeSpan.Zero && await read.WaitAsync(left, time);
+        }
+        catch (TimeoutException)
+        {
+            return false;
         }
     }
 
+    /// <summary>Retries until a read is confirmed or the broker stops.</summary>
     private async Task<bool> ReadAfterAsync(Task previous)
     {
         await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         lock (_gate)
         {
-            _next = null;
+            (_next, _readingSince) = (null, time.GetTimestamp());
         }
 
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        try
+        while (new Read { DeadlineMilliseconds = time.GetMilliseconds() + AttemptMilliseconds } is var read && shards.Post(GroupId.Metadata, read))
         {
-            while (new Read { DeadlineMilliseconds = time.GetMilliseconds() + AttemptMilliseconds } is var read && shards.Post(GroupId.Metadata, read))
+            if (await read.IsConfirmed)
             {
-                if (await read.IsConfirmed.WaitAsync(timeout.Token))
+                lock (_gate)
                 {
-                    return true;
+                    _readingSince = null;
                 }
 
-                await Task.Delay(RetryDelay, time, timeout.Token);
+                return true;
             }
 
-            return false;
+            await Task.Delay(RetryDelay, time);
         }
-        catch (OperationCanceledException)
-        {
-            return false;
-        }
+
+        return false;
     }
 
     private sealed class Read : PendingRead, IShardWork
