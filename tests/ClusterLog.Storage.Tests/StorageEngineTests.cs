@@ -74,6 +74,7 @@ public abstract class StorageEngineTests(bool portable) : IDisposable
                 log.SaveCheckpoint(new RaftSnapshot(new LogIndex(index), new Term(1), (long)index, null, new byte[100]));
                 await Until(log, () => log.LatestCheckpoint?.Index == new LogIndex(index));
                 Assert.True(log.TrimTo(new LogIndex(index)));
+                await Until(log, () => !log.IsStartMoving);
                 await Until(log, () => log.ColdView().ReadFromIndex(new LogIndex(1), new LogIndex(index), 1).Count == 0);
                 await Until(log, () => Checkpoints(trimmed) == 1);
             }
