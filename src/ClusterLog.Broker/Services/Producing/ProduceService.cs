@@ -63,11 +63,12 @@ internal sealed class ProduceService(ClientServices services)
         var reply = request.ProduceReply;
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);
-        var isLevelFinal = services.Metadata.HasCaughtUp && !FeatureGate.IsAboutToRise(FeatureLevel.Spoken.Highest, services.Metadata.Snapshot);
+        var (hasCaughtUp, metadata) = (services.Metadata.HasCaughtUp, services.Metadata.Snapshot);
         if (Check(request, partition, batch, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
-            var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression && !isLevelFinal;
+            var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression
+                && (!hasCaughtUp || FeatureGate.IsAboutToRise(FeatureLevel.Spoken.Highest, metadata));
             reply.Fail(isStale ? ErrorCode.MetadataNotAvailable : refused.Error, $"{partition}: {refused.Message}");
             return;
         }
