@@ -33,6 +33,12 @@ internal sealed class SettleSender : IAsyncDisposable
             return Task.CompletedTask;
         }
 
+        if (call.Records is [var only])
+        {
+            _partitions.GetOrAdd((only.Record.Partition, only.Record.TopicId), _open).Add([new SettlingRecord(call, 0, only)]);
+            return call.Answered;
+        }
+
         var parts = new Dictionary<(TopicPartition, Guid), List<SettlingRecord>>();
         (TopicPartition, Guid) last = default;
         List<SettlingRecord>? part = null;
