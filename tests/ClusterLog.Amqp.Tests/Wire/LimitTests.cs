@@ -1,6 +1,7 @@
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Gateways.Tests.Clusters;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Amqp.Tests.Wire;
@@ -46,6 +47,7 @@ public sealed class LimitTests(SharedCluster shared) : AmqpTest(shared)
             await channel.SendAsync(Host, new('x', 500_000));
         }
 
+        await GatewayCluster.UntilAsync(async () => await channel.MessageCountAsync(Host) < 20);
         Assert.InRange(await channel.MessageCountAsync(Host), 12u, 20u);
         await stalled.ReadToEndAsync();
         Assert.Equal(20u, await channel.MessageCountAsync(Host));

@@ -27,6 +27,7 @@ public sealed class BlockCacheTests
         _cache.Prefetch(("", 1), 1, Load);
         _cache.Prefetch(("", 2), 1, Load);
         await _cache.DrainAsync();
+        Assert.Equal(1, _loads);
 
         await AcquireAsync(1);
         Assert.Equal(1, _loads);
