@@ -14,14 +14,11 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "chaos-tests"))
 import cluster as harness
 from cluster import Cluster, say, wait_for
+from process import peak_mib
 from seaweed import Seaweed
 
 EXTRA_MIB_MAX = 64
 RATE_SHARE_MIN = 0.5
-
-
-def peak_mib(cluster):
-    return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{cluster.processes[1].pid}/status").read_text())[1]) / 1024
 
 
 def produce(cluster, size, partitions, *config):
@@ -48,7 +45,7 @@ def measure(size, partitions, rounds):
     with Cluster(1) as cluster:
         produce(cluster, size, partitions)
         local = statistics.median(consume(cluster, size) for _ in range(rounds))
-        usual = peak_mib(cluster)
+        usual = peak_mib(cluster.processes[1])
     with (tempfile.TemporaryDirectory(prefix="clusterlog-weed-") as folder, Seaweed(folder, harness.PORT_BASE + 40) as store,
           Cluster(1, ["--tiered-storage", f"s3://{store.bucket}"], environment_of=lambda _: store.env) as cluster):
         produce(cluster, size, partitions, "remote.storage=true", f"local.retention.bytes={size // 10 // partitions}")
@@ -57,7 +54,7 @@ def measure(size, partitions, rounds):
                  and cluster.metric(1, "clusterlog_broker_topic_size_bytes") < size / 50, 1800, 1)
         rates = [(download(store), consume(cluster, size)) for _ in range(rounds)]
         plain, remote = (statistics.median(column) for column in zip(*rates, strict=True))
-        tiered = peak_mib(cluster)
+        tiered = peak_mib(cluster.processes[1])
         downloaded = cluster.metric(1, "clusterlog_broker_tiered_download_bytes_total") / rounds / size
     say(f"{size / 1e9:g} GB: peak RSS {tiered:.0f} MiB against {usual:.0f} ({tiered - usual:+.0f}); remote reads {remote:.0f} MB/s, "
         f"plain download {plain:.0f} ({remote / plain:.0%}), local reads {local:.0f}; {downloaded:.2f} bytes downloaded per byte read")

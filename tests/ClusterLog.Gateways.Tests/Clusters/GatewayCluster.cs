@@ -6,7 +6,6 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Server.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Gateways.Tests.Clusters;
@@ -37,8 +36,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
     /// <param name="count">The number of brokers.</param>
     /// <param name="configure">Changes each broker's options.</param>
     /// <param name="isSecure">Turns on TLS, logins, ACLs and audit.</param>
-    /// <param name="loggers">Default: no logs.</param>
-    public static async Task<GatewayCluster> StartAsync(int count, Action<BrokerOptions>? configure = null, bool isSecure = false, ILoggerFactory? loggers = null)
+    public static async Task<GatewayCluster> StartAsync(int count, Action<BrokerOptions>? configure = null, bool isSecure = false)
     {
         var cluster = new GatewayCluster();
         var members = Enumerable.Range(1, count).Select(id => new PeerAddress(id, Host, cluster.ReservePort())).ToList();
@@ -69,7 +67,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
             WebHosting.AddTo(options);
             GatewayHosting.AddTo(options);
             options.MapHttp += application => cluster.Services.Add(application.Services);
-            cluster.Brokers.Add(await BrokerHost.StartAsync(options, loggers ?? NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
+            cluster.Brokers.Add(await BrokerHost.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
         }
 
         foreach (var broker in cluster.Brokers)
