@@ -13,7 +13,7 @@ internal static class GatewaySettingTable
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
         Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",
             o => o.Aws.ConnectionsMax, (o, v) => o.Aws.ConnectionsMax = v),
-        Setting.Text("Aws.Region", null, "The region in ARNs.", o => o.Aws.Region, (o, v) => o.Aws.Region = v),
+        Setting.Text("Aws.Region", null, "The region in ARNs for unsigned requests.", o => o.Aws.Region, (o, v) => o.Aws.Region = v),
         Setting.Text("Aws.AccountId", null, "The account in ARNs and queue URLs.", o => o.Aws.AccountId, (o, v) => o.Aws.AccountId = v),
         Setting.Text("Aws.PublicUrl", null, "The start of queue URLs, for use behind a proxy.",
             o => o.Aws.PublicUrl, (o, v) => o.Aws.PublicUrl = v) with { DefaultText = "the request's scheme and host" },

@@ -3,7 +3,7 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>The listener for SQS and SNS clients.</summary>
 internal sealed class AwsSettings : GatewayListenerOptions
 {
-    /// <summary>The region in ARNs.</summary>
+    /// <summary>The region in ARNs for unsigned requests.</summary>
     public string Region { get; set; } = "us-east-1";
 
     /// <summary>The account in ARNs and queue URLs.</summary>
