@@ -31,6 +31,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 18     tiered storage, online backup and restore, and recovery from a lost majority
 /// 19     the catalog, record expiry, temporary topics, push subscriptions and access keys
 /// 20     followers serve fetches; partitions remember more large batches of a producer
+/// 21     eviction from full tables, ids in stored references, and the state that full disks and wrong clocks need
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
@@ -103,6 +104,9 @@ internal static class FeatureLevel
     /// <summary>Enables follower fetches and a wider produce window, which clients can rely on only if every replica has them.</summary>
     public const int Distance = 20;
 
+    /// <summary>Enables the replicated state that keeps a cluster running when a resource runs out.</summary>
+    public const int Resilience = 21;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Distance);
+    public static FeatureLevels Spoken { get; } = new(First, Resilience);
 }
