@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text;
-using ClusterLog.Cli.Backups;
+using ClusterLog.Backup;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
@@ -73,14 +73,14 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     {
         using var repository = flags.Open(parse);
         Task<BackupSummary> running;
-        await using (new ProgressLine(context.Console, context.Time, () => _run.Describe(hasBar: true)))
+        await using (new ProgressLine(context.Console, context.Time, () => DescribeProgress(hasBar: true)))
         {
             for (running = work(this, repository); !running.IsCompleted;)
             {
                 await ((Task)running).WaitAsync(LogInterval, context.Time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!running.IsCompleted && !context.Console.IsErrorTerminal)
                 {
-                    await context.Console.Error.WriteLineAsync(_run.Describe(hasBar: false));
+                    await context.Console.Error.WriteLineAsync(DescribeProgress(hasBar: false));
                 }
             }
         }
@@ -93,6 +93,13 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
                 : $"{done} backup {PrintableText.Escape(summary.Id)}: {HumanFormat.Count(summary.Topics, "topic")}, {HumanFormat.Bytes(summary.SizeBytes)}{added}.\n",
             cancellationToken);
         return ExitCode.Success;
+    }
+
+    private string DescribeProgress(bool hasBar)
+    {
+        var (phase, share, bytes) = _run.Progress();
+        var bar = hasBar ? ProgressBar.Draw(share, 24) + " " : "";
+        return $"{phase} {bar}{(int)(100 * share)}%, {HumanFormat.Bytes(bytes)}";
     }
 
     private async Task<BackupSummary> CreateAsync(BackupRepository repository, CancellationToken cancellationToken)

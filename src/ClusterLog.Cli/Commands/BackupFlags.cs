@@ -1,5 +1,5 @@
 using System.CommandLine;
-using ClusterLog.Cli.Backups;
+using ClusterLog.Backup;
 using ClusterLog.ObjectStorage;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;

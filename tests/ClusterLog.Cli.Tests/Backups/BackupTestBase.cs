@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using ClusterLog.Cli.Backups;
+using ClusterLog.Backup;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using ClusterLog.Cli.Backups;
+using ClusterLog.Backup;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Tests.Backups;

@@ -1,4 +1,4 @@
-using ClusterLog.Cli.Backups;
+using ClusterLog.Backup;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 

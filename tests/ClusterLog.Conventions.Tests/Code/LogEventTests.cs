@@ -18,6 +18,7 @@ public class LogEventTests
         ["ClusterLog.Gateways"] = (9000, 9099),
         ["ClusterLog.Amqp"] = (9100, 9199),
         ["ClusterLog.Aws"] = (9200, 9299),
+        ["ClusterLog.Backup"] = (9300, 9399),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>Creates a backup: takes a cut, copies each partition, and writes the manifest.</summary>
 internal sealed class BackupWriter(ClusterAccess access, BackupRepository repository, BackupRun run)

@@ -3,7 +3,7 @@ using System.Text.Json;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>
 /// A stored manifest: the summary as JSON, a newline, the manifest as JSON (encrypted if there is a key), and the SHA-256 of all that.

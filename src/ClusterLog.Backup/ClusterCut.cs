@@ -5,7 +5,7 @@ using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>
 /// A consistent view of a running cluster, whose records are held until it is disposed. All consumer progress is read before any log end,

@@ -8,7 +8,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>Restores a backup. The cluster holds all progress, so running it again resumes it.</summary>
 internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repository, BackupRun run)

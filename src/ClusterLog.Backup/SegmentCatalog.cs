@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterLog.Storage.Objects;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>
 /// The segments that a backup can reuse, from complete and interrupted backups alike. An empty receipt beside each segment describes it in

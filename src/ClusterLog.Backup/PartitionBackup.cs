@@ -8,7 +8,7 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Objects;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>Copies the records of one partition that the repository lacks.</summary>
 internal sealed class PartitionBackup(SourcePartition source, BackupRepository repository, string backupId, BackupRun run)

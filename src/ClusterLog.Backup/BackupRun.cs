@@ -1,7 +1,4 @@
-using ClusterLog.Cli.Terminal;
-using ClusterLog.Protocol.Text;
-
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>The parallelism, progress and warnings of one backup command. Thread safe.</summary>
 internal sealed class BackupRun(int transfers, Action<string> warn)
@@ -43,12 +40,13 @@ internal sealed class BackupRun(int transfers, Action<string> warn)
         }
     }
 
-    public string Describe(bool hasBar)
+    /// <summary>The current phase, the completed share of it from 0 to 1, and the bytes that it has transferred.</summary>
+    public (string Phase, double Share, long Bytes) Progress()
     {
         lock (_gate)
         {
             var share = Math.Min(1, (double)_progress.Done / Math.Max(1, _progress.Total));
-            return $"{_progress.Phase} {(hasBar ? ProgressBar.Draw(share, 24) + " " : "")}{(int)(100 * share)}%, {HumanFormat.Bytes(_progress.Bytes)}";
+            return (_progress.Phase, share, _progress.Bytes);
         }
     }
 }

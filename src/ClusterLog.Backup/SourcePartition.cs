@@ -4,7 +4,7 @@ using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>A partition or coordinator that is being backed up. Calls follow its leader, and are retried until the request timeout.</summary>
 internal sealed class SourcePartition(ClusterAccess access, ExportedTopic topic, int number, long holdId)

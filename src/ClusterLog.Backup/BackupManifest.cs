@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>Everything in a backup except the records.</summary>
 /// <param name="Metadata">Topics, subscriptions and accounts, in the brokers' encoding.</param>

@@ -1,6 +1,6 @@
 using ClusterLog.Storage.Objects;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>Deletes old backups, and the segments that no remaining one needs.</summary>
 internal sealed class BackupPruner(BackupRepository repository)

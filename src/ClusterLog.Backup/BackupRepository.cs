@@ -2,7 +2,7 @@ using System.Globalization;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Objects;
 
-namespace ClusterLog.Cli.Backups;
+namespace ClusterLog.Backup;
 
 /// <summary>The backups in one location. Each writes <c>backups/ID.started</c> first and <c>backups/ID.manifest</c> last.</summary>
 internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) : IDisposable
