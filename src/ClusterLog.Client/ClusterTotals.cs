@@ -3,7 +3,7 @@ namespace ClusterLog.Client;
 /// <summary>The partitions of a cluster, counted. The cluster's metadata is none of them.</summary>
 /// <param name="Partitions">All that anyone knows of.</param>
 /// <param name="Leaderless">Those without a leader, as far as brokers that answered know.</param>
-/// <param name="UnderReplicated">Those of which a replica that votes is away, or is behind and not fed entry after entry.</param>
+/// <param name="UnderReplicated">Those with a voter that is not in sync, or a replica that is being refilled.</param>
 /// <param name="Failed">Those with a replica that has stopped for a fault of its disk or its data.</param>
 /// <param name="Lost">Those whose only replica is lost.</param>
 /// <param name="Unanswered">Those of which no broker that answered has a replica.</param>

@@ -5,7 +5,16 @@ namespace ClusterLog.Client;
 /// <summary>A member of a Raft group as the group's leader sees it.</summary>
 /// <param name="BrokerId">The broker that it is on.</param>
 /// <param name="IsVoter">Whether it votes; false for one that is coming in, or leaving.</param>
-/// <param name="IsFed">Whether it is connected and gets entry after entry: it has come as far as the leader before.</param>
+/// <param name="IsFed">Whether it is connected and lags by at most ten election timeouts (10 s by default).</param>
 /// <param name="EntriesBehind">Entries that it is not known to have on its disk.</param>
 /// <param name="BytesBehind">About how many bytes these are.</param>
-public sealed record FollowerStatus(BrokerId BrokerId, bool IsVoter, bool IsFed, long EntriesBehind, long BytesBehind);
+public sealed record FollowerStatus(BrokerId BrokerId, bool IsVoter, bool IsFed, long EntriesBehind, long BytesBehind)
+{
+    /// <summary>
+    /// Whether it does not vote yet and the group has too few voters until it does, as after a disk replacement.
+    /// </summary>
+    public bool IsRefilling { get; init; }
+
+    /// <summary>Whether it votes and keeps up, so that the group can commit with it if another member stops.</summary>
+    public bool IsInSync => IsVoter && IsFed;
+}

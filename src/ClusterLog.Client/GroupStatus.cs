@@ -16,10 +16,11 @@ public sealed record GroupStatus(
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 
     /// <summary>
-    /// Whether a replica that votes is away, or is not fed entry after entry, as the leader sees it; false if that did not
+    /// Whether a voter is not in sync or a replica is being refilled, as the leader sees it; false if that did not
     /// answer.
     /// </summary>
-    public bool IsUnderReplicated => Followers.Any(static follower => follower is { IsVoter: true, IsFed: false });
+    public bool IsUnderReplicated =>
+        Followers.Any(static follower => follower.IsVoter ? !follower.IsFed : follower.IsRefilling);
 
     /// <summary>For how long the leader has led, as far as brokers know; null without a leader, or if nobody tells.</summary>
     public TimeSpan? LedFor { get; init; }

@@ -11,6 +11,7 @@ namespace ClusterLog.Raft;
 /// <param name="InflightFull">True when the window has no room.</param>
 /// <param name="RecentlyActive">The member has answered since the last check of the quorum.</param>
 /// <param name="PendingSnapshot">The index of the snapshot sent and not yet answered; zero when there is none.</param>
+/// <param name="KeepsUp">Its lag is within <see cref="RaftOptions.LagTicksMax"/>.</param>
 internal readonly record struct FollowerProgress(
     ReplicaId Id,
     LogIndex Match,
@@ -21,4 +22,5 @@ internal readonly record struct FollowerProgress(
     long InflightBytes,
     bool InflightFull,
     bool RecentlyActive,
-    LogIndex PendingSnapshot);
+    LogIndex PendingSnapshot,
+    bool KeepsUp);

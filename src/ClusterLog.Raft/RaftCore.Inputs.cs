@@ -223,6 +223,7 @@ internal sealed partial class RaftCore
             {
                 found = true;
                 member.BecomeProbe();
+                member.ForgetLag();
             }
         }
 

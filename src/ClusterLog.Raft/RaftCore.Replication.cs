@@ -80,7 +80,7 @@ internal sealed partial class RaftCore
         foreach (var member in _tracker.Members)
         {
             _isCommitDue |= member.Id != _self && member.SentCommit < LogIndex.Min(Commit, member.Next.Previous);
-            _flushDue |= member.Tick() || _isCommitDue;
+            _flushDue |= member.Tick(Commit) || _isCommitDue;
         }
 
         TickPriorities();

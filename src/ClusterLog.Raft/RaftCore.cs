@@ -167,7 +167,8 @@ internal sealed partial class RaftCore
             member.Inflights.Bytes,
             member.Inflights.IsFull,
             member.IsRecentlyActive,
-            member.PendingSnapshot);
+            member.PendingSnapshot,
+            member.KeepsUp(Commit));
     }
 
     private void CommitTo(LogIndex index)

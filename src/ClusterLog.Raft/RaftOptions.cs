@@ -6,6 +6,9 @@ internal sealed record RaftOptions
     /// <summary>Ticks without a leader's word before a replica campaigns; the core draws between this and twice this.</summary>
     public int ElectionTicks { get; init; } = 10;
 
+    /// <summary>The lag, in ticks, beyond which a member does not count as in sync: ten election timeouts.</summary>
+    public int LagTicksMax => 10 * ElectionTicks;
+
     /// <summary>Ticks between a leader's heartbeats; less than <see cref="ElectionTicks"/>.</summary>
     public int HeartbeatTicks { get; init; } = 1;
 

@@ -7,6 +7,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Tls;
@@ -57,6 +58,16 @@ internal sealed partial class BrokerParts
 
     private CatchUpBudget CatchUp => field ??= new CatchUpBudget(Options.Replication.CatchUpBytesPerSecondMax, Time);
 
+    private MetadataOptions NewMetadataOptions() => Options.ToMetadataOptions() with { FitnessOf = FitnessOf };
+
+    private BrokerFitness FitnessOf(int broker) => Health.Sync.Table.FitnessOf(broker);
+
+    private HealthMonitor NewHealthMonitor(ILogger logger)
+    {
+        var sync = new SyncReporter(Options.BrokerId, Metadata, Shards, Mesh, Time, logger);
+        return new HealthMonitor(Options.BrokerId, Metadata, Shards, Storage, Keys, sync, Time);
+    }
+
     private void CreateRepair(ILogger logger)
     {
         Admission = new MetadataAdmission(
@@ -69,10 +80,9 @@ internal sealed partial class BrokerParts
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
         Moves = new MoveScheduler(
             Options.Replication,
-            Options.BrokerId,
             Metadata,
             MetadataService,
-            broker => Mesh.IsConnected(new ReplicaId(broker)),
+            FitnessOf,
             Time,
             logger)
         {
@@ -118,6 +128,7 @@ internal sealed partial class BrokerParts
             {
                 Tickets = Clients.Tickets,
                 Catalog = Clients.CatalogPeers,
+                Sync = Health.Sync,
             },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));

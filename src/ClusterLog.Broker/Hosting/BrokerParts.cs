@@ -200,9 +200,9 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Storage.OnDamageFound((group, damage) => Shards.Post(group, new DamageWork(group, damage)));
         Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger(LogCategories.MetadataState)), Time);
         MetadataService = new MetadataService(
-            Options.ToMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger(LogCategories.MetadataService));
+            NewMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger(LogCategories.MetadataService));
         Groups = NewGroupServices();
-        Health = new HealthMonitor(Shards, Storage, Keys, Time);
+        Health = NewHealthMonitor(logger);
         Compactor = NewCompactor(loggers);
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);

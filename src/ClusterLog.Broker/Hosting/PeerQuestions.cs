@@ -36,6 +36,8 @@ internal sealed class PeerQuestions(
 
     public CatalogPeers? Catalog { get; init; }
 
+    public SyncReporter? Sync { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -56,6 +58,7 @@ internal sealed class PeerQuestions(
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
+            SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

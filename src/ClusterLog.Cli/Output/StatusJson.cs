@@ -124,11 +124,17 @@ internal sealed record GroupJson(
 }
 
 /// <summary>A member of a group as its leader sees it, whether its own broker answers or not.</summary>
-internal sealed record FollowerJson(int BrokerId, bool IsVoter, bool IsFed, long EntriesBehind, long BytesBehind)
+internal sealed record FollowerJson(
+    int BrokerId, bool IsVoter, bool IsFed, long EntriesBehind, long BytesBehind, bool IsInSync)
 {
     /// <summary>Takes over what the client told.</summary>
     public static FollowerJson From(FollowerStatus follower) => new(
-        follower.BrokerId.Value, follower.IsVoter, follower.IsFed, follower.EntriesBehind, follower.BytesBehind);
+        follower.BrokerId.Value,
+        follower.IsVoter,
+        follower.IsFed,
+        follower.EntriesBehind,
+        follower.BytesBehind,
+        follower.IsInSync);
 }
 
 /// <summary>

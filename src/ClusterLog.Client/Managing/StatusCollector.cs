@@ -186,7 +186,10 @@ internal static class StatusCollector
         replica.LeaderMs < 0 ? null : TimeSpan.FromMilliseconds(replica.LeaderMs);
 
     private static FollowerStatus ToStatus(StatusFollower follower) => new(
-        new BrokerId(follower.BrokerId), follower.IsVoter, follower.IsFed, follower.EntriesBehind, follower.BytesBehind);
+        new BrokerId(follower.BrokerId), follower.IsVoter, follower.IsFed, follower.EntriesBehind, follower.BytesBehind)
+    {
+        IsRefilling = follower.IsRefilling,
+    };
 
     private static ReplicaStatus ToStatus(int brokerId, StatusReplica replica, StatusReplica? leader) => new(
         new BrokerId(brokerId),

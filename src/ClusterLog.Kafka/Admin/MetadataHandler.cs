@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
@@ -102,15 +103,28 @@ internal sealed class MetadataHandler(ClientServices services)
         topic.Name,
         topic.TopicId,
         InternalTopics.IsReserved(topic.Name),
-        [.. topic.Partitions.Select(partition => new MetadataResponse.Partition(
-            listed.Contains(partition.LeaderId) ? KafkaError.None : KafkaError.LeaderNotAvailable,
+        [.. topic.Partitions.Select(partition => Translate(topic.Name, partition, listed))],
+        AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
+
+    private MetadataResponse.Partition Translate(string topic, MetadataPartition partition, HashSet<int> listed)
+    {
+        var placed = services.Metadata.Snapshot.FindPlaced(topic, partition.Partition);
+        var replicas = partition.Replicas.ToLookup(
+            broker => placed is null ? ReplicaHealth.Offline : services.Health!.Sync.Table.HealthOf(placed, broker));
+
+        // Only a leader can say who is in sync with it, and it is so itself.
+        var hasLeader = listed.Contains(partition.LeaderId);
+        var inSync = partition.Replicas
+            .Where(broker => broker == partition.LeaderId || replicas[ReplicaHealth.InSync].Contains(broker));
+        return new(
+            hasLeader ? KafkaError.None : KafkaError.LeaderNotAvailable,
             partition.Partition,
-            listed.Contains(partition.LeaderId) ? partition.LeaderId : -1,
+            hasLeader ? partition.LeaderId : -1,
             int.CreateSaturating(partition.LeaderTerm),
             [.. partition.Replicas],
-            [.. partition.Replicas.Where(IsUp)],
-            [.. partition.Replicas.Where(broker => !IsUp(broker))]))],
-        AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
+            hasLeader ? [.. inSync] : [],
+            [.. replicas[ReplicaHealth.Offline]]);
+    }
 
     private bool IsUp(int broker) => broker == services.Options.BrokerId || services.Peers.IsConnected(new(broker));
 }

@@ -8,10 +8,12 @@ namespace ClusterLog.Raft.Replication;
 internal sealed class Progress
 {
     private bool _isPaused;
+    private LagTracker _lag;
 
     public Progress(ReplicaId id, RaftOptions options)
     {
         Id = id;
+        _lag = new LagTracker(options.LagTicksMax);
         Inflights = new Inflights(options.InflightMessagesMax, options.InflightBytesMax);
     }
 
@@ -78,10 +80,19 @@ internal sealed class Progress
 
     public Inflights Inflights { get; }
 
+    private LogIndex? ConfirmedMatch => IsReplicating ? Match : null;
+
+    /// <summary>Whether the member holds what was committed a short time ago; see <see cref="LagTracker"/>.</summary>
+    public bool KeepsUp(LogIndex commit) => _lag.KeepsUp(ConfirmedMatch, commit);
+
+    /// <summary>The connection was lost: the member does not keep up until it has caught up again.</summary>
+    public void ForgetLag() => _lag.Forget();
+
     /// <summary>Starts over for a new leader whose log ends at <paramref name="lastIndex"/> (paper 5.3, nextIndex).</summary>
     public void Reset(LogIndex lastIndex)
     {
         Match = LogIndex.Zero;
+        _lag.Reset(lastIndex);
         BecomeProbe();
         Next = lastIndex.Next;
         SentCommit = LogIndex.Zero;
@@ -95,8 +106,9 @@ internal sealed class Progress
     }
 
     /// <summary>A tick has passed. Returns true when something that was put off may be tried again.</summary>
-    public bool Tick()
+    public bool Tick(LogIndex commit)
     {
+        _lag.Tick(ConfirmedMatch, commit);
         TicksSilent++;
         if (PendingSnapshot != LogIndex.Zero)
         {

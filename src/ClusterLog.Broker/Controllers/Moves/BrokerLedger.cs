@@ -5,13 +5,13 @@ namespace ClusterLog.Broker.Controllers.Moves;
 
 /// <summary>
 /// What brokers hold, while moves are being decided: each decision counts for the next one. Knows which brokers may take
-/// replicas: those that are active, and can be reached.
+/// replicas: those that are active, can be reached and have disk space.
 /// </summary>
 internal sealed class BrokerLedger
 {
     private readonly SortedDictionary<int, Entry> _brokers = [];
 
-    public BrokerLedger(MetadataSnapshot snapshot, IReadOnlySet<int> reachable)
+    public BrokerLedger(MetadataSnapshot snapshot, IReadOnlySet<int> reachable, Func<int, BrokerFitness>? fitnessOf)
     {
         var load = Placement.LoadOf(snapshot);
         foreach (var broker in snapshot.Brokers.Values)
@@ -19,12 +19,16 @@ internal sealed class BrokerLedger
             _brokers.Add(broker.BrokerId, new Entry(
                 broker.Rack,
                 broker.State == BrokerState.Active && reachable.Contains(broker.BrokerId),
+                fitnessOf?.Invoke(broker.BrokerId) ?? BrokerFitness.Healthy,
                 load.GetValueOrDefault(broker.BrokerId)));
         }
     }
 
-    /// <summary>The brokers that may take replicas, in the order of their ids.</summary>
+    /// <summary>The active brokers that can be reached, in the order of their ids.</summary>
     public IEnumerable<int> Usable => _brokers.Where(static pair => pair.Value.IsUsable).Select(static pair => pair.Key);
+
+    /// <summary>Whether one of <see cref="Usable"/> can store another replica.</summary>
+    public bool HasRoom(int broker) => _brokers[broker].Fitness < BrokerFitness.Unwritable;
 
     public int ReplicasOf(int broker) => _brokers.TryGetValue(broker, out var entry) ? entry.Replicas : 0;
 
@@ -40,7 +44,7 @@ internal sealed class BrokerLedger
     public int? Best(IReadOnlyCollection<int> beside, IReadOnlyCollection<int> avoided)
     {
         int? best = null;
-        foreach (var broker in Usable)
+        foreach (var broker in Usable.Where(HasRoom))
         {
             if (!beside.Contains(broker)
                 && !avoided.Contains(broker)
@@ -68,8 +72,9 @@ internal sealed class BrokerLedger
         Count(to, 1);
     }
 
-    private (int Beside, int Replicas, int Leaders, int Broker) Rank(int broker, IReadOnlyCollection<int> beside) =>
-        (Beside(broker, beside), ReplicasOf(broker), LeadersOf(broker), broker);
+    private (int Beside, BrokerFitness Fitness, int Replicas, int Leaders, int Broker) Rank(
+        int broker, IReadOnlyCollection<int> beside) =>
+        (Beside(broker, beside), _brokers[broker].Fitness, ReplicasOf(broker), LeadersOf(broker), broker);
 
     /// <summary>How many of some other brokers are in a broker's rack.</summary>
     private int Beside(int broker, IReadOnlyCollection<int> others)
@@ -90,11 +95,13 @@ internal sealed class BrokerLedger
         }
     }
 
-    private sealed class Entry(string rack, bool isUsable, BrokerLoad load)
+    private sealed class Entry(string rack, bool isUsable, BrokerFitness fitness, BrokerLoad load)
     {
         public string Rack { get; } = rack;
 
         public bool IsUsable { get; } = isUsable;
+
+        public BrokerFitness Fitness { get; } = fitness;
 
         public int Replicas { get; set; } = load.Replicas;
 

@@ -21,10 +21,15 @@ internal static class MovePlanner
     /// <param name="reachable">The brokers that the metadata's leader can reach, itself among them.</param>
     /// <param name="gone">Those that it has not reached for so long that they are not waited for any more.</param>
     /// <param name="movesMax">How many partitions may move at a time.</param>
+    /// <param name="fitnessOf">Says which brokers to avoid as targets. All are healthy, unless given.</param>
     public static IReadOnlyList<PlannedMove> Next(
-        MetadataSnapshot snapshot, IReadOnlySet<int> reachable, IReadOnlySet<int> gone, int movesMax)
+        MetadataSnapshot snapshot,
+        IReadOnlySet<int> reachable,
+        IReadOnlySet<int> gone,
+        int movesMax,
+        Func<int, BrokerFitness>? fitnessOf = null)
     {
-        var ledger = new BrokerLedger(snapshot, reachable);
+        var ledger = new BrokerLedger(snapshot, reachable, fitnessOf);
         var isUnfit = UnfitOf(snapshot, gone);
         var moves = new List<PlannedMove>();
         var room = movesMax - snapshot.ByGroup.Values.Count(static partition => partition.IsMoving);
@@ -41,7 +46,7 @@ internal static class MovePlanner
 
         if (moves.Count == 0 && snapshot.IsRebalancing && room > 0)
         {
-            moves.AddRange(RebalancePlan.Compute(snapshot, reachable, room));
+            moves.AddRange(RebalancePlan.Compute(snapshot, reachable, room, fitnessOf));
         }
 
         return moves;

@@ -16,10 +16,9 @@ internal sealed class MoveScheduler : IAsyncDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly ReplicationOptions _options;
-    private readonly int _broker;
     private readonly IMetadataGroup _group;
     private readonly MetadataService _metadata;
-    private readonly Func<int, bool> _isConnected;
+    private readonly Func<int, BrokerFitness> _fitnessOf;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Dictionary<int, long> _missingSince = [];
@@ -28,18 +27,17 @@ internal sealed class MoveScheduler : IAsyncDisposable
     // In which nothing was to be done while all brokers were there. To plan goes through every partition.
     private MetadataSnapshot? _settled;
 
-    /// <param name="isConnected">Whether there is a connection to a broker.</param>
+    /// <param name="fitnessOf">Says which brokers are down, and which to avoid as targets.</param>
     public MoveScheduler(
         ReplicationOptions options,
-        int broker,
         IMetadataGroup group,
         MetadataService metadata,
-        Func<int, bool> isConnected,
+        Func<int, BrokerFitness> fitnessOf,
         TimeProvider time,
         ILogger logger)
     {
-        (_options, _broker, _group, _metadata) = (options, broker, group, metadata);
-        (_isConnected, _time, _logger) = (isConnected, time, logger);
+        (_options, _group, _metadata) = (options, group, metadata);
+        (_fitnessOf, _time, _logger) = (fitnessOf, time, logger);
         _rounds = new Rounds(Interval, time, RunOnceAsync, logger.SchedulerFailed);
     }
 
@@ -68,8 +66,12 @@ internal sealed class MoveScheduler : IAsyncDisposable
         }
 
         var isRaising = await RaiseReplicaCountsAsync(snapshot, cancellationToken);
-        var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax);
-        _settled = !isRaising && moves.Count == 0 && _missingSince.Count == 0 && !snapshot.IsRebalancing ? snapshot : null;
+        var fitness = snapshot.Brokers.Keys.ToDictionary(static broker => broker, _fitnessOf);
+        var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax, broker => fitness[broker]);
+
+        // A broker without room may be the target of a move later, with no change in the metadata.
+        var isWaiting = _missingSince.Count > 0 || fitness.Values.Any(static one => one >= BrokerFitness.Unwritable);
+        _settled = !isRaising && moves.Count == 0 && !isWaiting && !snapshot.IsRebalancing ? snapshot : null;
         foreach (var move in moves)
         {
             _logger.MoveBegun(
@@ -106,7 +108,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
         return lacking.Length > 0;
     }
 
-    private bool IsReachable(int broker) => broker == _broker || _isConnected(broker);
+    private bool IsReachable(int broker) => _fitnessOf(broker) != BrokerFitness.Down;
 
     /// <summary>Counts how long brokers have been out of reach; gives those that are not waited for any more.</summary>
     private HashSet<int> Missing(MetadataSnapshot snapshot, HashSet<int> reachable)

@@ -16,9 +16,9 @@ internal sealed class RebalancePlan
     private readonly Dictionary<GroupId, string> _moved = [];
     private readonly int _movesMax;
 
-    private RebalancePlan(MetadataSnapshot snapshot, IReadOnlySet<int> reachable, int movesMax)
+    private RebalancePlan(MetadataSnapshot snapshot, IReadOnlySet<int> reachable, BrokerLedger ledger, int movesMax)
     {
-        _ledger = new BrokerLedger(snapshot, reachable);
+        _ledger = ledger;
         _partitions = [.. MovePlanner.InOrder(snapshot).Where(partition => IsMovable(partition, reachable))];
         _brokers = _partitions.ToDictionary(
             static partition => partition.Group,
@@ -28,9 +28,12 @@ internal sealed class RebalancePlan
 
     /// <summary>The moves, each partition at most once; at most so many.</summary>
     public static IReadOnlyList<PlannedMove> Compute(
-        MetadataSnapshot snapshot, IReadOnlySet<int> reachable, int movesMax = int.MaxValue)
+        MetadataSnapshot snapshot,
+        IReadOnlySet<int> reachable,
+        int movesMax = int.MaxValue,
+        Func<int, BrokerFitness>? fitnessOf = null)
     {
-        var plan = new RebalancePlan(snapshot, reachable, movesMax);
+        var plan = new RebalancePlan(snapshot, reachable, new BrokerLedger(snapshot, reachable, fitnessOf), movesMax);
         plan.SpreadOverRacks();
         while (plan.HasRoom && plan.TryLevel())
         {
@@ -92,6 +95,7 @@ internal sealed class RebalancePlan
         var brokers = _brokers[partition.Group];
         return brokers.Contains(from)
             && !brokers.Contains(to)
+            && _ledger.HasRoom(to)
             && _ledger.RacksOf(brokers.Select(broker => broker == from ? to : broker)) >= _ledger.RacksOf(brokers);
     }
 

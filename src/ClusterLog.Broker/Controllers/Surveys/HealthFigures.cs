@@ -5,8 +5,8 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// <param name="Led">Those that it leads.</param>
 /// <param name="WithoutLeader">Those whose leader it does not know.</param>
 /// <param name="WithoutLeaderSeconds">For how long there has been one of these.</param>
-/// <param name="UnderReplicated">Those that it leads and of which a voter is away, or is not fed entry after entry.</param>
-/// <param name="CatchingUp">Replicas that have not caught up since its start.</param>
+/// <param name="UnderReplicated">Those that it leads and that have a missing follower.</param>
+/// <param name="CatchingUp">Its replicas that are not in sync.</param>
 /// <param name="Failed">Replicas that have stopped.</param>
 /// <param name="Lost">Partitions whose only replica was here, and is lost.</param>
 /// <param name="FollowerEntriesBehind">The most entries that a follower lacks of one of the groups that it leads.</param>

@@ -2,9 +2,11 @@ using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 
@@ -13,12 +15,11 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How often leaders are asked how far their followers are behind: that looks at every replica.</summary>
-    private static readonly TimeSpan LagInterval = TimeSpan.FromSeconds(2);
-
     /// <summary>The most partitions that are named in one answer.</summary>
     private const int LostNamedMax = 10;
 
+    private readonly int _broker;
+    private readonly IMetadataGroup _metadata;
     private readonly ShardSet _shards;
     private readonly StorageSet _storage;
     private readonly KeyIndex _keys;
@@ -26,26 +27,46 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
     private readonly Settling _settling;
+    private readonly Refills _refills;
+    private readonly Readiness _readiness;
     private volatile TaskCompletionSource _nextLook = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile ReplicationLag _lag = ReplicationLag.None;
-    private long _lagAt;
+    private volatile GroupId[]? _refilling;
+    private volatile int _outOfSync;
 
-    public HealthMonitor(ShardSet shards, StorageSet storage, KeyIndex keys, TimeProvider time)
+    public HealthMonitor(
+        int broker,
+        IMetadataGroup metadata,
+        ShardSet shards,
+        StorageSet storage,
+        KeyIndex keys,
+        SyncReporter sync,
+        TimeProvider time)
     {
+        (_broker, _metadata) = (broker, metadata);
         _shards = shards;
         _storage = storage;
         _keys = keys;
         _time = time;
         _settling = new Settling(time);
+        _refills = new Refills(broker, shards);
+        _readiness = new Readiness(time);
         CatchUp = new StartCatchUp(shards, () => RunningAsync(shards), time);
+        Sync = sync;
+        Sync.Start(DescribeSelf);
         _running = Task.Run(RunAsync);
     }
+
+    /// <summary>Knows which replicas of the cluster are in sync. Started and disposed of by this monitor.</summary>
+    public SyncReporter Sync { get; }
+
+    /// <summary>How many replicas of this broker are not in sync.</summary>
+    public int CatchingUp => Math.Max(CatchUp.Behind, _outOfSync);
 
     /// <summary>The replicas at the last look.</summary>
     public ReplicaSummary Replicas => _settling.Replicas;
 
     /// <summary>How far followers are behind what this broker leads, at a look some seconds ago.</summary>
-    public ReplicationLag Lag => _lag;
+    public ReplicationLag Lag => Sync.Lag;
 
     /// <summary>For how long there has been a group here whose leader is not known.</summary>
     public TimeSpan WithoutLeaderFor => _settling.WithoutLeaderFor;
@@ -72,8 +93,11 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     public bool IsLive => _storage.Failure is null;
 
     /// <inheritdoc/>
-    public bool IsReady =>
-        IsLive && IsRegistered && !IsStopping && CatchUp.IsDone && IsSettled && Replicas.Failed == 0 && Repairing() == 0 && !IsKeyIndexDown;
+    public bool IsReady => IsServing && _readiness.IsReady;
+
+    private bool IsServing =>
+        IsLive && IsRegistered && !IsStopping && _refilling is not null
+        && Replicas.Failed == 0 && Repairing() == 0 && !IsKeyIndexDown;
 
     // The index is in the first data directory. If that has failed, the broker stays ready to serve from the others.
     private bool IsKeyIndexDown => _keys.IsDown && _storage.Engines[0].Failure is null;
@@ -88,6 +112,8 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         .. _storage.Engines.Where(static engine => engine.Failure is not null).Select(engine =>
             $"the data directory {engine.Directory} has failed: {engine.Failure!.Message}"
             + (_storage.HomeOf(GroupId.Metadata) == engine ? "; the metadata's replica was in it, so restart the broker" : "")),
+        .. _storage.Engines.Where(static engine => engine.State == StorageState.Full).Select(static engine =>
+            $"the disk of data directory {engine.Directory} is full: records are refused"),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was here, and is lost: the partition cannot be served"),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
@@ -108,7 +134,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
                 replicas.WithoutLeader,
                 (long)WithoutLeaderFor.TotalSeconds,
                 lag.UnderReplicated,
-                CatchUp.Behind,
+                CatchingUp,
                 replicas.Failed,
                 Lost().Count,
                 lag.EntriesByBroker.Values.DefaultIfEmpty().Max(),
@@ -132,6 +158,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             Add(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} groups have no leader");
             Add(replicas.CatchingUp > 0, $"{replicas.CatchingUp} of {replicas.Groups} replicas are catching up");
             Add(CatchUp.Behind > 0, $"{CatchUp.Behind} replicas have not caught up with their leaders since the start");
+            Add(_outOfSync > 0, $"{_outOfSync} replicas are not in sync: do not stop another broker");
             Add(Repairing() > 0, $"{Repairing()} replicas have lost what they had promised, and are being replaced");
             Add(replicas.Failed > 0, $"{replicas.Failed} of {replicas.Groups} replicas have stopped");
             return reasons;
@@ -146,10 +173,10 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when the broker is ready.</summary>
+    /// <summary>Completes when the broker is ready, and not merely within its grace period.</summary>
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
     {
-        while (!IsReady)
+        while (!IsReady || !IsSettled || _outOfSync > 0)
         {
             await NextLook.WaitAsync(cancellationToken);
         }
@@ -159,6 +186,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _running;
+        await Sync.DisposeAsync();
         _stopping.Dispose();
     }
 
@@ -182,7 +210,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         {
             var shards = await _shards.AskAllAsync(static shard => shard.Summary);
             _settling.Note(shards.Aggregate((left, right) => left + right));
-            await LookAtLagAsync();
+            await LookAtSyncAsync();
             var looked = _nextLook;
             _nextLook = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             looked.TrySetResult();
@@ -190,15 +218,29 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         while (await timer.WaitForNextTickAsync(_stopping.Token));
     }
 
-    private async Task LookAtLagAsync()
+    private async Task LookAtSyncAsync()
     {
-        if (_time.GetElapsedTime(_lagAt) >= LagInterval)
-        {
-            _lagAt = _time.GetTimestamp();
-            var shards = await _shards.AskAllAsync(ReplicationSurvey.Of);
-            _lag = shards.Aggregate(static (left, right) => left + right);
-        }
+        // Until the start's catch-up is done, the metadata may be too old to say which replicas belong here.
+        _refilling = CatchUp.IsDone ? await _refills.FindAsync(_metadata.Snapshot) : null;
+        _outOfSync = Sync.Table.FindBehind(_metadata.Snapshot).Union(_refilling ?? []).Count();
+        _readiness.Note(IsServing, IsSettled, isBehind: _outOfSync > 0);
     }
+
+    private SyncReport DescribeSelf()
+    {
+        var isFull = _storage.Engines.Any(static engine => engine.State == StorageState.Full);
+        var hasFailedDirectory = _storage.Closed.Count > 0 || _storage.Engines.Any(static one => one.Failure is not null);
+        var fitness = isFull || IsStopping || !IsLive ? BrokerFitness.Unwritable
+            : hasFailedDirectory || _readiness.IsLagging ? BrokerFitness.Degraded
+            : BrokerFitness.Healthy;
+        var refilling = (_refilling ?? []).Select(group => new SyncReport.Entry(group, _broker, ReplicaHealth.Behind));
+        return new(fitness, [.. refilling, .. FindLost()]);
+    }
+
+    private IEnumerable<SyncReport.Entry> FindLost() => Lost() is { Count: > 0 } lost
+        ? _metadata.Snapshot.ByGroup.Values.IntersectBy(lost, static partition => partition.ToString())
+            .Select(partition => new SyncReport.Entry(partition.Group, _broker, ReplicaHealth.Offline))
+        : [];
 
     private static async Task<IReadOnlyList<GroupId>> RunningAsync(ShardSet shards)
     {

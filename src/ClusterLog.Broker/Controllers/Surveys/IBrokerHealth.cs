@@ -7,7 +7,8 @@ internal interface IBrokerHealth
     bool IsLive { get; }
 
     /// <summary>
-    /// Whether clients should be sent here: every group of this broker knows its leader and has caught up.
+    /// Whether this broker's replicas have leaders and are in sync, so that clients may be sent here and the next broker
+    /// may be stopped.
     /// </summary>
     bool IsReady { get; }
 

@@ -7,13 +7,14 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>
 /// After a start: asks the leader of each group that this broker has a replica of how far it has committed, and waits until
-/// the replica has applied as much. Replicas that come later, as partitions are made or move here, are not waited for. Nor
-/// is anything for longer than <see cref="TimeMax"/>: one group that has no leader must not keep clients away from the rest.
+/// the replica has applied as much. Replicas that come later, as partitions are made or move here, are not waited for, nor
+/// those that do not vote: see <see cref="Refills"/>. A group that has had no leader for <see cref="TimeMax"/> is given up,
+/// so that it does not keep clients away from the rest.
 /// </summary>
 /// <param name="running">The groups whose replicas run here when it asks; see <see cref="RunningOf"/>.</param>
 internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<GroupId>>> running, TimeProvider time)
 {
-    /// <summary>The longest wait.</summary>
+    /// <summary>The longest wait for a leader.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
@@ -24,17 +25,15 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     /// <summary>Replicas that are not as far as their leaders were when they were asked.</summary>
     public int Behind => _behind;
 
-    /// <summary>All have caught up, or the time is over.</summary>
+    /// <summary>All have caught up, or have been given up.</summary>
     public bool IsDone => _isDone;
 
     /// <summary>Waits. Once, when this broker takes part in the metadata.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
-
         // Which replicas this broker has, the metadata says.
-        await ReachAsync([GroupId.Metadata], started, cancellationToken);
-        await ReachAsync([.. await running()], started, cancellationToken);
+        await ReachAsync([GroupId.Metadata], cancellationToken);
+        await ReachAsync([.. await running()], cancellationToken);
         _behind = 0;
         _isDone = true;
     }
@@ -43,12 +42,12 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     public static GroupId[] RunningOf(Shard shard) =>
         [.. shard.Replicas.Where(static replica => !replica.IsStopped).Select(static replica => replica.Group)];
 
-    private async Task ReachAsync(GroupId[] waiting, long started, CancellationToken cancellationToken)
+    private async Task ReachAsync(GroupId[] waiting, CancellationToken cancellationToken)
     {
-        while (waiting.Length > 0 && time.GetElapsedTime(started) < TimeMax)
+        while (waiting.Length > 0)
         {
             _behind = waiting.Length;
-            var deadline = time.GetMilliseconds() + (long)(TimeMax - time.GetElapsedTime(started)).TotalMilliseconds;
+            var deadline = time.GetMilliseconds() + (long)TimeMax.TotalMilliseconds;
             var asked = waiting.Select(group => AskAsync(group, deadline)).ToArray();
             var reached = await Task.WhenAll(asked).WaitAsync(cancellationToken);
             waiting = [.. waiting.Where((_, i) => !reached[i])];
@@ -82,9 +81,8 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
 
         public void Run(Shard shard)
         {
-            if (shard.Find(group) is not { IsStopped: false } replica || replica.IsReadyToServe)
+            if (shard.Find(group) is not { IsStopped: false } replica || !MustAsk(replica))
             {
-                // It leads, and so knows all; or it is counted elsewhere.
                 Complete();
             }
             else
@@ -99,5 +97,10 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
         protected override void OnCompleted() => _hasReached.TrySetResult(true);
 
         protected override void OnFailed(ErrorCode code, string message) => _hasReached.TrySetResult(false);
+
+        private static bool MustAsk(Replica replica) =>
+            !replica.IsReadyToServe
+            && (replica.Group == GroupId.Metadata || replica.Configuration.IsVoter(replica.Identity))
+            && (!replica.Leader.IsNone || replica.LeaderKnownForMilliseconds < TimeMax.TotalMilliseconds);
     }
 }

@@ -20,6 +20,9 @@ internal sealed partial class Replica
     /// <inheritdoc cref="MembershipReconciler.IsAsAssigned"/>
     public bool IsAsAssigned => _reconciler.IsAsAssigned;
 
+    /// <inheritdoc cref="MembershipReconciler.AssignedVoters"/>
+    public ImmutableArray<ReplicaId> AssignedVoters => _reconciler.AssignedVoters;
+
     /// <inheritdoc cref="LeaderHandover.PreferredLeader"/>
     public ReplicaId PreferredLeader => _handover.PreferredLeader;
 

@@ -63,7 +63,8 @@ internal sealed class MoveService(ClientServices services)
                 new SetRebalancingCommand(true), "The rebalancing has begun", services.AdminTimeout(timeoutMs), request.Caller.Closed)
             : services.Metadata.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
-        return [.. RebalancePlan.Compute(snapshot, reachable).Select(NotBegun)];
+        var moves = RebalancePlan.Compute(snapshot, reachable, fitnessOf: services.Health!.Sync.Table.FitnessOf);
+        return [.. moves.Select(NotBegun)];
     }
 
     public async Task<TopicInfo> ResizeAsync(

@@ -68,12 +68,12 @@ internal sealed class StatusService(ClientServices services)
             partition?.SizeBytes ?? 0)
         {
             LeaderMs = replica.LeaderKnownForMilliseconds,
-            Followers = replica.Leads
-                ? [.. FollowerLag.Of(replica).Select(static lag => new StatusFollower(
-                    lag.Follower.Value, lag.IsVoter, lag.IsFed, lag.Entries, lag.Bytes))]
-                : [],
+            Followers = replica.Leads ? [.. FollowerLag.Of(replica).Select(Describe)] : [],
         };
     }
+
+    private static StatusFollower Describe(FollowerLag lag) =>
+        new(lag.Follower.Value, lag.IsVoter, lag.IsFed, lag.Entries, lag.Bytes) { IsRefilling = lag.IsRefilling };
 }
 
 internal sealed record BrokerStatus(

@@ -9,6 +9,9 @@ internal sealed record MetadataOptions
     /// </summary>
     public required int BrokerCount { get; init; }
 
+    /// <summary>Says which brokers new replicas should avoid. By default all are healthy.</summary>
+    public Func<int, BrokerFitness> FitnessOf { get; init; } = static _ => BrokerFitness.Healthy;
+
     /// <summary>The most topics of the cluster. 10,000. Further ones are refused.</summary>
     public int TopicsMax { get; init; } = 10_000;
 

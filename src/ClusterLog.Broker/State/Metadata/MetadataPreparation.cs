@@ -78,7 +78,7 @@ internal static class MetadataPreparation
             ?? CheckState(create, snapshot, options);
         return refusal is { } found
             ? (null, new MetadataResult(found.Error, found.Message, snapshot.Version))
-            : Placed(create, partitions, replicas, snapshot);
+            : Placed(create, partitions, replicas, snapshot, options);
     }
 
     /// <summary>
@@ -95,11 +95,11 @@ internal static class MetadataPreparation
 
         var brokers = snapshot.ClusterId == 0 ? options.BrokerCount : ActiveOf(snapshot).Length;
         var replicas = Math.Clamp(brokers, 1, Math.Min(options.ReplicasDefault, InternalTopics.ReplicasMax));
-        return Placed(create, create.PartitionCount, replicas, snapshot);
+        return Placed(create, create.PartitionCount, replicas, snapshot, options);
     }
 
     private static (MetadataCommand? Command, MetadataResult? Refusal) Placed(
-        CreateTopicCommand create, int partitions, int replicas, MetadataSnapshot snapshot)
+        CreateTopicCommand create, int partitions, int replicas, MetadataSnapshot snapshot, MetadataOptions options)
     {
         var brokers = ActiveOf(snapshot);
         if (brokers.Length < replicas)
@@ -110,7 +110,7 @@ internal static class MetadataPreparation
                 snapshot.Version));
         }
 
-        var placement = Place(snapshot, brokers, partitions, replicas);
+        var placement = Place(snapshot, brokers, partitions, replicas, options);
         return (create with { PartitionCount = partitions, ReplicaCount = replicas, Placement = placement }, null);
     }
 
@@ -122,9 +122,15 @@ internal static class MetadataPreparation
     private static int[] ActiveOf(MetadataSnapshot snapshot) =>
         [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active).Select(static broker => broker.BrokerId)];
 
-    private static ImmutableArray<ImmutableArray<int>> Place(MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas) =>
+    private static ImmutableArray<ImmutableArray<int>> Place(
+        MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas, MetadataOptions options) =>
         Placement.Spread(
-            brokers, partitions, replicas, Placement.LoadOf(snapshot), broker => snapshot.Brokers[broker].Rack);
+            brokers,
+            partitions,
+            replicas,
+            Placement.LoadOf(snapshot),
+            broker => snapshot.Brokers[broker].Rack,
+            options.FitnessOf);
 
     private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareMore(
         AddPartitionsCommand add, MetadataSnapshot snapshot, MetadataOptions options)
@@ -138,9 +144,10 @@ internal static class MetadataPreparation
         var brokers = ActiveOf(snapshot);
         var refusal = CheckCounts(add.Name, add.PartitionCount, topic.ReplicaCount, brokers.Length, options)
             ?? CheckReplicas(add.Name, topic.ReplicaCount, snapshot);
+        var added = add.PartitionCount - topic.Partitions.Length;
         return refusal is not null
             ? Checked(add, refusal, snapshot)
-            : (add with { Placement = Place(snapshot, brokers, add.PartitionCount - topic.Partitions.Length, topic.ReplicaCount) }, null);
+            : (add with { Placement = Place(snapshot, brokers, added, topic.ReplicaCount, options) }, null);
     }
 
     private static (ErrorCode Error, string Message)? CheckReplicas(string name, int replicas, MetadataSnapshot snapshot)

@@ -8,6 +8,10 @@ namespace ClusterLog.Broker.State.Metadata;
 /// replicas. Where all begin equal, and no rack is larger than another, replicas stay within one of each other, and so do
 /// leaders.
 /// </summary>
+/// <remarks>
+/// The leader and a majority go to the fittest brokers, so that the partition takes writes at once. For the other
+/// replicas racks come before fitness, because a broker's trouble passes and the placement stays.
+/// </remarks>
 internal static class Placement
 {
     /// <summary>What each registered broker holds by a snapshot.</summary>
@@ -33,17 +37,22 @@ internal static class Placement
     /// <param name="replicas">Replicas of each; at most as many as brokers.</param>
     /// <param name="load">What brokers hold already; nothing, where one is missing.</param>
     /// <param name="rackOf">Which rack a broker is in; empty where it is in none. Nobody is, unless given.</param>
+    /// <param name="fitnessOf">How suitable a broker is now. All are healthy, unless given.</param>
     public static ImmutableArray<ImmutableArray<int>> Spread(
         IReadOnlyCollection<int> brokers,
         int partitions,
         int replicas,
         IReadOnlyDictionary<int, BrokerLoad> load,
-        Func<int, string>? rackOf = null)
+        Func<int, string>? rackOf = null,
+        Func<int, BrokerFitness>? fitnessOf = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(replicas, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(replicas, brokers.Count);
-        var candidates = brokers.Order().Select(
-            broker => new Candidate(broker, rackOf?.Invoke(broker) ?? string.Empty, load.GetValueOrDefault(broker))).ToArray();
+        var candidates = brokers.Order().Select(broker => new Candidate(
+            broker,
+            rackOf?.Invoke(broker) ?? string.Empty,
+            load.GetValueOrDefault(broker),
+            fitnessOf?.Invoke(broker) ?? BrokerFitness.Healthy)).ToArray();
         var placed = ImmutableArray.CreateBuilder<ImmutableArray<int>>(partitions);
         for (var partition = 0; partition < partitions; partition++)
         {
@@ -58,16 +67,20 @@ internal static class Placement
         // The leader comes first, so that leaders are level whatever the rest does; among brokers with equally few
         // replicas those that lead more follow, since the others' turn to lead brings them a replica anyway.
         var leader = candidates
-            .OrderBy(static candidate => candidate.Leaders)
+            .OrderBy(static candidate => candidate.Fitness)
+            .ThenBy(static candidate => candidate.Leaders)
             .ThenBy(static candidate => candidate.Replicas)
             .ThenBy(static candidate => candidate.Broker)
             .First();
         List<Candidate> chosen = [leader];
         while (chosen.Count < replicas)
         {
+            var lacksMajority = chosen.Count <= replicas / 2;
             chosen.Add(candidates
                 .Where(candidate => !chosen.Contains(candidate))
-                .OrderBy(candidate => chosen.Count(candidate.IsInRackOf))
+                .OrderBy(candidate => lacksMajority ? candidate.Fitness : BrokerFitness.Healthy)
+                .ThenBy(candidate => chosen.Count(candidate.IsInRackOf))
+                .ThenBy(static candidate => candidate.Fitness)
                 .ThenBy(static candidate => candidate.Replicas)
                 .ThenByDescending(static candidate => candidate.Leaders)
                 .ThenBy(static candidate => candidate.Broker)
@@ -83,9 +96,11 @@ internal static class Placement
         return [.. chosen.Select(static candidate => candidate.Broker)];
     }
 
-    private sealed class Candidate(int broker, string rack, BrokerLoad load)
+    private sealed class Candidate(int broker, string rack, BrokerLoad load, BrokerFitness fitness)
     {
         public int Broker { get; } = broker;
+
+        public BrokerFitness Fitness { get; } = fitness;
 
         public bool IsInRackOf(Candidate other) => rack.Length > 0 && rack == other.Rack;
 

@@ -25,7 +25,7 @@ internal readonly struct ConsumerRack(string rack, MetadataSnapshot? metadata, F
 
         foreach (var lag in FollowerLag.Of(leader))
         {
-            if (lag is { IsVoter: true, IsFed: true, Bytes: <= LagBytesMax } && Holds(lag.Follower)
+            if (lag is { IsInSync: true, Bytes: <= LagBytesMax } && Holds(lag.Follower)
                 && canReach?.Invoke(lag.Follower.Value) != false && HasReached(leader, lag.Follower, offset))
             {
                 return lag.Follower.Value;

@@ -1,0 +1,90 @@
+using System.Buffers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>
+/// What a broker tells its peers about itself, and about the replicas that it knows to be out of sync: its own, and the
+/// followers of the groups that it leads. A report replaces the sender's previous one. Readers skip appended fields.
+/// <code>
+/// request   [24, fitness, [[group, brokerId, health] ...]]
+/// response  empty
+/// </code>
+/// </summary>
+internal sealed record SyncReport(BrokerFitness Fitness, IReadOnlyList<SyncReport.Entry> Replicas)
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 24;
+
+    private const int FieldCount = 3;
+    private const int EntryFieldCount = 3;
+
+    /// <summary>The stopped replicas of a shard, and the missing followers of its leaders. On the shard's thread.</summary>
+    public static List<Entry> Survey(Shard shard)
+    {
+        var found = new List<Entry>();
+        foreach (var replica in shard.Replicas)
+        {
+            if (replica is { IsStopped: true, HasLeft: false })
+            {
+                found.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Offline));
+            }
+            else if (replica.Leads)
+            {
+                foreach (var lag in FollowerLag.Of(replica).Where(static lag => lag.IsMissing))
+                {
+                    found.Add(new(replica.Group, lag.Follower.Value, ReplicaHealth.Behind));
+                }
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>Null if the bytes are not a report.</summary>
+    public static SyncReport? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(bytes);
+        var isValid = reader.ReadArrayHeader() >= FieldCount && reader.ReadInt32() == Kind;
+        var fitness = (BrokerFitness)reader.ReadByte();
+        var replicas = new List<Entry>();
+        for (var left = reader.ReadArrayHeader(); left > 0 && isValid && reader.Ok; left--)
+        {
+            var fields = reader.ReadArrayHeader();
+            replicas.Add(new(new(reader.ReadUInt64()), reader.ReadInt32(), (ReplicaHealth)reader.ReadByte()));
+            isValid = fields >= EntryFieldCount && Enum.IsDefined(replicas[^1].Health);
+            for (var field = EntryFieldCount; field < fields && reader.Ok; field++)
+            {
+                reader.Skip();
+            }
+        }
+
+        return isValid && reader.Ok && Enum.IsDefined(fitness) ? new(fitness, replicas) : null;
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(FieldCount);
+        writer.Write(Kind);
+        writer.Write((byte)Fitness);
+        writer.WriteArrayHeader(Replicas.Count);
+        foreach (var (group, broker, health) in Replicas)
+        {
+            writer.WriteArrayHeader(EntryFieldCount);
+            writer.Write(group.Value);
+            writer.Write(broker);
+            writer.Write((byte)health);
+        }
+
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    /// <summary>A replica that is not in sync.</summary>
+    public readonly record struct Entry(GroupId Group, int Broker, ReplicaHealth Health);
+}

@@ -1,0 +1,104 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>
+/// Surveys this broker's replicas and exchanges the result with its peers, so that every broker can say which replicas
+/// are in sync, although only their leaders can tell.
+/// </summary>
+internal sealed class SyncReporter : IAsyncDisposable
+{
+    /// <summary>The interval while a replica catches up, and the delay after a broker has come or gone.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The interval otherwise: a survey visits every replica.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly int _broker;
+    private readonly IMetadataGroup _metadata;
+    private readonly ShardSet _shards;
+    private readonly IPeerRequests _peers;
+    private readonly TimeProvider _time;
+    private readonly Rounds _rounds;
+    private Func<SyncReport> _describeSelf = null!;
+    private volatile ReplicationLag _lag = ReplicationLag.None;
+    private (BrokerFitness Fitness, int Replicas) _reported;
+    private int[] _connected = [];
+    private long _reportedAt;
+
+    public SyncReporter(
+        int broker, IMetadataGroup metadata, ShardSet shards, IPeerRequests peers, TimeProvider time, ILogger logger)
+    {
+        (_broker, _metadata, _shards, _peers, _time) = (broker, metadata, shards, peers, time);
+        Table = new SyncTable(broker, peer => peers.IsConnected(new ReplicaId(peer)));
+        _rounds = new Rounds(Interval, time, ReportIfDueAsync, logger.SyncReportsEnded);
+    }
+
+    public SyncTable Table { get; }
+
+    /// <summary>How far the followers of this broker's leaders were behind at the last survey.</summary>
+    public ReplicationLag Lag => _lag;
+
+    /// <param name="describeSelf">Gives this broker's fitness, and the problems that its shards do not know of.</param>
+    public void Start(Func<SyncReport> describeSelf)
+    {
+        _describeSelf = describeSelf;
+        _rounds.Start();
+    }
+
+    /// <summary>Takes a peer's report. Any thread.</summary>
+    public ReadOnlyMemory<byte> OnReport(ReplicaId peer, ReadOnlyMemory<byte> request)
+    {
+        var report = SyncReport.Decode(request)
+            ?? throw new InvalidDataException($"The replica report of broker {peer.Value} cannot be read.");
+        Table.Update(peer.Value, report);
+        return ReadOnlyMemory<byte>.Empty;
+    }
+
+    public ValueTask DisposeAsync() => _rounds.DisposeAsync();
+
+    private async Task ReportIfDueAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = _metadata.Snapshot;
+        var own = _describeSelf();
+        int[] connected = [.. snapshot.Brokers.Keys.Where(broker => broker != _broker && Table.IsUp(broker))];
+        var hasChanged = (own.Fitness, own.Replicas.Count) != _reported || !connected.SequenceEqual(_connected);
+        if (!hasChanged && !Table.IsAnyCatchingUp && _time.GetElapsedTime(_reportedAt) < IdleInterval)
+        {
+            return;
+        }
+
+        (_reported, _connected, _reportedAt) = ((own.Fitness, own.Replicas.Count), connected, _time.GetTimestamp());
+        var shards = await _shards.AskAllAsync(
+            static shard => (Lag: ReplicationSurvey.Of(shard), Replicas: SyncReport.Survey(shard)));
+        _lag = shards.Select(static shard => shard.Lag).Aggregate(static (left, right) => left + right);
+        var report = own with { Replicas = [.. own.Replicas, .. shards.SelectMany(static shard => shard.Replicas)] };
+        Table.Update(_broker, report);
+        if (snapshot.FeatureLevel >= FeatureLevel.Resilience)
+        {
+            var request = report.Encode();
+            await Task.WhenAll(connected.Select(peer => SendAsync(peer, request, cancellationToken)));
+        }
+    }
+
+    private async Task SendAsync(int peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _peers.RequestAsync(new ReplicaId(peer), request, SendTimeout, cancellationToken);
+        }
+        catch (PeerUnavailableException)
+        {
+            // The next report replaces this one.
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Surveys;
+
+/// <summary>
+/// The health of all replicas and brokers, merged from the latest <see cref="SyncReport"/> of each connected broker,
+/// this one included. Where reports disagree, the worst counts. Safe for use by many threads.
+/// </summary>
+/// <param name="isConnected">Whether this broker has a connection to another.</param>
+internal sealed class SyncTable(int self, Func<int, bool> isConnected)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<int, SyncReport> _reports = [];
+
+    // Replaced whole, never changed.
+    private volatile Dictionary<(GroupId Group, int Broker), ReplicaHealth> _replicas = [];
+
+    /// <summary>Whether a connected broker has a replica that is behind.</summary>
+    public bool IsAnyCatchingUp =>
+        _replicas.Any(replica => replica.Value == ReplicaHealth.Behind && IsUp(replica.Key.Broker));
+
+    /// <summary>Replaces a broker's report, and drops those of brokers that are down.</summary>
+    public void Update(int broker, SyncReport report)
+    {
+        lock (_gate)
+        {
+            _reports[broker] = report;
+            foreach (var down in _reports.Keys.Where(sender => !IsUp(sender)).ToArray())
+            {
+                _reports.Remove(down);
+            }
+
+            var merged = new Dictionary<(GroupId, int), ReplicaHealth>();
+            foreach (var (group, holder, health) in _reports.Values.SelectMany(static one => one.Replicas))
+            {
+                if (health > merged.GetValueOrDefault((group, holder)))
+                {
+                    merged[(group, holder)] = health;
+                }
+            }
+
+            _replicas = merged;
+        }
+    }
+
+    /// <summary>A connected broker that has sent no report, such as one of an older version, counts as healthy.</summary>
+    public BrokerFitness FitnessOf(int broker)
+    {
+        if (!IsUp(broker))
+        {
+            return BrokerFitness.Down;
+        }
+
+        lock (_gate)
+        {
+            return _reports.GetValueOrDefault(broker)?.Fitness ?? BrokerFitness.Healthy;
+        }
+    }
+
+    public ReplicaHealth HealthOf(PartitionInfo partition, int broker)
+    {
+        var reported = IsUp(broker) ? _replicas.GetValueOrDefault((partition.Group, broker)) : ReplicaHealth.Offline;
+        return reported == ReplicaHealth.InSync && partition.IsMovingTo(broker) ? ReplicaHealth.Behind : reported;
+    }
+
+    /// <summary>The groups whose replica on this broker is behind, except for partitions that are still moving here.</summary>
+    public IEnumerable<GroupId> FindBehind(MetadataSnapshot snapshot) =>
+        from replica in _replicas
+        where replica.Key.Broker == self && replica.Value == ReplicaHealth.Behind
+        where snapshot.ByGroup.GetValueOrDefault(replica.Key.Group)?.IsMovingTo(self) != true
+        select replica.Key.Group;
+
+    public bool IsUp(int broker) => broker == self || isConnected(broker);
+}
