@@ -151,7 +151,7 @@ internal sealed class ReceiveService(ClientServices services)
             // Where retention has deleted what was leased, there may be more.
             nextDueAt = Math.Min(nextDueAt, received.Leases.Count > 0 ? 0 : received.NextDueAt);
             isBeingSorted |= received.Unsorted is { } unsorted && partition.HadBefore(unsorted);
-            isBeingSorted |= received.Leases.Count > 0 && received.Expiry != default;
+            isBeingSorted |= received.HasUndelivered || (received.Leases.Count > 0 && received.Expiry != default);
         }
 
         if (refusal is not null)

@@ -23,6 +23,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
                 partition, subscription, [.. released], randomOf(partition.Group))
             {
                 DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+                EndsUndelivered = true,
             });
         }
     }
@@ -60,6 +61,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
         shards.Post(partition.Group, new DiscardWork(partition, subscription, change)
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            EndsUndelivered = true,
         });
         var live = read.Leases.SelectMany(lease => OffsetRanges.Except([(lease.First, lease.First + lease.Count)], ExpiredOf(lease))
             .Select(range => lease with { First = range.First, Count = (int)(range.End - range.First) }));

@@ -21,6 +21,7 @@ internal sealed partial class PartitionQueues
     private readonly Parking<QueueWork> _parked;
     private readonly Queue<QueueWork> _requests = new();
     private UnattendedProposal? _closing;
+    private QueueWork? _lastUndelivered;
 
     public PartitionQueues(IQueueHost partition, IQueueShedder shedder)
     {
@@ -38,6 +39,9 @@ internal sealed partial class PartitionQueues
 
     /// <summary>Whether somebody waits for the end of the turn, or to be known who leads.</summary>
     public bool HasRequests => _requests.Count > 0 || !_parked.IsEmpty;
+
+    /// <summary>Whether leases of undelivered records are about to end, which can make records ready.</summary>
+    public bool HasUndelivered => _lastUndelivered is { IsAnswered: false };
 
     /// <summary>The bytes of a record of the partition, on average and at least 1.</summary>
     public long RecordBytes => Math.Max(1, _partition.SizeBytes / Math.Max(1, _partition.HighWatermark));
@@ -146,6 +150,7 @@ internal sealed partial class PartitionQueues
             if (work.Begin(this))
             {
                 _requests.Enqueue(work);
+                _lastUndelivered = work.EndsUndelivered ? work : _lastUndelivered;
             }
         }
         else if (!_parked.TryPark(Replica, work))

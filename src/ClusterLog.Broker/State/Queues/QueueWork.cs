@@ -20,6 +20,9 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     /// <summary>Whether no other request's changes may stand in the same entry.</summary>
     public virtual bool NeedsOwnEntry => false;
 
+    /// <summary>Whether this ends leases whose records a receive did not deliver.</summary>
+    public bool EndsUndelivered { get; init; }
+
     /// <summary>Who leads the partition, where another replica does and this one knows it.</summary>
     protected (ReplicaId Replica, Term Term) Leader { get; private set; }
 

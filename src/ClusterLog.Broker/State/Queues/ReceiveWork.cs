@@ -21,6 +21,9 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
     /// </summary>
     public (long First, long HighWatermark)? Unsorted { get; init; }
 
+    /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
+    public bool HasUndelivered { get; init; }
+
     /// <summary>Who leads the partition, where another replica does and that is known.</summary>
     public (ReplicaId Replica, Term Term) Leader { get; init; }
 
@@ -128,6 +131,7 @@ internal sealed class ReceiveWork(
             ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(this))
         {
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
+            HasUndelivered = _leases.Count == 0 && _queues!.HasUndelivered,
             Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription) : default,
         });
     }

@@ -30,6 +30,25 @@ public sealed class QueueDiscardTests(DefaultBroker broker) : IClassFixture<Defa
     }
 
     [Theory]
+    [InlineData("order=key")]
+    [InlineData("in.flight.max=1")]
+    public async Task Poll_BehindExpiredRecordsThatHoldTheOnlyLease_IsNeverEmpty(string settings)
+    {
+        await using var queue = await CreateAsync(broker.Cluster, settings);
+        var names = Enumerable.Range(0, 10).Select(static number => $"live-{number}").ToList();
+        var records = names.SelectMany(name => new[] { queue.Expired("x"), queue.Expired("y"), queue.Record(name) });
+        await queue.ProduceAsync([.. records.Select(static record => record with { Key = "k"u8.ToArray() })]);
+
+        foreach (var name in names)
+        {
+            var received = await queue.PollAsync();
+
+            Assert.Equal(name, Values(received));
+            await queue.Worker.AckAsync(received, Cancelled);
+        }
+    }
+
+    [Theory]
     [InlineData("", "b c", "a d")]
     [InlineData("ttl=1h", "b c", "a d")]
     [InlineData("routing.keys=x", "c", "d")]
