@@ -30,7 +30,7 @@ public sealed class CheckTests : IDisposable
         var directory = Path.Combine(_data, "broker-1");
         await using (var dev = ServerProcess.Start("dev", "--data-dir", _data, "--port-base", $"{ports}"))
         {
-            await dev.FirstLine.WaitAsync(Cancellation);
+            await dev.ReadyLine.WaitAsync(Cancellation);
             var (code, _, error) = await CheckAsync(directory);
             Assert.Equal(2, code);
             Assert.Contains("is in use by another process", Assert.Single(error), StringComparison.Ordinal);

@@ -6,7 +6,7 @@ namespace ClusterLog.Server.Tests;
 /// <summary>`dev` and `run` as processes: they start, become ready, and end as they should.</summary>
 public sealed class DevTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly string _data = Directory.CreateTempSubdirectory("clusterlog-dev-").FullName;
     private readonly CancellationTokenSource _timeout =
@@ -30,7 +30,7 @@ public sealed class DevTests : IDisposable
         var ports = FreePorts.FindBase();
         await using var dev = StartDev(ports, _data);
 
-        var line = await dev.FirstLine.WaitAsync(Cancellation);
+        var line = await dev.ReadyLine.WaitAsync(Cancellation);
 
         Assert.StartsWith(
             $"ClusterLog is ready: 3 brokers at 127.0.0.1:{ports},127.0.0.1:{ports + 10},127.0.0.1:{ports + 20}",
@@ -64,7 +64,7 @@ public sealed class DevTests : IDisposable
     {
         var ports = FreePorts.FindBase();
         await using var first = StartDev(ports, _data);
-        await first.FirstLine.WaitAsync(Cancellation);
+        await first.ReadyLine.WaitAsync(Cancellation);
 
         await using var sameData = StartDev(ports + 3, _data);
         Assert.Equal(1, await sameData.ExitCodeAsync(Cancellation));

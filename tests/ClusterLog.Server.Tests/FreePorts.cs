@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace ClusterLog.Server.Tests;
 
-/// <summary>Finds ports for a `dev` cluster, whose nine ports hang together.</summary>
+/// <summary>Finds ports for a `dev` cluster, whose ports hang together.</summary>
 internal static class FreePorts
 {
     // Below the ports that the system gives to outgoing connections, which could take them in between.
@@ -14,7 +14,7 @@ internal static class FreePorts
     // Tests that run at the same time ask before either has bound its ports.
     private static int _asked = Environment.ProcessId;
 
-    /// <summary>A port base whose nine ports were free a moment ago, by the process that tests.</summary>
+    /// <summary>A port base whose ports were free a moment ago, by the process that tests.</summary>
     public static int FindBase()
     {
         var blocks = (Last - First) / Apart;
@@ -27,12 +27,12 @@ internal static class FreePorts
             }
         }
 
-        throw new InvalidOperationException($"No nine free ports between {First} and {Last}.");
+        throw new InvalidOperationException($"No free block of ports between {First} and {Last}.");
     }
 
     private static IEnumerable<int> PortsOf(int portBase) =>
         from broker in Enumerable.Range(0, 3)
-        from listener in Enumerable.Range(0, 3)
+        from listener in Enumerable.Range(0, 6)
         select portBase + (broker * 10) + listener;
 
     private static bool IsFree(int port)

@@ -12,14 +12,14 @@ public sealed class SecureDevTests : IDisposable
 
     public void Dispose() => Directory.Delete(_data, recursive: true);
 
-    [Fact(Timeout = 120_000)]
+    [Fact(Timeout = 180_000)]
     public async Task Dev_Secure_AdmitsOnlyTheAdminAndNeedsTheFlagAgain()
     {
         var cancellation = TestContext.Current.CancellationToken;
         var port = FreePorts.FindBase();
         string[] arguments = ["dev", "--port-base", $"{port}", "--data-dir", _data];
         await using var dev = ServerProcess.Start([.. arguments, "--secure"]);
-        Assert.Contains(AdminFile, await dev.FirstLine.WaitAsync(cancellation));
+        Assert.Contains(AdminFile, await dev.ReadyLine.WaitAsync(cancellation));
         var login = File.ReadLines(AdminFile).Select(line => line["export ".Length..].Split('=', 2)).ToDictionary(p => p[0], p => p[1].Trim('\''));
 
         await using var admin = Connect(login["CLUSTERLOG_USER"], login["CLUSTERLOG_PASSWORD"]);

@@ -11,13 +11,14 @@ internal sealed class ServerProcess : IAsyncDisposable
     private readonly ConcurrentQueue<string> _output = new();
     private readonly ConcurrentQueue<string> _error = new();
     private readonly SemaphoreSlim _written = new(0);
-    private readonly TaskCompletionSource<string> _firstLine = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<string> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private ServerProcess(ProcessStartInfo start)
     {
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => TakeOutput(line.Data);
         _process.ErrorDataReceived += (_, line) => TakeError(line.Data);
+        InterruptSignal.StopIgnoring();
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
@@ -31,8 +32,8 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <summary>Lines of standard error so far.</summary>
     public IReadOnlyList<string> Error => [.. _error];
 
-    /// <summary>The first line of standard output; fails if the process ends before.</summary>
-    public Task<string> FirstLine => _firstLine.Task;
+    /// <summary>The line in which `dev` says that it is ready; fails if the process ends before.</summary>
+    public Task<string> ReadyLine => _ready.Task;
 
     public static ServerProcess Start(params string[] args) => Start([], args);
 
@@ -103,12 +104,17 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         if (line is null)
         {
-            _firstLine.TrySetException(new InvalidOperationException("The process ended before it wrote a line."));
+            _ready.TrySetException(new InvalidOperationException(
+                $"The process ended before it was ready:\n{string.Join('\n', _output.Concat(_error))}"));
             return;
         }
 
         _output.Enqueue(line);
-        _firstLine.TrySetResult(line);
+        if (line.StartsWith("ClusterLog is ready", StringComparison.Ordinal))
+        {
+            _ready.TrySetResult(line);
+        }
+
         _written.Release();
     }
 

@@ -64,27 +64,39 @@ internal sealed class BrokerRunner
     private async Task<bool> StartAsync()
     {
         DescriptorBudget.Process.Expect(_options.Sum(BrokerDescriptors.ReserveOf));
-        foreach (var options in _options)
+
+        // Together: on a busy machine, the first broker would otherwise wait long enough to warn about the last.
+        var starts = _options.Select(options => Task.Run(() => StartBrokerAsync(options))).ToList();
+        var hasFailed = false;
+        foreach (var (options, start) in _options.Zip(starts))
         {
-            var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);
-            options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
-            WebHosting.AddTo(options);
-            GatewayHosting.AddTo(options);
             try
             {
-                _brokers.Add(await RestartingBroker.StartAsync(
-                    options, loggers, Logger, _time, _console.DiskLayer));
+                _brokers.Add(await start);
             }
             catch (Exception error) when (StartFailure.Describe(error, options) is { } reason)
             {
                 Logger.StartFailed(options.BrokerId, error);
-                await _console.Error.WriteLineAsync(
-                    $"clusterlog-server: broker {options.BrokerId} cannot start: {reason}");
-                return false;
+                if (!hasFailed)
+                {
+                    await _console.Error.WriteLineAsync(
+                        $"clusterlog-server: broker {options.BrokerId} cannot start: {reason}");
+                }
+
+                hasFailed = true;
             }
         }
 
-        return true;
+        return !hasFailed;
+    }
+
+    private Task<RestartingBroker> StartBrokerAsync(BrokerOptions options)
+    {
+        var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);
+        options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
+        WebHosting.AddTo(options);
+        GatewayHosting.AddTo(options);
+        return RestartingBroker.StartAsync(options, loggers, Logger, _time, _console.DiskLayer);
     }
 
     private async Task AnnounceAsync(Action ready, Func<CancellationToken, Task>? workload, CancellationToken cancellationToken)
