@@ -36,12 +36,16 @@ internal sealed class PeerEvents : IPeerEvents
     /// <summary>Told what a peer of the cluster says of itself. Any thread.</summary>
     public Action<PeerHello> Greeted { get; set; } = static _ => { };
 
+    /// <summary>Called when a peer has connected. Any thread.</summary>
+    public Action Connected { get; set; } = static () => { };
+
     public void OnHello(PeerHello hello) => Greeted(hello);
 
     public void OnMessage(GroupId group, RaftMessage message) => _shards.Deliver(group, message);
 
     public void OnPeerUp(ReplicaId peer)
     {
+        Connected();
         _balancer.OnPeerUp(peer);
         _shards.PostToAll(new PeerWork(peer, isUp: true));
         _shards.PostToAll(new SendLeadersWork(_mesh, peer));

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Batches;
@@ -44,7 +45,7 @@ internal sealed class HandshakeHandler(ClientServices services)
             options.Limits.RecordBytesMax,
             ApiRegistry.Ranges)
         {
-            TimeMs = body.WantsIds ? services.Time.GetUtcNow().ToUnixTimeMilliseconds() : 0,
+            TimeMs = body.WantsIds && services.Clock.Trust == ClockTrust.Agreed ? services.Clock.LatestMs : 0,
             LargeBatches = body.WantsIds && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Distance ? LargeBatches.Remembered : 0,
         });
     }

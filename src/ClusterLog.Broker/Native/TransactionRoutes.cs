@@ -48,7 +48,7 @@ internal static class TransactionRoutes
             { Last.IsCommitted: true } => TransactionPhase.Committed,
             _ => state.Last.Producer == ProducerEpoch.None ? TransactionPhase.Empty : TransactionPhase.Aborted,
         };
-        var ageMs = request.Services.Time.GetUtcNow().ToUnixTimeMilliseconds() - state.Active?.StartedAt;
+        var ageMs = request.Services.Clock.LatestMs - state.Active?.StartedAt;
         var participants = (state.Active?.Participants ?? [])
             .Select(group => request.Services.Metadata.Snapshot.ByGroup.GetValueOrDefault(group)).OfType<PartitionInfo>()
             .Where(partition => partition.IsInternal || request.Access.CanSee(AclResourceType.Topic, partition.Topic))

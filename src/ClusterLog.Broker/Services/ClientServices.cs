@@ -5,6 +5,7 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -99,6 +100,9 @@ internal sealed class ClientServices
     public required Func<GroupId, Random> RandomOf { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>The time of day for records and queues. Certificates and tokens use the local <see cref="Time"/>.</summary>
+    public ClusterClock Clock { get => field ??= ClusterClock.Of(Time); init; }
 
     public required ILogger Logger { get; init; }
 

@@ -24,7 +24,7 @@ internal sealed class HeldSuspects
             return false;
         }
 
-        var now = services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var now = services.Clock.EarliestMs;
         if (await IsLeasedAsync(services.Shards, held.Source.Partition.Group, held.Source.Subscription.Id, held.Lease, now))
         {
             return true;

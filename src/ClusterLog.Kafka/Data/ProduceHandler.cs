@@ -48,7 +48,7 @@ internal sealed class ProduceHandler(ClientServices services)
 
         var batches = new Queue<StartedBatch>();
         var startedAt = services.Time.GetTimestamp();
-        using var importer = new BatchImporter(services.Options.Limits, services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        using var importer = new BatchImporter(services.Options.Limits, services.Clock.LatestMs);
         foreach (var topic in body.Topics)
         {
             foreach (var partition in topic.Partitions)

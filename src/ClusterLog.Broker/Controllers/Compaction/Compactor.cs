@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
@@ -118,7 +119,7 @@ internal sealed partial class Compactor : IAsyncDisposable
         var held = _metadata().ByGroup.Values.Where(IsCompacted).ToList();
         Forget(_progress.Keys.Except(held.Select(partition => partition.Group)).ToArray());
         ((PartitionInfo, LogCompaction, CompactionStep)? Chosen, long Dirty) best = (null, -1);
-        var (now, unixNow) = (Now(), _time.GetUtcNow().ToUnixTimeMilliseconds());
+        var (now, unixNow) = (Now(), ClusterClock.Of(_time).ConfirmedMs);
         var wait = TimeSpan.Zero;
         foreach (var partition in held.Where(partition => !_putOff.Contains(partition.Group)))
         {
@@ -181,8 +182,7 @@ internal sealed partial class Compactor : IAsyncDisposable
         var progress = ProgressOf(group, log);
         var earlier = progress.Latest;
         var before = log.SealedBytes(0).All;
-        var horizon = _horizons.Of(group).At(
-            _time.GetUtcNow().ToUnixTimeMilliseconds(), partition.Config.TombstoneGraceMs);
+        var horizon = _horizons.Of(group).At(ClusterClock.Of(_time).ConfirmedMs, partition.Config.TombstoneGraceMs);
         var (stable, aborted) = await _shards.AskAsync(group, shard =>
             shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
         if (stable == 0 || (step == CompactionStep.Compact && stable <= earlier.To))

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Foundation.Clocks;
+
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <summary>
@@ -14,6 +16,8 @@ internal sealed record BrokerGauges
 
     /// <summary>Whether the TLS files on disk cannot be used.</summary>
     public bool TlsReloadFailed { get; init; }
+
+    public ClockEstimate Clock { get; init; } = ClockEstimate.None;
 
     /// <summary>When it started.</summary>
     public DateTimeOffset StartedAt { get; init; }

@@ -32,6 +32,7 @@ internal sealed partial class BrokerMetrics
         ObserveProcess(gauges);
         ObserveReplication(gauges);
         ObserveTls(gauges);
+        ObserveClock(gauges);
         ObserveStorage(gauges);
         ObserveMoves(gauges);
         ObserveCompaction(gauges);
@@ -54,6 +55,18 @@ internal sealed partial class BrokerMetrics
             "s",
             "Unix time of the earliest expiry, by certificate: broker (its chain) or ca (the trusted CAs).");
         Gauge("tls.reload_failed", "", "1 while the TLS files on disk cannot be used.", () => gauges.Read().TlsReloadFailed ? 1 : 0);
+    }
+
+    private void ObserveClock(GaugeCache gauges)
+    {
+        _meter.CreateObservableGauge(
+            Prefix + "clock.skew",
+            () => gauges.Read().Clock.Skew / 1000.0,
+            "s",
+            "How far the local clock is ahead of the other brokers'; negative if behind, 0 within one second.");
+        Gauge(
+            "clock.majority", "", "1 while a majority of the brokers' clocks agree, else 0.",
+            () => gauges.Read().Clock.HasMajority ? 1 : 0);
     }
 
     private void ObserveReplication(GaugeCache gauges)

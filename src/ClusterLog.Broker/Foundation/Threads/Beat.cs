@@ -1,3 +1,5 @@
+using ClusterLog.Broker.Foundation.Clocks;
+
 namespace ClusterLog.Broker.Foundation.Threads;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal sealed class Beat : TimeProvider
     private static readonly Beat OfSystem = new();
 
     /// <summary>The beat of the system's time; any other time as it is, since it wakes nobody.</summary>
-    public static TimeProvider Of(TimeProvider time) => time == System ? OfSystem : time;
+    public static TimeProvider Of(TimeProvider time) => ClusterClock.Of(time).Local == System ? OfSystem : time;
 
     /// <summary>From now to the beat that is nearest to a due time. One that is sooner than a beat's interval, or never, stays.</summary>
     public static TimeSpan Round(TimeSpan dueTime, long nowMs)

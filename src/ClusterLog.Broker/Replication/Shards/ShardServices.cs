@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
@@ -25,6 +26,9 @@ internal sealed class ShardServices
     public StallMonitor? Stalls { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>The time of day for replicated state and for deletions.</summary>
+    public ClusterClock Clock => field ??= ClusterClock.Of(Time);
 
     public required RaftOptions Raft { get; init; }
 

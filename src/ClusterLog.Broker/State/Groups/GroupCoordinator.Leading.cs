@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
@@ -33,7 +34,7 @@ internal sealed partial class GroupCoordinator
     public GroupLimits Limits => _services.Limits;
 
     /// <summary>Now, as commands have it.</summary>
-    public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long UnixNow => Replica.Services.Clock.LatestMs;
 
     public ConsumerGroup? Find(string group) => _table.Groups.GetValueOrDefault(group);
 
@@ -85,10 +86,13 @@ internal sealed partial class GroupCoordinator
         }
     }
 
+    /// <summary>The cluster time has changed: the next call looks for expired groups.</summary>
+    public void OnClockChanged() => _forgetAt = Replica.NowMilliseconds;
+
     /// <inheritdoc/>
     public void OnDue(long nowMilliseconds)
     {
-        if (!_serves)
+        if (!_serves || Replica.Services.Clock.Trust == ClockTrust.None)
         {
             return;
         }
@@ -182,7 +186,7 @@ internal sealed partial class GroupCoordinator
 
     private void Forget(long nowMilliseconds)
     {
-        var (unixNow, left) = (UnixNow, ForgottenMax);
+        var (unixNow, left) = (Replica.Services.Clock.ConfirmedMs, ForgottenMax);
         var retention = (long)_services.Options.OffsetsRetention.TotalMilliseconds;
         _forgetAt = long.MaxValue;
         foreach (var group in _table.Groups.Values.Where(static group => group.Members.Count == 0))

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -17,7 +18,11 @@ internal sealed partial class GroupCoordinator
     /// <summary>Serves a request, or sends it to the leader.</summary>
     public void Serve(GroupWork work)
     {
-        if (Replica.IsReadyToServe && !Replica.IsBeingHandedOver)
+        if (Replica.IsReadyToServe && Replica.Services.Clock.Trust == ClockTrust.None)
+        {
+            work.Fail(ErrorCode.LeaderNotAvailable, $"{Address} waits to compare its clock with another broker's.");
+        }
+        else if (Replica.IsReadyToServe && !Replica.IsBeingHandedOver)
         {
             work.ServeBy(this);
         }

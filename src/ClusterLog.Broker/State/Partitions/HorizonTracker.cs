@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
@@ -71,7 +72,8 @@ internal sealed class HorizonTracker(Partition partition, HorizonTable published
             return false;
         }
 
-        var command = new CleanedCommand(Math.Min(offset, partition.HighWatermark), unixNow);
+        var graceFrom = Math.Max(unixNow, Replica.Services.Clock.LatestMs);
+        var command = new CleanedCommand(Math.Min(offset, partition.HighWatermark), graceFrom);
         _cleaned = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + CleanedTimeoutMilliseconds };
         Replica.Propose(
             _cleaned, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, PartitionCommandCodec.Encode(command));
@@ -87,6 +89,7 @@ internal sealed class HorizonTracker(Partition partition, HorizonTable published
         && !Address.IsMoving
         && MembershipPlan.IsReached(Replica.Configuration, Address.Replicas)
         && Replica.ConfigurationIndex <= Replica.Commit
+        && Replica.Services.Clock.Trust >= ClockTrust.Bounded
         && Horizon.IsMature(unixNow, Address.Config.TombstoneGraceMs)
         && (_cleaned is null || _cleaned.IsAnswered);
 

@@ -40,8 +40,11 @@ internal sealed partial class Partition
     /// <summary>How many records have come in the last minute, while there were subscriptions.</summary>
     public long ProducedLastMinute => _arrivals?.LastMinute(UnixNow) ?? 0;
 
-    /// <summary>The time of day, in Unix milliseconds.</summary>
-    public long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <summary>The cluster time for leases and delays, in Unix milliseconds.</summary>
+    public long UnixNow => Replica.Services.Clock.EarliestMs;
+
+    /// <inheritdoc/>
+    public long ConfirmedNow => Replica.Services.Clock.ConfirmedMs;
 
     /// <summary>Whether any message id is still within the deduplication window.</summary>
     public bool HasMessageIds => Address.Config.DeduplicationMs > 0 && _messageIds is { Span.IsEmpty: false };

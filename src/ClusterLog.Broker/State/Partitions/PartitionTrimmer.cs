@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
@@ -143,10 +144,11 @@ internal sealed class PartitionTrimmer(Partition partition)
 
     public void ReleaseExpiredHolds()
     {
+        var mayRelease = Replica.IsReadyToServe && Replica.Services.Clock.Trust != ClockTrust.None;
         foreach (var (id, _, until) in Holds.All)
         {
             // Also one that ends too far ahead: an earlier leader's clock was wrong.
-            if (Replica.IsReadyToServe && until - partition.UnixNow is < 0 or > 2 * BackupHolds.LifetimeMs)
+            if (mayRelease && until - partition.UnixNow is < 0 or > 2 * BackupHolds.LifetimeMs)
             {
                 var proposal = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + HoldCheckMs };
                 Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, new BackupHoldCommand(id, Until: 0).Encode());

@@ -162,8 +162,8 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     }
 
     private long AgeCutoff() => Math.Max(
-        Config.HasRetention ? Excess.CutoffOf(Config.RetentionMs, partition.UnixNow) : Excess.NoCutoff,
-        Config.Depth.Sheds ? Excess.CutoffOf(Config.Depth.AgeMs, partition.UnixNow) : Excess.NoCutoff);
+        Config.HasRetention ? Excess.CutoffOf(Config.RetentionMs, partition.ConfirmedNow) : Excess.NoCutoff,
+        Config.Depth.Sheds ? Excess.CutoffOf(Config.Depth.AgeMs, partition.ConfirmedNow) : Excess.NoCutoff);
 
     /// <summary>
     /// Up to where all subscriptions were done when this was last looked at, some time ago, and are now; 0 while records are about to come

@@ -18,7 +18,7 @@ internal sealed class QueueExpiry(IRetentionHost partition)
     private ExpiryIndex? _index;
 
     /// <summary>Whether records may have expired that the index has not found yet.</summary>
-    public bool IsBehind => _index?.NextDue <= partition.UnixNow;
+    public bool IsBehind => _index?.NextDue <= partition.ConfirmedNow;
 
     private PartitionQueues Queues => partition.Queues;
 
@@ -51,7 +51,7 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         }
 
         var cutoff = Excess.CutoffOf(ttl, Now);
-        var end = _commits.SkipOlder(partition.Ages.SkipOlder(Queues.QueueOf(subscription).LowWatermark, Excess.CutoffOf(ttl, partition.UnixNow)), cutoff, Now);
+        var end = _commits.SkipOlder(partition.Ages.SkipOlder(Queues.QueueOf(subscription).LowWatermark, Excess.CutoffOf(ttl, partition.ConfirmedNow)), cutoff, Now);
         return _lastCommit.At < cutoff ? Math.Max(end, _lastCommit.End) : end;
     }
 
@@ -73,7 +73,7 @@ internal sealed class QueueExpiry(IRetentionHost partition)
             var expired = _index.Expired.RangesIn(Math.Max(first, ttlEnd), end);
             if (ttlEnd > first || _index.Expired.FirstFrom(first) < end)
             {
-                var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.UnixNow).Select(static run => (run.First, run.End));
+                var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.ConfirmedNow).Select(static run => (run.First, run.End));
                 var heldOrDone = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Queues.WaitingRanges(subscription, end)), lapsed.Order());
                 Queues.AddDiscard(subscription, OffsetRanges.Except(expired.Prepend((0, ttlEnd)), heldOrDone), DiscardReason.Expired, changes);
             }
@@ -87,7 +87,7 @@ internal sealed class QueueExpiry(IRetentionHost partition)
     {
         if (unixMilliseconds != long.MaxValue && partition.Replica.Leads)
         {
-            partition.Replica.CallAt(Now + Math.Max(1, unixMilliseconds - partition.UnixNow));
+            partition.Replica.CallAt(Now + Math.Max(1, unixMilliseconds - partition.ConfirmedNow));
         }
     }
 }

@@ -121,7 +121,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
         var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.StableOffset));
         return age != DepthLimits.Unlimited && waiting.Count > 0 && partition.Ages.TimeAt(waiting.First) is { } oldest
-            ? oldest - Excess.CutoffOf(age, partition.UnixNow) + 1
+            ? oldest - Excess.CutoffOf(age, partition.ConfirmedNow) + 1
             : long.MaxValue;
     }
 
@@ -134,7 +134,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             return null;
         }
 
-        var cutoff = Excess.CutoffOf(limits.AgeMs, partition.UnixNow);
+        var cutoff = Excess.CutoffOf(limits.AgeMs, partition.ConfirmedNow);
         var excess = new Excess(0, cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(waiting.First, cutoff) : 0, cutoff);
         var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
         if (limits.Bytes != DepthLimits.Unlimited && partition.Estimator.BytesOf(waiting) is var bytes && bytes > limits.Bytes)

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
@@ -12,6 +13,9 @@ namespace ClusterLog.Broker.State.Retention;
 internal sealed class RecordAges(IRetentionHost partition)
 {
     private const long Never = long.MaxValue;
+
+    /// <summary>A time in the far future. Its mark is ignored, so the records age from the next one.</summary>
+    private const long UnknownTime = 1L << 47;
     private const int MarksPerLimit = 20;
     private const long StepMillisecondsMin = 1_000;
     private const long StepMillisecondsMax = 10_000;
@@ -40,6 +44,11 @@ internal sealed class RecordAges(IRetentionHost partition)
 
     private Replica Replica => partition.Replica;
 
+    private ClusterClock Clock => Replica.Services.Clock;
+
+    // A clock that was never compared may be behind, and would make records look old.
+    private bool CanStamp => Clock.Trust >= ClockTrust.Bounded;
+
     /// <summary>The settings of the topic or of its subscriptions may have changed.</summary>
     public void Configure()
     {
@@ -60,7 +69,7 @@ internal sealed class RecordAges(IRetentionHost partition)
     /// <summary>The leader is appending a batch.</summary>
     public void OnAppending(long baseOffset, long timestamp)
     {
-        var now = partition.UnixNow;
+        var now = Clock.LatestMs;
         _hasBackdated |= timestamp < now - StepMillisecondsMax;
         if (!IsTracking)
         {
@@ -69,7 +78,7 @@ internal sealed class RecordAges(IRetentionHost partition)
         }
 
         var isFirst = TrackedFrom == Never;
-        _appended = (Math.Min(_appended.First, baseOffset), now);
+        _appended = (Math.Min(_appended.First, baseOffset), CanStamp ? now : Never);
         if (isFirst)
         {
             // Until the first mark is committed, another leader would trust this batch's timestamp.
@@ -85,8 +94,8 @@ internal sealed class RecordAges(IRetentionHost partition)
 
     public void OnDue(long nowMilliseconds)
     {
-        var last = Replica.Log.NextOffset - 1;
-        if (!IsNeeded || !Replica.Leads || last < partition.StartOffset || Times?.TimeAt(last, partition.UnixNow) is not null)
+        var (canStamp, now, last) = (CanStamp, Clock.LatestMs, Replica.Log.NextOffset - 1);
+        if (!IsNeeded || !Replica.Leads || last < partition.StartOffset || Times?.TimeAt(last, now) is not null)
         {
             _markAt = Never;
             return;
@@ -96,9 +105,10 @@ internal sealed class RecordAges(IRetentionHost partition)
         {
             // Check again after a step: the proposal may fail, or the feature level rise.
             _markAt = nowMilliseconds + StepMilliseconds;
-            if (IsTracking && partition.IsServing && _proposal is not { IsAnswered: false })
+            if (IsTracking && partition.IsServing && (canStamp || Times is null) && _proposal is not { IsAnswered: false })
             {
-                var mark = new AppendTimeCommand(TrackedFrom, Math.Max(0, Math.Min(_appended.LastAt, partition.UnixNow)));
+                var at = canStamp ? Math.Max(0, Math.Min(_appended.LastAt, now)) : UnknownTime;
+                var mark = new AppendTimeCommand(TrackedFrom, at);
                 _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds };
                 Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(mark));
             }

@@ -30,7 +30,7 @@ internal static class ScheduledWork
     /// <param name="subscription">Whose limit it is; zero for the topic's.</param>
     public static List<(long First, long End)> FindSpared(IRetentionHost partition, LogIndex subscription, long first, Excess excess)
     {
-        var sizeCutoff = Math.Max(excess.Cutoff, partition.UnixNow - SizeGraceMilliseconds);
+        var sizeCutoff = Math.Max(excess.Cutoff, partition.ConfirmedNow - SizeGraceMilliseconds);
         return
         [
             .. Find(partition, subscription, first, excess.BySize, sizeCutoff, Rule.DeleteBySize),
@@ -57,7 +57,7 @@ internal static class ScheduledWork
             return [];
         }
 
-        var (isOfTopic, isForDeletion, now) = (subscription == LogIndex.Zero, rule != Rule.BlockByAge, partition.UnixNow);
+        var (isOfTopic, isForDeletion, now) = (subscription == LogIndex.Zero, rule != Rule.BlockByAge, partition.ConfirmedNow);
         List<(long First, long End)> found = [.. partition.Delays.DueSince(first, end, cutoff)];
         if (found.Count > 0)
         {

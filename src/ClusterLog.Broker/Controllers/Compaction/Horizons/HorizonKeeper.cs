@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -80,7 +81,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();
 
-    private long UnixNow() => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long UnixNow() => ClusterClock.Of(_time).ConfirmedMs;
 
     // Of most groups another broker leads, which their shards know.
     private GroupId[] Groups() =>

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Clocks;
+
+/// <summary>Log messages about clocks: ids 4120 to 4139.</summary>
+internal static partial class ClocksLog
+{
+    [LoggerMessage(4120, LogLevel.Warning, "Check the brokers' clocks: {Problem}")]
+    public static partial void ClockProblem(this ILogger logger, string problem);
+
+    [LoggerMessage(4121, LogLevel.Information, "The clock agrees with the cluster again")]
+    public static partial void ClockRecovered(this ILogger logger);
+
+    [LoggerMessage(4122, LogLevel.Error, "Clock comparison has failed; age limits and expiry wait for a restart")]
+    public static partial void ClockMonitorFailed(this ILogger logger, Exception exception);
+}
