@@ -25,6 +25,9 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
     /// <summary>Where records go once they are done or too many, and no number of bytes is to be kept.</summary>
     private const long AckedSegmentBytes = 64L << 20;
 
+    /// <summary>While a tiered topic is restored, its log is cut as if it kept at most this much.</summary>
+    private const long RestoreBytes = 64L << 20;
+
     /// <summary>The shard looks once a second.</summary>
     private const long StepMillisecondsMin = 1_000;
 
@@ -57,6 +60,7 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
         var depth = config.Depth.Sheds ? config.Depth : DepthLimits.None;
         var (keptBytes, keptMs) = (Least(config.RetentionBytes, depth.Bytes), Least(config.RetentionMs, depth.AgeMs));
         (keptBytes, keptMs) = (Local(keptBytes, config.LocalRetentionBytes), Local(keptMs, config.LocalRetentionMs));
+        keptBytes = config is { IsRestoring: true, RemoteStorage: true } ? Local(keptBytes, RestoreBytes) : keptBytes;
         long segmentBytes = 0;
         var stepBytes = long.MaxValue;
         if (keptBytes != TopicConfig.Unlimited)
