@@ -142,6 +142,20 @@ tests:
           - {labels: '{alertname="ClusterLogUploadsOverdue", instance="a"}', value: 1}
           - {labels: '{alertname="ClusterLogObjectStoreErrors", instance="a"}', value: 1}
 
+  - name: a clock that is behind, one that is corrected, and no majority
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_clock_skew_seconds{instance="a"}', values: "-3600x20"}
+      - {series: 'clusterlog_broker_clock_skew_seconds{instance="b"}', values: "3600x5 0x15"}
+      - {series: 'clusterlog_broker_clock_majority{instance="a"}', values: "0x20"}
+      - {series: 'clusterlog_broker_clock_majority{instance="b"}', values: "0x5 1x15"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogClockSkew", instance="a"}', value: 1}
+          - {labels: '{alertname="ClusterLogNoClockMajority", instance="a"}', value: 1}
+
   - name: a transaction that stays open, and one that times out
     interval: 1m
     input_series:

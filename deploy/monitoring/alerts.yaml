@@ -163,6 +163,22 @@ groups:
           summary: The TLS files of {{ $labels.instance }} cannot be used, so it would fail to restart.
           runbook: docs/operations/alerts.md#clusterlogcertificatereloadfailed
 
+      - alert: ClusterLogClockSkew
+        expr: abs(clusterlog_broker_clock_skew_seconds) > 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} differs from the other brokers' by {{ $value | humanizeDuration }}.
+          runbook: docs/operations/alerts.md#clusterlogclockskew
+
+      - alert: ClusterLogNoClockMajority
+        expr: clusterlog_broker_clock_majority == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.instance }} finds no majority of clocks that agree, so retention and expiry may be late.
+          runbook: docs/operations/alerts.md#clusterlognoclockmajority
+
       - alert: ClusterLogTransactionOpen
         expr: clusterlog_broker_transaction_oldest_seconds > 120
         for: 1m
