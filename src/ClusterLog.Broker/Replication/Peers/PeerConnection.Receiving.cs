@@ -19,6 +19,7 @@ internal sealed partial class PeerConnection
     private readonly PeerFrameAssembler _assembler;
     private readonly SocketFairness _fairness;
     private readonly SpareMessages _spares = new();
+    private readonly SnapshotJoiner _joiner = new();
 
     private async Task RunReceivingAsync()
     {
@@ -135,6 +136,11 @@ internal sealed partial class PeerConnection
 
         switch (content)
         {
+            case SnapshotPart part:
+                return _joiner.Add(part);
+            case InstallSnapshotRequest install:
+                _mesh.Events.OnMessage(group, _joiner.Complete(install));
+                return null;
             case RaftMessage message:
                 _mesh.Events.OnMessage(group, message);
                 return null;

@@ -49,6 +49,7 @@ internal sealed partial class PeerConnection
                 }
 
                 frames.Clear();
+                _splitter.QueueNext();
             }
         }
         finally

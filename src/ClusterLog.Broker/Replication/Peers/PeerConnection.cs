@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Raft;
 using Microsoft.AspNetCore.Connections;
@@ -20,6 +21,7 @@ internal sealed partial class PeerConnection : IDisposable
     private readonly string _name;
     private readonly bool _hasChecksums;
     private readonly PeerOutbound _outbound;
+    private readonly SnapshotSplitter _splitter;
     private readonly PeerRequestTable _requests;
     private readonly PeerFailureDetector _detector;
     private readonly CancellationTokenSource _ending = new();
@@ -41,6 +43,7 @@ internal sealed partial class PeerConnection : IDisposable
         _hasChecksums = hello.HasChecksums && mesh.Options.HasChecksums;
         _name = $"broker {Peer}";
         _outbound = new PeerOutbound(mesh.Options.OutboundBytesMax, mesh.Options.ControlBytesMax);
+        _splitter = new SnapshotSplitter(_outbound, mesh.Options.PeerFrameBytesMax);
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
         _fairness = new SocketFairness(mesh.Time);
@@ -135,7 +138,15 @@ internal sealed partial class PeerConnection : IDisposable
     public void Send(GroupId group, RaftMessage message)
     {
         var size = PeerFrameWriter.SizeBound(message);
-        if (size > _mesh.Options.PeerFrameBytesMax)
+        if (size > _mesh.Options.PeerFrameBytesMax && size <= SnapshotJoiner.StateBytesMax
+            && message is InstallSnapshotRequest install && Hello.Levels.Highest >= FeatureLevel.Resilience)
+        {
+            _splitter.Add(group, install);
+
+            // Wakes the send loop, which then takes the parts one by one.
+            TrySendControl(PeerPing.Instance);
+        }
+        else if (size > _mesh.Options.PeerFrameBytesMax)
         {
             _counters.CountDroppedOutboundFull();
             PeerLog.FrameTooLarge(_logger, message.GetType().Name, group, Peer, size, _mesh.Options.PeerFrameBytesMax);

@@ -19,6 +19,9 @@ internal sealed record PeerRequest(uint CorrelationId, ReadOnlyMemory<byte> Body
 /// <summary>The answer to the request of that id; an error in words where there is none.</summary>
 internal sealed record PeerResponse(uint CorrelationId, string? Error, ReadOnlyMemory<byte> Body);
 
+/// <summary>A part of the state of a snapshot that exceeds a frame.</summary>
+internal sealed record SnapshotPart(int TotalBytes, int Position, ReadOnlyMemory<byte> Bytes);
+
 /// <summary>The sender will not talk to the receiver, and closes.</summary>
 internal sealed record PeerRefused(string Reason)
 {

@@ -73,7 +73,8 @@ internal sealed class PeerFrameAssembler
         // Short appends carry no batch: most only tell how far the leader has committed.
         var inPlace = type == PeerFrameType.AppendRequest
             ? length < RaftMessageReader.SlicedBytesMin
-            : type is not (PeerFrameType.InstallSnapshot or PeerFrameType.Request or PeerFrameType.Response);
+            : type is not (PeerFrameType.InstallSnapshot or PeerFrameType.SnapshotPart
+                or PeerFrameType.Request or PeerFrameType.Response);
         if (inPlace && buffer.Length - _prefixBytes >= length)
         {
             frame = buffer.Slice(_prefixBytes, length);

@@ -75,6 +75,7 @@ internal static class PeerFrameReader
         PeerFrameType.Join => 12,
         PeerFrameType.Joined => 5,
         PeerFrameType.FenceQuery => 4,
+        PeerFrameType.SnapshotPart => 4,
         _ => 0,
     };
 
@@ -162,6 +163,8 @@ internal static class PeerFrameReader
         PeerFrameType.Request => new PeerRequest(reader.ReadUInt32(), reader.ReadBinary().First),
         PeerFrameType.Response => new PeerResponse(
             reader.ReadUInt32(), reader.ReadStringOrNil(), reader.ReadBinary().First),
+        PeerFrameType.SnapshotPart => new SnapshotPart(
+            reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
         _ => PeerPing.Instance,
     };
 

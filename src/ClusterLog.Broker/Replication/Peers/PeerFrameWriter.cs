@@ -32,6 +32,7 @@ internal sealed class PeerFrameWriter : IDisposable
     {
         AppendRequest append => SizeBound(append),
         InstallSnapshotRequest install => SizeBound(install.Snapshot),
+        SnapshotPart part => FixedBytesMax + (long)part.Bytes.Length,
         PeerLeaders leaders => FixedBytesMax + ((long)LeaderBytesMax * leaders.Leaders.Count),
         PeerRequest request => FixedBytesMax + (long)request.Body.Length,
         PeerResponse response => FixedBytesMax + (long)response.Body.Length + (3L * (response.Error?.Length ?? 0)),
@@ -50,6 +51,12 @@ internal sealed class PeerFrameWriter : IDisposable
                 break;
             case InstallSnapshotRequest install:
                 WriteInstallSnapshot(ref writer, group, install);
+                break;
+            case SnapshotPart part:
+                WriteHeader(ref writer, 4, PeerFrameType.SnapshotPart);
+                writer.Write(part.TotalBytes);
+                writer.Write(part.Position);
+                WriteBody(ref writer, part.Bytes);
                 break;
             case RaftMessage message:
                 RaftMessageWriter.Write(ref writer, group, message);
