@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
@@ -12,7 +13,9 @@ namespace ClusterLog.Broker.State.Transactions;
 /// A coordinator's commands and checkpoints, as MessagePack. A producer is two fields: id and epoch.
 /// <code>
 /// command  [verb, id, producer, argument, at, timeoutMs, [group ...]]
-/// state    [notedAssignment, [[id, producer, timeoutMs, nonce, keepsEpoch, usedAt, lastProducer, lastIsCommitted, active or nil] ...]]
+/// state    [notedAssignment, [[id, producer, timeoutMs, nonce, keepsEpoch, usedAt, lastProducer, lastIsCommitted, active or nil] ...],
+///           archive]    absent before it is enabled
+/// archive  [tableIdsMax, hasDropped, [digestHigh, digestLow, [an id's fields, with an empty name] ...]]
 /// active   [producer, number, startedAt, [group ...], isCommitted or nil]
 /// </code>
 /// </summary>
@@ -54,12 +57,17 @@ internal static class TransactionCodec
     {
         var output = new StateWriter();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(2);
+        writer.WriteArrayHeader(table.Archive is null ? 2 : 3);
         writer.Write(table.NotedAssignment.Value);
         writer.WriteArrayHeader(table.Ids.Count);
         foreach (var state in table.Ids.Values)
         {
             Write(ref writer, state);
+        }
+
+        if (table.Archive is { } archive)
+        {
+            Write(ref writer, archive);
         }
 
         writer.Flush();
@@ -70,13 +78,15 @@ internal static class TransactionCodec
     public static TransactionTable DecodeTable(ReadOnlyMemory<byte> bytes)
     {
         var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Transactions, Version));
-        ReadHeader(ref reader, 2);
+        var fields = reader.ReadArrayHeader();
+        RequireFields(ref reader, fields, Math.Clamp(fields, 2, 3));
         var table = new TransactionTable { NotedAssignment = new(reader.ReadUInt64()) };
         foreach (var state in WireList.Read(ref reader, ReadState))
         {
             table.Ids[state.Id] = state;
         }
 
+        table.Archive = fields > 2 ? ReadArchive(ref reader) : null;
         return reader.Ok ? table : throw new InvalidDataException($"The state of a transaction coordinator cannot be read. {reader.Error}");
     }
 
@@ -97,6 +107,32 @@ internal static class TransactionCodec
         {
             reader.Fail($"{fields} fields", $"{found}");
         }
+    }
+
+    private static void Write(ref WireWriter writer, IdArchive archive)
+    {
+        writer.WriteArrayHeader(3);
+        writer.Write(archive.TableIdsMax);
+        writer.Write(archive.HasDropped);
+        writer.WriteArrayHeader(3 * archive.OldestFirst.Count);
+        foreach (var (digest, state) in archive.OldestFirst)
+        {
+            writer.Write(digest.High);
+            writer.Write(digest.Low);
+            Write(ref writer, state);
+        }
+    }
+
+    private static IdArchive ReadArchive(ref WireReader reader)
+    {
+        ReadHeader(ref reader, 3);
+        var archive = new IdArchive(reader.ReadInt32()) { HasDropped = reader.ReadBoolean() };
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 3)
+        {
+            archive.Add(new KeyDigest(reader.ReadUInt64(), reader.ReadUInt64()), ReadState(ref reader));
+        }
+
+        return archive;
     }
 
     private static void Write(ref WireWriter writer, TransactionState state)

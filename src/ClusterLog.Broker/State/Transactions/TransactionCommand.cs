@@ -28,6 +28,12 @@ internal enum TransactionVerb
 
     /// <summary>The metadata index of the coordinator's replica assignment.</summary>
     NoteAssignment = 8,
+
+    /// <summary>
+    /// The size of the table. From here on, idle ids are evicted to an <see cref="IdArchive"/> whatever their age.
+    /// Needs <see cref="Foundation.Features.FeatureLevel.Resilience"/>.
+    /// </summary>
+    EnableArchive = 9,
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
@@ -26,6 +27,9 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     public TransactionTable Table { get; private set; } = new();
 
+    /// <summary>The size of the table if this replica enables its archive. Only the simulator changes it.</summary>
+    public int IdsMax { get; init; } = TransactionTable.IdsMax;
+
     public PartitionInfo Address { get; private set; } = address;
 
     public Replica Replica { get; set; } = null!;
@@ -44,8 +48,19 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
             return;
         }
 
+        if (command.Verb is TransactionVerb.Init or TransactionVerb.InitKafka
+            && Table.Archive is null && Replica.Services.FeatureLevel() >= FeatureLevel.Resilience)
+        {
+            var enable = new TransactionCommand(TransactionVerb.EnableArchive, string.Empty, Argument: IdsMax);
+            Propose(new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds }, enable);
+        }
+
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command with { At = UnixNow }));
-        _commitProposed = command.Verb == TransactionVerb.Commit ? proposal.Index : _commitProposed;
+        if (command.Verb == TransactionVerb.Commit)
+        {
+            // A refused proposal has index 0.
+            _commitProposed = LogIndex.Max(_commitProposed, proposal.Index);
+        }
     }
 
     /// <summary>Rejects commits on this leader for a while. True once every earlier commit has reached all of its participants.</summary>

@@ -11,6 +11,7 @@ internal sealed class TransactionTable
 
     public const int ParticipantsMax = 1_000;
 
+    /// <summary>Applies only while there is no <see cref="Archive"/>.</summary>
     private const long EvictableAfterMs = 3_600_000;
 
     /// <summary>Kafka's epochs have 16 bits. They may wrap at an initialization, because the producer id changes too.</summary>
@@ -20,12 +21,20 @@ internal sealed class TransactionTable
 
     public LogIndex NotedAssignment { get; set; }
 
+    /// <summary>Null until <see cref="TransactionVerb.EnableArchive"/>.</summary>
+    public IdArchive? Archive { get; set; }
+
+    private int Capacity => Archive?.TableIdsMax ?? IdsMax;
+
     public TransactionResult Apply(LogIndex index, TransactionCommand command)
     {
-        var state = Ids.GetValueOrDefault(command.Id);
+        var state = Ids.GetValueOrDefault(command.Id) ?? Archive?.Find(command.Id);
         var result = command.Verb switch
         {
             TransactionVerb.NoteAssignment => Note(new((ulong)command.Argument)),
+            TransactionVerb.EnableArchive => EnableArchive((int)command.Argument),
+            _ when state is null && Archive is { HasDropped: true } && IsFromEarlierProducer(command) =>
+                Dropped(command.Id),
             TransactionVerb.Init or TransactionVerb.InitKafka => Init(state, command),
             _ when state is null => new(ErrorCode.UnknownTransaction, $"Transactional id '{command.Id}' is not initialized, or has expired."),
             TransactionVerb.Add => Add(state, command, (long)index.Value),
@@ -36,6 +45,14 @@ internal sealed class TransactionTable
         };
         if (result is { Error: ErrorCode.None, State: { } after })
         {
+            if (!Ids.ContainsKey(after.Id) && !TryMakeRoom(after.Id, command.At))
+            {
+                var use = Archive is null ? "in recent use" : "with an open transaction";
+                return new(
+                    ErrorCode.TooManyRequests,
+                    $"The coordinator has its maximum of {Capacity} transactional ids {use}.");
+            }
+
             Ids[after.Id] = after with { UsedAt = command.At };
         }
 
@@ -48,13 +65,30 @@ internal sealed class TransactionTable
         return default;
     }
 
-    private TransactionResult Init(TransactionState? state, TransactionCommand command)
+    private TransactionResult EnableArchive(int idsMax)
+    {
+        Archive ??= new(idsMax);
+        return default;
+    }
+
+    /// <summary>Whether the sender was initialized before this command.</summary>
+    private static bool IsFromEarlierProducer(TransactionCommand command) =>
+        command is { Verb: TransactionVerb.Add or TransactionVerb.Commit or TransactionVerb.Abort }
+            or { Verb: TransactionVerb.InitKafka, Argument: not -1 };
+
+    // Told that its id is unknown, a client initializes it again. That would let a zombie back in.
+    private TransactionResult Dropped(string id) => new(
+        ErrorCode.ProducerFenced,
+        $"Transactional id '{id}' has expired: its coordinator keeps the last "
+        + $"{(IdArchive.SizeFactor + 1L) * Capacity} ids. It may have had a newer producer, so create a new one.");
+
+    private static TransactionResult Init(TransactionState? state, TransactionCommand command)
     {
         var isKafka = command.Verb == TransactionVerb.InitKafka;
         var fresh = new TransactionState(command.Id, new(command.Producer.Id, 0), command.TimeoutMs, command.Argument, isKafka, command.At);
         if (state is null)
         {
-            return TryMakeRoom(command.At) ? Done(fresh) : new(ErrorCode.TooManyRequests, $"The coordinator has {IdsMax} transactional ids in recent use.");
+            return Done(fresh);
         }
 
         if (command.Argument != -1 && command.Argument == state.Nonce)
@@ -76,8 +110,26 @@ internal sealed class TransactionTable
         });
     }
 
-    private bool TryMakeRoom(long now) => Ids.Count < IdsMax
-        || (Ids.Values.Where(one => one.Active is null && now - one.UsedAt >= EvictableAfterMs).MinBy(static one => one.UsedAt) is { } idle && Ids.Remove(idle.Id));
+    private bool TryMakeRoom(string id, long now)
+    {
+        var isFull = Ids.Count >= Capacity;
+        var idle = !isFull ? null : Ids.Values
+            .Where(one => one.Active is null && (Archive is not null || now - one.UsedAt >= EvictableAfterMs))
+            .MinBy(static one => one.UsedAt);
+        if (isFull && idle is null)
+        {
+            return false;
+        }
+
+        Archive?.Remove(id);
+        if (idle is not null)
+        {
+            Ids.Remove(idle.Id);
+            Archive?.Add(idle);
+        }
+
+        return true;
+    }
 
     private static TransactionResult Add(TransactionState state, TransactionCommand command, long index)
     {
