@@ -18,10 +18,12 @@ internal sealed class BatchAppender
     private readonly Partition _partition;
     private readonly Parking<ProduceWork> _parked;
     private readonly DepthGate _gate;
+    private readonly ProducerResumption _resumption = new();
     private Deduplication _deduplication;
 
-    public BatchAppender(Partition partition)
+    public BatchAppender(Partition partition, int producersMax)
     {
+        Producers = new ProducerTable(producersMax);
         _partition = partition;
         _parked = new Parking<ProduceWork>(Produce);
         _gate = new DepthGate(partition);
@@ -29,7 +31,7 @@ internal sealed class BatchAppender
     }
 
     /// <summary>The committed sequences of idempotent producers. Replicated.</summary>
-    public ProducerTable Producers { get; private set; } = new();
+    public ProducerTable Producers { get; private set; }
 
     public bool HasParked => !_parked.IsEmpty || _gate.IsHolding;
 
@@ -59,7 +61,7 @@ internal sealed class BatchAppender
             return;
         }
 
-        var check = _deduplication.Check(work.Header);
+        var check = _resumption.Review(_partition, Producers, _deduplication, work.Header);
         if (check.Code != ErrorCode.None)
         {
             _gate.Refuse(work, check);
@@ -216,6 +218,7 @@ internal sealed class BatchAppender
     private void OnAppended(ProduceWork work)
     {
         _deduplication.OnAppended(work);
+        _resumption.OnAppended(work.Header.ProducerId);
         if (work.Acks == Acks.None)
         {
             work.Complete();

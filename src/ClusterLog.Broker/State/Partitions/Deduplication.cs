@@ -53,9 +53,25 @@ internal sealed class Deduplication
             return SequenceCheck.Duplicate(appended);
         }
 
+        // A producer that was evicted may have continued after a batch that never arrived.
+        var resumedAt = known is null
+            ? oldest.Header.ProducerEpoch == epoch ? oldest.Header.BaseSequence : 0
+            : known.Epoch == epoch ? known.ResumedAt : 0;
+        if (resumedAt != 0 && Sequences.IsBefore(batch.BaseSequence, resumedAt))
+        {
+            return SequenceCheck.Refuse(
+                ErrorCode.OutOfOrderSequence,
+                $"Producer {batch.ProducerId} was evicted and continued at sequence {resumedAt}. "
+                + $"Whether sequence {batch.BaseSequence} is stored is unknown.");
+        }
+
         var next = last is null ? known!.NextSequence : ProducerSequence.Add(last.Header.BaseSequence, last.Header.RecordCount);
         return CheckOrder(batch, next);
     }
+
+    /// <summary>Whether an idempotent producer has neither a remembered nor an uncommitted batch.</summary>
+    public bool IsUnknown(long producerId) =>
+        producerId >= 0 && _committed.Find(producerId) is null && !_pending.ContainsKey(producerId);
 
     /// <summary>The leader has appended a batch; it counts from now on, until it is committed or leadership is lost.</summary>
     public void OnAppended(ProduceWork work)

@@ -168,6 +168,9 @@ internal sealed partial class Partition
             case HoldAcksCommand hold:
                 (Transactions ??= new()).Apply(this, hold);
                 break;
+            case TrackResumedCommand:
+                _appender.Producers.TracksResumed = true;
+                break;
             case DuplicatesCommand duplicates:
                 _appender.OnCommitted(
                     duplicates.ProducerId, duplicates.Epoch, duplicates.Batch with { SkippedCount = duplicates.Batch.RecordCount });

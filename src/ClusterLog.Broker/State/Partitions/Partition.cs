@@ -32,7 +32,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         (_archive, _largeBatchBytesMin) = (services.MessageIdArchive, services.LargeBatchBytesMin);
         _retention = new PartitionRetention(this);
         _durability = new PartitionDurability(this);
-        _appender = new BatchAppender(this);
+        _appender = new BatchAppender(this, services.ProducersMax);
         Trimmer = new PartitionTrimmer(this);
         Tombstones = new HorizonTracker(this, services.Horizons);
         Estimator = new RecordEstimator(this);
@@ -200,6 +200,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
+        state.Producers.Capacity = _appender.Producers.Capacity;
         _appender.Restore(state.Producers);
         Tombstones.Restore(state.Horizon);
     }

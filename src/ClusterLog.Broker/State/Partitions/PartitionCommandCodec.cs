@@ -25,6 +25,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// 8, 11, 12    <see cref="RetentionCodec"/>
 /// 22, 23       <see cref="TieringCodec"/>
 /// 26, 27       <see cref="BackupHoldCommand"/>, <see cref="ImportCommand"/>
+/// 42           <see cref="TrackResumedCommand"/>
 /// </code>
 /// </summary>
 internal static class PartitionCommandCodec
@@ -127,6 +128,7 @@ internal static class PartitionCommandCodec
         TieringCodec.UploadedKind or TieringCodec.LocalStartKind => TieringCodec.ReadCommand(ref reader, kind, count),
         BackupHoldCommand.Kind => BackupHoldCommand.Read(ref reader, count),
         ImportCommand.Kind => ImportCommand.Read(ref reader, count),
+        TrackResumedCommand.Kind => TrackResumedCommand.Read(ref reader, count),
         Duplicates => ReadDuplicates(ref reader, count),
         RetentionCodec.FreeKind => RetentionCodec.ReadFree(ref reader, count),
         RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind => RetentionCodec.ReadCommand(ref reader, kind, count),

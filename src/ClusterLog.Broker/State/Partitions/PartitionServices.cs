@@ -14,4 +14,7 @@ internal sealed class PartitionServices
 
     /// <summary>The same on every broker. Only the simulator, whose batches are small, changes it.</summary>
     public int LargeBatchBytesMin { get; init; } = LargeBatches.BytesMin;
+
+    /// <summary>The same on every broker. Only tests and the simulator change it.</summary>
+    public int ProducersMax { get; init; } = ProducerTable.ProducersMax;
 }

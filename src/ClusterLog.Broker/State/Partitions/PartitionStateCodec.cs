@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -12,8 +11,8 @@ namespace ClusterLog.Broker.State.Partitions;
 /// producer whose last batch lies furthest back comes first, of each producer the oldest batch, so that equal states
 /// have equal bytes. Fields are appended at the end; a reader skips those that it does not know.
 /// <code>
-/// [highWatermark, startOffset, checksum, sizeBytes, [[producerId, epoch, [[baseSequence, recordCount, baseOffset, skippedCount] ...], large] ...],
-///                                                           skippedCount is absent where it is 0; large is a second list of batches, absent if empty
+/// [highWatermark, startOffset, checksum, sizeBytes,
+///  producers,                                               <see cref="ProducerTableCodec"/>
 ///  effectiveHorizon, pendingHorizon, pendingHorizonAt,      these three or none of them, which means 0
 ///  assignedAt,                                              absent where it is 0, unless more follows
 ///  durabilityAt, durability,                                these two or none of them, where the first is 0 and no more follows
@@ -46,9 +45,9 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithTransactions = 17;
     private const int FieldCountWithRemote = 18;
     private const int FieldCountWithHolds = 19;
-    private const int ProducerFieldCount = 3;
-    private const int BatchFieldCount = 3;
-    private const int BatchFieldCountWithSkipped = 4;
+
+    /// <summary>A replica must be able to read whatever it has written, however long its lists are.</summary>
+    private static readonly WireLimits Limits = new() { CollectionCountMax = int.MaxValue };
 
     public static ReadOnlyMemory<byte> Encode(in PartitionState state)
     {
@@ -78,12 +77,7 @@ internal static partial class PartitionStateCodec
         writer.Write(state.StartOffset);
         writer.Write(state.Checksum);
         writer.Write(state.SizeBytes);
-        writer.WriteArrayHeader(state.Producers.Count);
-        foreach (var producer in state.Producers.OldestFirst)
-        {
-            WriteProducer(ref writer, producer);
-        }
-
+        ProducerTableCodec.Write(ref writer, state.Producers);
         writer.Write(state.Horizon.Effective);
         writer.Write(state.Horizon.Pending);
         writer.Write(state.Horizon.PendingAt);
@@ -106,7 +100,7 @@ internal static partial class PartitionStateCodec
     /// <exception cref="InvalidDataException">The bytes are no state of a partition, or are damaged.</exception>
     public static PartitionState Decode(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Partition, Version));
+        var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Partition, Version), Limits);
         var count = reader.ReadArrayHeader();
         var known = count == FieldCountWithoutHorizon ? FieldCountWithoutHorizon : FieldCount;
         StateFields.Require(ref reader, count, known, "the state of a partition");
@@ -119,7 +113,7 @@ internal static partial class PartitionStateCodec
                 $"start offset {state.StartOffset}, high watermark {state.HighWatermark}, size {state.SizeBytes}");
         }
 
-        ReadProducers(ref reader, state);
+        ProducerTableCodec.Read(ref reader, state);
         if (known == FieldCount)
         {
             state = state with { Horizon = ReadHorizon(ref reader, state.HighWatermark) };
@@ -147,39 +141,6 @@ internal static partial class PartitionStateCodec
         return reader.Ok
             ? state
             : throw new InvalidDataException($"The captured state of a partition cannot be read. {reader.Error}");
-    }
-
-    private static void WriteProducer(ref WireWriter writer, ProducerState producer)
-    {
-        writer.WriteArrayHeader(ProducerFieldCount + (producer.Large is null ? 0 : 1));
-        writer.Write(producer.ProducerId);
-        writer.Write(producer.Epoch);
-        writer.WriteArrayHeader(producer.BatchCount);
-        for (var i = 0; i < producer.BatchCount; i++)
-        {
-            WriteBatch(ref writer, producer.Batch(i));
-        }
-
-        if (producer.Large is { } large)
-        {
-            writer.WriteArrayHeader(large.Count);
-            foreach (var batch in large)
-            {
-                WriteBatch(ref writer, batch);
-            }
-        }
-    }
-
-    private static void WriteBatch(ref WireWriter writer, AppendedBatch batch)
-    {
-        writer.WriteArrayHeader(batch.SkippedCount > 0 ? BatchFieldCountWithSkipped : BatchFieldCount);
-        writer.Write(batch.BaseSequence);
-        writer.Write(batch.RecordCount);
-        writer.Write(batch.BaseOffset);
-        if (batch.SkippedCount > 0)
-        {
-            writer.Write(batch.SkippedCount);
-        }
     }
 
     private static DurabilityCommand ReadDurability(ref WireReader reader, bool mayBeNone)
@@ -219,65 +180,5 @@ internal static partial class PartitionStateCodec
         }
 
         return horizon;
-    }
-
-    private static void ReadProducers(ref WireReader reader, in PartitionState state)
-    {
-        var producers = reader.ReadArrayHeader();
-        if (producers > ProducerTable.ProducersMax)
-        {
-            reader.Fail($"at most {ProducerTable.ProducersMax} producers", $"{producers}");
-        }
-
-        for (var i = 0; i < producers && reader.Ok; i++)
-        {
-            var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, ProducerFieldCount, "a producer");
-            var (id, epoch) = (reader.ReadInt64(), reader.ReadInt32());
-            if (reader.Ok && (id < 0 || state.Producers.Find(id) is not null))
-            {
-                reader.Fail("a producer's id that is not negative and has not come before", $"{id}");
-            }
-
-            ReadBatches(ref reader, state, id, epoch, areLarge: false);
-            if (count > ProducerFieldCount)
-            {
-                ReadBatches(ref reader, state, id, epoch, areLarge: true);
-            }
-
-            StateFields.SkipRest(ref reader, count, Math.Min(count, ProducerFieldCount + 1));
-        }
-    }
-
-    private static void ReadBatches(ref WireReader reader, in PartitionState state, long id, int epoch, bool areLarge)
-    {
-        var (batches, batchesMax) = (reader.ReadArrayHeader(), areLarge ? LargeBatches.Remembered : ProducerState.BatchesRemembered);
-        if (reader.Ok && (batches < 1 || batches > batchesMax))
-        {
-            reader.Fail($"1 to {batchesMax} batches of producer {id}", $"{batches}");
-        }
-
-        for (var i = 0; i < batches && reader.Ok; i++)
-        {
-            var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, BatchFieldCount, "a batch");
-            var batch = new AppendedBatch(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), count > BatchFieldCount ? reader.ReadInt32() : 0);
-            StateFields.SkipRest(ref reader, count, Math.Min(count, BatchFieldCountWithSkipped));
-            if (reader.Ok && (batch.BaseSequence < 0 || batch.RecordCount < 1 || batch.BaseOffset < 0
-                || batch.BaseOffset > state.HighWatermark || batch.SkippedCount < 0 || batch.SkippedCount > batch.RecordCount))
-            {
-                // Of a batch less may be stored than was sent, or nothing: then it stands where it would have been.
-                reader.Fail($"a batch of producer {id} up to offset {state.HighWatermark}", batch.ToString());
-            }
-
-            if (reader.Ok && areLarge)
-            {
-                state.Producers.AppendLarge(id, batch);
-            }
-            else if (reader.Ok)
-            {
-                state.Producers.Append(id, epoch, batch);
-            }
-        }
     }
 }

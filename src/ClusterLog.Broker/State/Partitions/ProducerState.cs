@@ -30,6 +30,12 @@ internal sealed class ProducerState
     /// <summary>The sequence expected next.</summary>
     public int NextSequence { get; private set; }
 
+    /// <summary>
+    /// The sequence at which it continued after an eviction, or 0. Whether earlier batches are stored is unknown. Kept
+    /// by the table.
+    /// </summary>
+    public int ResumedAt { get; set; }
+
     /// <summary>How many batches are remembered; at most <see cref="BatchesRemembered"/>.</summary>
     public int BatchCount => Math.Min(_count, BatchesRemembered);
 

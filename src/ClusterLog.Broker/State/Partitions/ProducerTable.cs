@@ -17,15 +17,23 @@ internal sealed class ProducerTable
 
     private readonly Dictionary<long, LinkedListNode<ProducerState>> _producers = [];
     private readonly LinkedList<ProducerState> _byLastBatch = new();
-    private readonly int _producersMax;
     private int _largeProducers;
 
     public ProducerTable(int producersMax = ProducersMax)
     {
-        _producersMax = producersMax;
+        Capacity = producersMax;
     }
 
     public int Count => _producers.Count;
+
+    /// <summary>The same on every replica.</summary>
+    public int Capacity { get; set; }
+
+    /// <summary>Whether a producer may have been evicted. A full table stays full.</summary>
+    public bool IsFull => Count >= Capacity;
+
+    /// <summary>Whether <see cref="ProducerState.ResumedAt"/> is kept. Only set in a full table.</summary>
+    public bool TracksResumed { get; set; }
 
     /// <summary>All producers, the one whose last batch lies furthest back in the log first.</summary>
     public IReadOnlyCollection<ProducerState> OldestFirst => _byLastBatch;
@@ -43,6 +51,7 @@ internal sealed class ProducerTable
         else
         {
             node = _byLastBatch.AddLast(new ProducerState(producerId, epoch));
+            node.Value.ResumedAt = TracksResumed ? batch.BaseSequence : 0;
             _producers.Add(producerId, node);
             Forget(transactions);
         }
@@ -57,6 +66,11 @@ internal sealed class ProducerTable
         if (epoch != producer.Epoch || producer.Large is { Count: 0 })
         {
             ForgetLarge(producer);
+        }
+
+        if (epoch != producer.Epoch || !Sequences.IsBefore(producer.ResumedAt, batch.NextSequence))
+        {
+            producer.ResumedAt = 0;
         }
 
         producer.Append(epoch, batch);
@@ -88,7 +102,7 @@ internal sealed class ProducerTable
 
     private void Forget(PartitionTransactions? transactions)
     {
-        for (var node = _byLastBatch.First; _producers.Count > _producersMax && node?.Next is { } next; node = next)
+        for (var node = _byLastBatch.First; _producers.Count > Capacity && node?.Next is { } next; node = next)
         {
             if (transactions?.Ledger.Find(node.Value.ProducerId) is null)
             {
