@@ -119,7 +119,8 @@ internal sealed class BatchAppender
     private TransactionResult Admit(ProduceWork work)
     {
         var producer = new ProducerEpoch(work.Header.ProducerId, work.Header.ProducerEpoch);
-        return _partition.Transactions?.Admit(producer, work.IsTransactional) ?? (work.IsTransactional ? TransactionResult.NotOpen(producer) : default);
+        return _partition.Transactions?.Admit(producer, work.IsTransactional, Replica.Services.FeatureLevel())
+            ?? (work.IsTransactional ? TransactionResult.NotOpen(producer) : default);
     }
 
     /// <summary>A record is not reported as a duplicate of one that may still be aborted.</summary>

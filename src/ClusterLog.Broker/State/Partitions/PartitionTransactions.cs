@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Transactions;
@@ -15,8 +16,13 @@ namespace ClusterLog.Broker.State.Partitions;
 /// </summary>
 internal sealed class PartitionTransactions
 {
-    /// <summary>Aborted and pending offset ranges together. The partition's state must fit a peer frame.</summary>
-    public const int RangesMax = 400_000;
+    /// <summary>Aborted and pending offset ranges together. At 10 bytes each at worst, they fit a snapshot.</summary>
+    public const int RangesMax = 50_000_000;
+
+    /// <summary>
+    /// The same below <see cref="FeatureLevel.Resilience"/>, where a snapshot must fit one peer frame.
+    /// </summary>
+    public const int EarlyRangesMax = 400_000;
 
     // Producer id to transaction number. A batch appended behind such an entry would escape its transaction.
     private readonly Dictionary<long, long> _ending = [];
@@ -38,7 +44,7 @@ internal sealed class PartitionTransactions
         var transactions = new PartitionTransactions();
         TransactionCodec.ReadHeader(ref reader, 2);
         transactions.Ledger.Read(ref reader);
-        transactions.Aborted = transactions.Aborted.Add(QueueRangesCodec.ReadKept(ref reader, 0, highWatermark));
+        transactions.Aborted = AbortedOffsets.Read(ref reader, highWatermark);
         transactions.FindOldest();
         return transactions;
     }
@@ -47,21 +53,25 @@ internal sealed class PartitionTransactions
     {
         writer.WriteArrayHeader(2);
         Ledger.Write(ref writer);
-        QueueRangesCodec.Write(ref writer, Aborted.Ranges, start: 0);
+        Aborted.Write(ref writer);
     }
 
     /// <summary>Whether the leader may append a batch.</summary>
-    public TransactionResult Admit(ProducerEpoch producer, bool isTransactional)
+    public TransactionResult Admit(ProducerEpoch producer, bool isTransactional, int featureLevel)
     {
         if (Ledger.Find(producer.Id) is not { } open)
         {
             return isTransactional ? TransactionResult.NotOpen(producer) : default;
         }
 
+        var rangesMax = featureLevel >= FeatureLevel.Resilience ? RangesMax : EarlyRangesMax;
         return !isTransactional ? new(ErrorCode.InvalidBatch, $"The batch is not transactional, and {producer} has an open transaction.")
             : open.Producer != producer || IsEnding(open) ? TransactionResult.NotOpen(producer)
-            : Aborted.Ranges.Count + Ledger.Open.Sum(static one => one.Work.Ranges.Count) >= RangesMax
-                ? new(ErrorCode.InvalidArgument, $"The partition holds {RangesMax} aborted or pending ranges of records. Trim it, or lower its retention.")
+            : Aborted.RangeCount + Ledger.Open.Sum(static one => one.Work.Ranges.Count) >= rangesMax
+                ? new(
+                    ErrorCode.InvalidArgument,
+                    $"The partition holds its maximum of {rangesMax} aborted or pending ranges of records. "
+                    + "Trim it, or lower its retention.")
             : default;
     }
 
