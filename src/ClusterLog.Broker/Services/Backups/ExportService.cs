@@ -26,7 +26,9 @@ internal sealed class ExportService(ClientServices services)
         BackupCalls.Authorize(request);
         request.AuditChange("cluster");
         var snapshot = await BackupCalls.ReadLatestAsync(request);
-        var topics = snapshot.Topics.Values.Where(static topic => !topic.IsInternal && !topic.Config.IsRestoring).ToList();
+        var topics = snapshot.Topics.Values
+            .Where(topic => !topic.IsInternal && !topic.Config.IsRestoring && !IsTemporary(snapshot, topic))
+            .ToList();
         var depths = DeadLetterDepths(topics);
         return (
             MetadataSnapshotCodec.Encode(snapshot),
@@ -60,6 +62,12 @@ internal sealed class ExportService(ClientServices services)
             _ => throw new BrokerException(ErrorCode.InvalidArgument, $"Step {step} does not apply to {target}."),
         });
     }
+
+    // Such a topic is deleted with the connection that owns its queue, so a restore has no use for it.
+    private static bool IsTemporary(MetadataSnapshot snapshot, TopicInfo topic) =>
+        topic.Subscriptions.Where(static one => one.Patterns is null).ToList() is [var queue]
+        && snapshot.Catalog.OwnerOf(queue.Name) is not null
+        && QueueRules.OwnsTopic(snapshot, queue);
 
     private Task<Exported> HoldAsync(PartitionInfo target, ExportStep step, long id) => services.AskLeaderAsync(
         target,
