@@ -8,7 +8,7 @@ internal static partial class BrokerOptionsValidator
     /// <summary>Every rule, in the order in which documents list the settings.</summary>
     public static IReadOnlyList<OptionRule> Rules { get; } =
         [.. IdentityRules(), .. LimitRules(), .. TopicRules(), .. RaftRules(), .. StorageRules(), .. CompactionRules(), .. ReplicationRules(), .. GroupRules(), .. TlsSettings.Rules(),
-            .. TieredStorageOptions.Rules(),
+            .. TieredStorageOptions.Rules(), .. BackupOptions.Rules(),
             .. AuthenticationOptions.Rules(), .. ExternalOptions.Rules()];
 
     /// <summary>All that is wrong, at once; empty: the options are good.</summary>

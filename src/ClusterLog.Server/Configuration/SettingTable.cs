@@ -12,7 +12,7 @@ internal static partial class SettingTable
     private static readonly Lazy<IReadOnlyList<Setting>> AllSettings =
         new(() => [.. Identity(), .. Telemetry(), .. Limits(), .. Topics(), .. Raft(), .. Storage(), .. Compaction(), .. Replication(), .. Groups(),
             .. AuditSettings.All(), .. TlsSettingTable.All(), .. AuthenticationSettings.All(), .. EncryptionSettings.All(), .. WebSettingTable.All(),
-            .. TieredStorageSettings.All(),
+            .. TieredStorageSettings.All(), .. BackupSettings.All(),
             .. KafkaSettings.All(), .. ExternalSettings.All(), .. GatewaySettingTable.All()]);
 
     public static IReadOnlyList<Setting> All => AllSettings.Value;

@@ -117,6 +117,8 @@ internal sealed class BrokerOptions
 
     public TieredStorageOptions TieredStorage { get; } = new();
 
+    public BackupOptions Backup { get; } = new();
+
     public GatewayListenerOptions Amqp { get; } = new();
 
     public AwsSettings Aws { get; } = new();

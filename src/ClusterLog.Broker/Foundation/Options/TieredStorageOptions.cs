@@ -40,5 +40,6 @@ internal sealed class TieredStorageOptions
         OptionRule.Time("TieredStorage.CollectInterval", o => o.TieredStorage.CollectInterval, TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
     ];
 
-    private static string Shown(string url) => url.LastIndexOf('@') is >= 0 and var at ? "***" + url[at..] : url;
+    /// <summary>A URL without any credentials in it.</summary>
+    public static string Shown(string url) => url.LastIndexOf('@') is >= 0 and var at ? "***" + url[at..] : url;
 }

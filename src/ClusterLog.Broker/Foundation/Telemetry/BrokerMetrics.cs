@@ -70,6 +70,7 @@ internal sealed partial class BrokerMetrics : IDisposable
             "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
         _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
+        Backups = new BackupGauges(_meter, Prefix);
         Tiering = new TieringCounters(Counter);
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
@@ -83,6 +84,8 @@ internal sealed partial class BrokerMetrics : IDisposable
             "consumer_groups.expired", "{member}", "Members removed after a session timeout.");
         CreateQueueCounters();
     }
+
+    public BackupGauges Backups { get; }
 
     /// <summary>The tag that a broker's meter carries.</summary>
     public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);
