@@ -78,13 +78,14 @@ def latest(lines):
     return {record["key"]: record["value"] for record in map(json.loads, lines)}
 
 
-def back_up(arguments, extra, location):
+def back_up(arguments, extra, store, location):
     """Returns the settings, and the records from before and after the last backup."""
-    with Cluster(3, extra) as cluster:
+    with Cluster(3, (*extra, "--tiered-storage", str(store))) as cluster:
         set_up(cluster)
         configured = settings(cluster)
         with pipeline(cluster, arguments.rate) as load:
             subprocess.check_output(cluster.command("consume", "credits", "--from", "earliest", "--follow", "--max", "1"), timeout=120)
+            wait_for("a tiered segment", lambda: any(store.glob("**/*.seg")), 120, every=0.5)
             end = time.monotonic() + arguments.seconds
             while time.monotonic() < end:
                 say(cluster.cli("backup", "create", "--to", *location))
@@ -135,13 +136,15 @@ def main():
             os.environ.update(stack.enter_context(Seaweed(folder / "weed", harness.PORT_BASE + 90)).env)
             (key := folder / "key").write_text(secrets.token_hex(32))
             extra, location = (*extra, "--set", f"Encryption.KeyFile={key}"), [f"s3://{Seaweed.bucket}/prod", "--key-file", str(key)]
-        expected = back_up(arguments, (*extra, "--tiered-storage", str(folder / "old")), location)
-        say(f"the cluster is destroyed, with {len(list(folder.glob('old/**/*.seg')))} tiered segments")
+        expected = back_up(arguments, extra, folder / "old", location)
+        tiered = len(list(folder.glob("old/**/*.seg")))
+        require(tiered > 0, f"the cluster is destroyed, with {tiered} tiered segments")
         shutil.rmtree(folder / "old", ignore_errors=True)
         with Cluster(arguments.brokers, (*extra, "--tiered-storage", str(folder / "new"))) as cluster:
             say(cluster.cli("backup", "prune", "--keep", "1", "--from", *location))
             say(cluster.cli("backup", "restore", "--from", *location))
             compare(cluster, *expected)
+            require(any(folder.glob("new/**/*.seg")), "the restored history is in the new object store")
             if arguments.s3:
                 plain = subprocess.run(cluster.command("backup", "create", "--to", location[0]), capture_output=True, text=True, check=False)
                 require(plain.returncode == 1 and "--key-file" in plain.stderr, "an unencrypted backup of encrypted data is refused")

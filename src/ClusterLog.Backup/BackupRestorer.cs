@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -17,8 +18,13 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
 
     private readonly CoordinatorClient _anyBroker = new(access, string.Empty);
 
+    /// <summary>Makes the records age from the restore, not from when they were first appended.</summary>
+    public bool ResetsAges { get; init; }
+
+    /// <summary>Returns what it left out, as sentences.</summary>
     /// <param name="newName">For a manifest that is reduced to one topic; null restores a whole cluster.</param>
-    public async Task RestoreAsync(BackupManifest manifest, string? newName, int replicas, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> RestoreAsync(
+        BackupManifest manifest, string? newName, int replicas, CancellationToken cancellationToken)
     {
         var target = await _anyBroker.CallAsync<ExportClusterRequest, ExportClusterResponse>(new(), cancellationToken);
         if (repository.Cipher is not null && !target.IsEncrypted)
@@ -36,27 +42,33 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         }
         while (begun.Pending > 0);
 
-        begun.Warnings.ToList().ForEach(run.Warn);
+        var busyGroups = new ConcurrentQueue<string>();
         var topics = begun.Topics.ToDictionary(static topic => topic.Name);
         var offsets = manifest.Offsets.Select(one => one with { Topic = newName ?? one.Topic, TopicCreatedAt = topics[newName ?? one.Topic].CreatedAt });
-        await BackupRun.CallEachAsync(offsets.GroupBy(static one => one.Group), (group, token) => ImportAsync(group, newName is null, token), cancellationToken);
+        await BackupRun.CallEachAsync(
+            offsets.GroupBy(static one => one.Group),
+            (group, token) => ImportAsync(group, newName is null ? null : busyGroups, token),
+            cancellationToken);
         await run.ForEachAsync(manifest.Partitions, (one, token) => ImportAsync(one, topics[newName ?? one.Topic], begun.MetadataVersion, token), cancellationToken);
         await _anyBroker.CallAsync<RestoreClusterRequest, RestoreClusterResponse>(request with { Finish = true }, cancellationToken);
+        return [.. busyGroups.Order(StringComparer.Ordinal), .. begun.Warnings];
     }
 
     // Every backup has its own version of the metadata.
     private static long IdOf(BackupManifest manifest, string? newName) =>
         (BitConverter.ToInt64(SHA256.HashData([.. manifest.Metadata, .. Encoding.UTF8.GetBytes(string.Join('/', [newName, .. manifest.TopicNames()]))])) >>> 1) | 1;
 
-    private async ValueTask ImportAsync(IGrouping<string, ExportedOffset> group, bool isRequired, CancellationToken cancellationToken)
+    /// <param name="omissions">Gets a group that has members; if null, such a group fails the restore.</param>
+    private async ValueTask ImportAsync(
+        IGrouping<string, ExportedOffset> group, ConcurrentQueue<string>? omissions, CancellationToken cancellationToken)
     {
         try
         {
             await new CoordinatorClient(access, group.Key).CallAsync<ImportOffsetsRequest, ImportOffsetsResponse>(new([.. group]), cancellationToken);
         }
-        catch (ClusterLogException error) when (error.Code == ErrorCode.GroupNotEmpty && !isRequired)
+        catch (ClusterLogException error) when (error.Code == ErrorCode.GroupNotEmpty && omissions is not null)
         {
-            run.Warn($"Group '{group.Key}' has members, so its offsets are not restored.");
+            omissions.Enqueue($"Group '{group.Key}' has members, so its offsets are not restored.");
         }
     }
 
@@ -85,10 +97,29 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
 
         async Task SendAsync(byte[] state)
         {
-            var response = await leader.CallAsync<ImportPartitionRequest, ImportPartitionResponse>(
-                new(topic.Name, partition.Partition, topic.Id, version, batches, new(state), partition.SortedFrom), cancellationToken);
+            var request = new ImportPartitionRequest(
+                topic.Name, partition.Partition, topic.Id, version, batches, new(state), partition.SortedFrom);
+            var response = await CallAsync(leader, request with { ResetsAges = ResetsAges }, cancellationToken);
             run.Advance(Math.Max(0, response.NextOffset - Math.Max(next, partition.Start)), bytes);
             (batches, bytes, next) = ([], 0, response.NextOffset);
+        }
+    }
+
+    // Backpressure has no time limit: a slow object store slows the restore down, but does not fail it.
+    private async Task<ImportPartitionResponse> CallAsync(
+        CoordinatorClient leader, ImportPartitionRequest request, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await leader.CallAsync<ImportPartitionRequest, ImportPartitionResponse>(
+                    request, cancellationToken);
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.TooManyRequests)
+            {
+                run.Warn($"Still waiting: {error.Message} If this lasts, see the broker's log.");
+            }
         }
     }
 

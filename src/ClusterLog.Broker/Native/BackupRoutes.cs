@@ -31,7 +31,14 @@ internal static class BackupRoutes
             request.Succeed(new RestoreClusterResponse(pending, version, topics, warnings));
         }),
         ApiRoute.Async<ImportPartitionRequest>(async (request, body) => request.Succeed(new ImportPartitionResponse(
-            await import.ImportAsync(request, new(body.Topic, body.Partition, body.TopicId), body.MetadataVersion, body.Batches, body.State, body.SortedFrom)))),
+            await import.ImportAsync(
+                request,
+                new(body.Topic, body.Partition, body.TopicId),
+                body.MetadataVersion,
+                body.Batches,
+                body.State,
+                body.SortedFrom,
+                body.ResetsAges)))),
         ApiRoute.Command<ImportOffsetsRequest, ImportOffsetsResponse>((request, body) => import.ImportOffsetsAsync(request, body.Offsets)),
     ];
 }

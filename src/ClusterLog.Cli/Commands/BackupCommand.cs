@@ -18,6 +18,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private readonly BackupRun _run = new(parse.GetValue(flags.Parallel) ?? BackupFlags.ParallelDefault, context.Warn);
+    private IReadOnlyList<string>? _notRestored;
 
     public static Command Create(CliHost host)
     {
@@ -52,6 +53,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             Array.ForEach<Option>([flags.KeyFile, flags.Endpoint, flags.Parallel], command.Add);
         }
 
+        restore.Add(flags.ResetAges);
         create.Details = "Copies only the records that the location lacks. To resume an interrupted backup, run it again.";
         restore.Details = "Verifies the backup first. The topics become available together at the end. To resume an interrupted restore, run it again.";
         list.Aliases.Add("ls");
@@ -86,10 +88,11 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         }
 
         var summary = await running;
+        _notRestored?.ToList().ForEach(context.Warn);
         var added = parse.GetResult(flags.To) is null ? "" : $" ({HumanFormat.Bytes(summary.NewBytes)} new)";
         await context.Console.WriteAsync(
             context.Format == OutputFormat.Json
-                ? CliJson.Write(ToJson(summary.Id, "complete", summary))
+                ? CliJson.Write(ToJson(summary.Id, "complete", summary) with { NotRestored = _notRestored })
                 : $"{done} backup {PrintableText.Escape(summary.Id)}: {HumanFormat.Count(summary.Topics, "topic")}, {HumanFormat.Bytes(summary.SizeBytes)}{added}.\n",
             cancellationToken);
         return ExitCode.Success;
@@ -134,7 +137,9 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         }
 
         await using var client = Connect();
-        await new BackupRestorer(client.Access, repository, _run).RestoreAsync(manifest, newName ?? topic, parse.GetValue(flags.Replicas) ?? 0, cancellationToken);
+        var restorer = new BackupRestorer(client.Access, repository, _run) { ResetsAges = parse.GetValue(flags.ResetAges) };
+        var replicas = parse.GetValue(flags.Replicas) ?? 0;
+        _notRestored = await restorer.RestoreAsync(manifest, newName ?? topic, replicas, cancellationToken);
         return summary;
     }
 

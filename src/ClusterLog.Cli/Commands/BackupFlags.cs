@@ -33,6 +33,11 @@ internal sealed class BackupFlags
 
     public Option<int?> Replicas { get; } = Options.Integer("--replicas", "Replicas per partition. Default: as backed up, up to the number of brokers", 1);
 
+    public Option<bool> ResetAges { get; } = new("--reset-ages")
+    {
+        Description = "Count retention from now, to keep records that have expired since the backup",
+    };
+
     public Option<int?> Keep { get; } = Options.Integer("--keep", "How many of the newest backups to keep", 1);
 
     public BackupRepository Open(ParseResult parse)

@@ -14,6 +14,7 @@ namespace ClusterLog.Protocol.Messages;
 /// batches          array of bin  without gaps
 /// state            bin           from ExportPartition after the last batch, otherwise empty
 /// sortedFrom       i64           from ExportPartition, with the state
+/// resetsAges       bool          optional; ignores the append times in the state
 /// </code>
 /// </remarks>
 internal sealed record ImportPartitionRequest(
@@ -26,8 +27,23 @@ internal sealed record ImportPartitionRequest(
 
     public static int FieldCount => 7;
 
+    public bool ResetsAges { get; init; }
+
+    public int AppendedFieldCount => ResetsAges ? 1 : 0;
+
     public static ImportPartitionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireId.Read(ref reader), reader.ReadInt64(), WireList.ReadBinaries(ref reader), reader.ReadBinary(), reader.ReadInt64());
+
+    public static ImportPartitionRequest ReadAppended(ImportPartitionRequest fields, ref WireReader reader, ref int left)
+    {
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { ResetsAges = reader.ReadBoolean() };
+    }
 
     public void Write(ref WireWriter writer, FrameBuffer frame)
     {
@@ -38,5 +54,9 @@ internal sealed record ImportPartitionRequest(
         WireList.WriteBulks(ref writer, frame, Batches);
         WireList.WriteBulk(ref writer, frame, State);
         writer.Write(SortedFrom);
+        if (ResetsAges)
+        {
+            writer.Write(ResetsAges);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ClusterLog.Backup;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -97,6 +98,20 @@ public sealed class RestoreTests : BackupTestBase
         await Cluster.StopBrokerAsync();
         await Cluster.StartBrokerAsync(cancellationToken: Token);
         Assert.Equal($"{Start}a", await ReadAsync("copy"));
+    }
+
+    [Fact]
+    public async Task Restore_OneTopic_NamesWhatItLeftOut()
+    {
+        const string Omission = "Subscription 'q' exists and is not restored.";
+        await Client.Admin.CreateSubscriptionAsync("q", "t", cancellationToken: Token);
+        await BackupAsync("create");
+
+        var (output, error) = await RunAsync(0, "restore", "--topic", "t", "--as", "u", "--reset-ages");
+
+        var named = JsonElement.Parse(output).GetProperty("notRestored").EnumerateArray();
+        Assert.Contains(Omission, named.Select(static one => one.GetString()));
+        Assert.Contains(Omission, error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -43,17 +43,21 @@ internal sealed class SegmentUploader(
     /// <summary>Gives each partition one upload in turn, until none has any more to do.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        for (var hasMore = store.IsReady && await _markers.TryAnnounceAsync(cancellationToken); hasMore;)
+        var hasMore = store.IsReady && await _markers.TryAnnounceAsync(cancellationToken);
+        for (var isFirst = true; hasMore; isFirst = false)
         {
             var waiting = new ConcurrentQueue<PartitionInfo>(metadata().Topics.Values
                 .Where(static topic => topic.Config.RemoteStorage)
                 .SelectMany(static topic => topic.Partitions)
                 .OrderBy(static partition => partition.Group));
-            hasMore = (await Task.WhenAll(Enumerable.Range(0, options.UploadsMax).Select(_ => WorkAsync(waiting, cancellationToken)))).Contains(true);
+            var workers = Enumerable.Range(0, options.UploadsMax);
+            var results = await Task.WhenAll(workers.Select(_ => WorkAsync(waiting, isFirst, cancellationToken)));
+            hasMore = results.Contains(true);
         }
     }
 
-    private async Task<bool> WorkAsync(ConcurrentQueue<PartitionInfo> waiting, CancellationToken cancellationToken)
+    private async Task<bool> WorkAsync(
+        ConcurrentQueue<PartitionInfo> waiting, bool isFirst, CancellationToken cancellationToken)
     {
         var hasUploaded = false;
         while (!cancellationToken.IsCancellationRequested && waiting.TryDequeue(out var partition))
@@ -61,7 +65,7 @@ internal sealed class SegmentUploader(
             try
             {
                 var plan = await shards.AskAsync(partition.Group, shard => TieringPlan.Of(shard.Find(partition.Group)?.Machine as Partition));
-                hasUploaded |= plan is not null && await StepAsync(plan, cancellationToken);
+                hasUploaded |= plan is not null && await StepAsync(plan, isFirst, cancellationToken);
             }
             catch (BrokerException error) when (error.Code is ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable or ErrorCode.ShuttingDown)
             {
@@ -76,7 +80,7 @@ internal sealed class SegmentUploader(
         return hasUploaded;
     }
 
-    private async Task<bool> StepAsync(TieringPlan plan, CancellationToken cancellationToken)
+    private async Task<bool> StepAsync(TieringPlan plan, bool isFirst, CancellationToken cancellationToken)
     {
         await _markers.RequireAsync(plan.Address, cancellationToken);
         if (plan.LocalStart > plan.Manifest.LocalStart)
@@ -84,8 +88,11 @@ internal sealed class SegmentUploader(
             await CommitAsync(plan, TieringCodec.Encode(new LocalStartCommand(plan.LocalStart)), cancellationToken);
         }
 
+        // A restore also uploads a partial object, but only once a round, or its objects would be tiny.
+        var isDue = plan.IsUploadDue || (isFirst && plan.Address.Config.IsRestoring);
+
         // The records may not have reached a segment file yet.
-        if (plan is { IsUploadDue: true, Obstacle: null } && await ReadLocalAsync(plan).AnyAsync(cancellationToken))
+        if (isDue && plan.Obstacle is null && await ReadLocalAsync(plan).AnyAsync(cancellationToken))
         {
             await UploadAsync(plan, ReadLocalAsync(plan), cancellationToken);
             return true;

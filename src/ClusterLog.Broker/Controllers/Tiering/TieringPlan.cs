@@ -22,6 +22,11 @@ internal sealed record TieringPlan(
     private const int ObjectsPerLocalRetention = 4;
     private const int ObjectsPerRetention = 10;
 
+    // A restore uses small objects, which need little disk. They grow with the partition to keep the manifest short.
+    private const long RestoreObjectBytesMin = 16L << 20;
+    private const int RestoreObjectsPerPartition = 256;
+    private const int RestoreBacklogFlushesMin = 16;
+
     public bool IsUploadDue { get; private init; }
 
     /// <summary>Bytes past the local retention that are not uploaded.</summary>
@@ -49,15 +54,32 @@ internal sealed record TieringPlan(
 
         // Message ids are read from the local log after a restart.
         var allowed = Math.Min(manifest.NextOffset, partition.HasMessageIds ? partition.MessageIdsFrom : long.MaxValue);
-        var objectBytes = Math.Max(replica.Services.Storage.Options.SegmentFlushBytes, ObjectBytesOf(config));
-        return new(partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, Math.Min(wanted, allowed), objectBytes)
+        var objectBytes = Math.Max(replica.Services.Storage.Options.SegmentFlushBytes, ObjectBytesOf(config, manifest));
+
+        // A restore delivers the whole history at once, so the local retention says nothing about what fits the disk.
+        var localStart = config.IsRestoring ? allowed : Math.Min(wanted, allowed);
+        return new(partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, localStart, objectBytes)
         {
-            IsUploadDue = wanted > from || log.BytesFrom(from) >= objectBytes,
+            IsUploadDue = (wanted > from && !config.IsRestoring) || log.BytesFrom(from) >= objectBytes,
             OverdueBytes = wanted > from ? log.BytesFrom(from) - log.BytesFrom(wanted) : 0,
             Obstacle = from < log.FirstOffset ? $"offsets {from} to {log.FirstOffset - 1} are lost; trim the partition to {log.FirstOffset}"
                 : manifest.Segments.Length >= RemoteManifest.SegmentsMax ? $"it has the maximum of {RemoteManifest.SegmentsMax} objects; lower its retention"
                 : null,
         };
+    }
+
+    /// <summary>The bytes that are not uploaded, if they are so many that a restore must wait; otherwise 0.</summary>
+    /// <param name="isLast">Whether the import is complete, so that only an unflushed tail may remain.</param>
+    public static long RestoreBacklogOf(Partition partition, bool isLast)
+    {
+        if (Of(partition) is not { } plan)
+        {
+            return 0;
+        }
+
+        long flushBytes = partition.Replica.Services.Storage.Options.SegmentFlushBytes;
+        var limit = isLast ? 2 * flushBytes : Math.Max(2 * plan.ObjectBytes, RestoreBacklogFlushesMin * flushBytes);
+        return partition.Replica.Log.BytesFrom(plan.From) is var bytes && bytes > limit ? bytes : 0;
     }
 
     /// <summary>
@@ -81,10 +103,13 @@ internal sealed record TieringPlan(
         return best < 0 ? [] : [.. Manifest.Segments.AsSpan(best, MergeCount)];
     }
 
-    private static long ObjectBytesOf(TopicConfig config)
+    private static long ObjectBytesOf(TopicConfig config, RemoteManifest manifest)
     {
+        var largest = config.IsRestoring
+            ? Math.Max(RestoreObjectBytesMin, manifest.BytesWithin(0, long.MaxValue) / RestoreObjectsPerPartition)
+            : ObjectBytesMax;
         return Math.Min(
-            Part(config.SegmentBytes, 1),
+            Math.Min(largest, Part(config.SegmentBytes, 1)),
             Math.Min(Part(config.LocalRetentionBytes, ObjectsPerLocalRetention), Part(config.RetentionBytes, ObjectsPerRetention)));
 
         static long Part(long limit, int parts) => limit == TopicConfig.Unlimited ? ObjectBytesMax : Math.Min(limit / parts, ObjectBytesMax);

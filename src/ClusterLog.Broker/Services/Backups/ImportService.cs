@@ -1,6 +1,8 @@
 using System.Buffers;
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -57,12 +59,18 @@ internal sealed class ImportService(ClientServices services)
             Math.Max(0, commands.Count - CommandsPerCallMax),
             (long)target.Version.Value,
             [.. plan.Created(target).Select(BackupCalls.Describe)],
-            finishes ? [] : [.. plan.Warnings(target)]);
+            finishes || commands.Count > CommandsPerCallMax ? [] : [.. new RestoreOmissions(plan, target).All()]);
     }
 
     /// <summary>Copies the bytes before it first waits. Returns the partition's next offset.</summary>
     public async Task<long> ImportAsync(
-        ServiceRequest request, PartitionKey key, long version, IReadOnlyList<ReadOnlySequence<byte>> batches, ReadOnlySequence<byte> state, long sortedFrom)
+        ServiceRequest request,
+        PartitionKey key,
+        long version,
+        IReadOnlyList<ReadOnlySequence<byte>> batches,
+        ReadOnlySequence<byte> state,
+        long sortedFrom,
+        bool resetsAges)
     {
         BackupCalls.Authorize(request);
         var topic = FindRestoring(key, version);
@@ -75,6 +83,11 @@ internal sealed class ImportService(ClientServices services)
         var command = state.IsEmpty ? null
             : PartitionCommandCodec.Decode(state.ToArray(), out var error) is ImportCommand read && sortedFrom >= 0 ? read.For(topic) with { SortedFrom = sortedFrom }
             : throw new BrokerException(ErrorCode.InvalidArgument, $"The state of {target} is invalid. {error}");
+        if (command is not null && (resetsAges || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Resilience))
+        {
+            command = command with { Times = null };
+        }
+
         var copies = new Memory<byte>[batches.Count];
         request.Weigh(batches.Sum(static batch => batch.Length));
         try
@@ -87,7 +100,9 @@ internal sealed class ImportService(ClientServices services)
             }
 
             return await services.AskLeaderAsync<Partition, long>(
-                target, static partition => partition.HighWatermark, (partition, proposal) => PartitionImport.Propose(partition, proposal, copies, command));
+                target,
+                static partition => partition.HighWatermark,
+                (partition, proposal) => Propose(partition, proposal, copies, command));
         }
         finally
         {
@@ -112,6 +127,19 @@ internal sealed class ImportService(ClientServices services)
         {
             DeadlineMilliseconds = router.Deadline(0),
         });
+    }
+
+    private static void Propose(Partition partition, Proposal proposal, Memory<byte>[] batches, ImportCommand? state)
+    {
+        // The state ends a partition's import. It waits for the uploads, or finished partitions would fill the disk.
+        if (TieringPlan.RestoreBacklogOf(partition, isLast: state is not null) is > 0 and var bytes)
+        {
+            proposal.Fail(
+                ErrorCode.TooManyRequests, $"{partition.Address} has {bytes} bytes that wait for the object store.");
+            return;
+        }
+
+        PartitionImport.Propose(partition, proposal, batches, state);
     }
 
     private TopicInfo FindRestoring(PartitionKey key, long version)

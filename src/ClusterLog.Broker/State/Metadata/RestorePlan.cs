@@ -10,7 +10,8 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
 /// The commands that bring a backup's metadata into a cluster. A backup holds the whole <see cref="MetadataSnapshot"/>, so a new kind of
-/// metadata only needs its commands in <see cref="Pending"/>. Creation ids mark what a restore has made, which lets it resume.
+/// metadata only needs its commands in <see cref="Pending"/>, or a line in <see cref="RestoreOmissions"/>.
+/// Creation ids mark what a restore has made, which lets it resume.
 /// </summary>
 /// <param name="Names">The topics to restore.</param>
 /// <param name="NewName">The name for a single topic; empty for a whole cluster.</param>
@@ -21,11 +22,11 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
 
     public FinishRestoreCommand Finish => new(Id, IsWhole ? Source.Security : SecuritySnapshot.Empty);
 
-    private bool IsWhole => NewName.Length == 0;
+    public bool IsWhole => NewName.Length == 0;
 
-    private IEnumerable<TopicInfo> Topics => Names.Order(StringComparer.Ordinal).Select(name => Source.Topics[name]);
+    public IEnumerable<TopicInfo> Topics => Names.Order(StringComparer.Ordinal).Select(name => Source.Topics[name]);
 
-    private IEnumerable<SubscriptionInfo> Subscriptions =>
+    public IEnumerable<SubscriptionInfo> Subscriptions =>
         Source.Subscriptions.Values.Where(one => one.Patterns is null ? Names.Contains(one.Topic) : IsWhole);
 
     /// <summary>The id that a restored subscription had in the backup.</summary>
@@ -77,11 +78,9 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             .Concat(IsWhole ? PendingCatalog(target) : []);
     }
 
-    public IEnumerable<string> Warnings(MetadataSnapshot target) => Subscriptions
-        .Where(one => target.Subscriptions.TryGetValue(one.Name, out var other) && other.CreationId != CreationIdOf(one))
-        .Select(static one => $"Subscription '{one.Name}' exists and is not restored.")
-        .Concat(Finish.Accounts.Users.Keys.Where(target.Security.Users.ContainsKey)
-            .Select(static user => $"User '{user}' exists and keeps its current password and roles."));
+    public long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
+
+    public string NameOf(string topic) => IsWhole ? topic : NewName;
 
     private IEnumerable<MetadataCommand> PendingCatalog(MetadataSnapshot target)
     {
@@ -106,8 +105,4 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             Topics.Where(topic => one.TopicStarts.ContainsKey(topic.Name)).ToImmutableSortedDictionary(
                 static topic => topic.Name, topic => ImmutableArray.CreateRange(topic.Partitions, one.StartOf), StringComparer.Ordinal),
             one.Settings);
-
-    private long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
-
-    private string NameOf(string topic) => IsWhole ? topic : NewName;
 }

@@ -1,7 +1,9 @@
 using System.Buffers;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 
@@ -9,7 +11,8 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// The part of a partition's state that a backup keeps, and the command that installs it after the records.
-/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom]     the ranges are the freed offsets</code>
+/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?]</code>
+/// The ranges are the freed offsets. The times have the format of the state in <see cref="RetentionCodec"/>.
 /// </summary>
 internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long SizeBytes, QueueTable Queues) : IPartitionCommand
 {
@@ -20,12 +23,20 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
     /// <summary><see cref="Partition.DeliveriesFrom"/> at the end of the backup's log.</summary>
     public long SortedFrom { get; init; } = long.MaxValue;
 
+    /// <summary>When the records were appended. Null below <see cref="FeatureLevel.Resilience"/>.</summary>
+    public AppendTimes? Times { get; init; }
+
     /// <summary>The log must reach this offset first.</summary>
-    public long EndOffsetMin => Math.Max(Math.Max(StartOffset, ExpiredTo), Queues.Freed.End);
+    public long EndOffsetMin => Math.Max(Math.Max(StartOffset, ExpiredTo), Math.Max(Queues.Freed.End, TimesEnd));
+
+    private long TimesEnd => Math.Max(Times?.TrackedFrom ?? 0, Times?.Marks is [.., var last] ? last.End : 0);
 
     /// <summary>Shares the partition's queues, so it must be encoded on the shard.</summary>
     public static ImportCommand Of(Partition partition) =>
-        new(partition.StartOffset, partition.ExpiredTo, partition.SizeBytes, partition.ExistingQueues?.Table ?? new());
+        new(partition.StartOffset, partition.ExpiredTo, partition.SizeBytes, partition.ExistingQueues?.Table ?? new())
+        {
+            Times = partition.Replica.Services.FeatureLevel() >= FeatureLevel.Resilience ? TimesOf(partition) : null,
+        };
 
     public static ImportCommand Read(ref WireReader reader, int count)
     {
@@ -34,14 +45,18 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
         var command = new ImportCommand(start, expiredTo, CommandFields.ReadNumber(ref reader, "a size"), QueueTableCodec.Read(ref reader, start));
         var freed = QueueRangesCodec.ReadKept(ref reader, start, long.MaxValue);
         command.Queues.Freed = reader.Ok ? new(freed) : FreedOffsets.None;
-        return command with { SortedFrom = CommandFields.ReadNumber(ref reader, "an offset") };
+        return command with
+        {
+            SortedFrom = CommandFields.ReadNumber(ref reader, "an offset"),
+            Times = count > FieldCount ? RetentionCodec.ReadState(ref reader, long.MaxValue).Times : null,
+        };
     }
 
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
+        writer.WriteArrayHeader(FieldCount + (Times is null ? 0 : 1));
         writer.Write(Kind);
         writer.Write(StartOffset);
         writer.Write(ExpiredTo);
@@ -49,6 +64,11 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
         QueueTableCodec.Write(ref writer, Queues);
         QueueRangesCodec.Write(ref writer, Queues.Freed.Ranges, StartOffset);
         writer.Write(SortedFrom);
+        if (Times is not null)
+        {
+            RetentionCodec.WriteState(ref writer, expiredTo: 0, Times, expiriesEnd: 0);
+        }
+
         writer.Flush();
         return output.WrittenMemory;
     }
@@ -75,5 +95,23 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
         }
 
         return this with { Queues = table };
+    }
+
+    // A partition without marks ages by its timestamps, and so does its restored copy.
+    private static AppendTimes TimesOf(Partition partition)
+    {
+        var (tracked, end) = (partition.Ages.Times, partition.HighWatermark);
+        var times = new AppendTimes(tracked?.TrackedFrom ?? end);
+        foreach (var mark in tracked?.Marks ?? [])
+        {
+            times.Add(mark.End, mark.At);
+        }
+
+        if (times.Marks is not [.., var last] || last.End < end)
+        {
+            times.Add(end, Math.Max(0, partition.UnixNow));
+        }
+
+        return times;
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
@@ -12,7 +13,7 @@ internal static class PartitionImport
     /// <param name="batches">Valid batches. Those that the log takes are replaced by empty ones.</param>
     public static void Propose(Partition partition, Proposal proposal, Memory<byte>[] batches, ImportCommand? state)
     {
-        var replica = partition.Replica;
+        var (replica, newest) = (partition.Replica, (long?)null);
         for (var i = 0; i < batches.Length && !proposal.IsAnswered; i++)
         {
             _ = RecordBatchHeader.TryRead(batches[i].Span, out var header);
@@ -29,8 +30,14 @@ internal static class PartitionImport
 
             if (TryAppend(partition, proposal, batches[i], header))
             {
-                batches[i] = default;
+                (batches[i], newest) = (default, Math.Max(newest ?? long.MinValue, header.MaxTimestamp));
             }
+        }
+
+        if (partition.Address.Config is { RemoteStorage: true } config
+            && newest < partition.UnixNow - config.DeduplicationMs)
+        {
+            ExpireMessageIds(partition, proposal);
         }
 
         if (state?.EndOffsetMin > replica.Log.NextOffset)
@@ -61,6 +68,14 @@ internal static class PartitionImport
 
         return !append.IsAnswered;
     }
+
+    // Records stay on disk while their message ids count, and the ids of the whole history would count as new.
+    private static void ExpireMessageIds(Partition partition, Proposal proposal) => partition.Replica.Propose(
+        new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds },
+        EntryKind.Command,
+        offsetCount: 0,
+        maxTimestamp: 0,
+        MessageIdClockCodec.Encode(new MessageIdClockCommand(ClockMs: 0, KeepMs: 0)));
 
     // A deposed leader lacks what its successor has imported, so only a confirmed leader reports a gap.
     private static void Refuse(Partition partition, Proposal proposal, string reason) => partition.Replica.RequestRead(

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
 
 namespace ClusterLog.Broker.Tests.State.Partitions;
 
@@ -17,14 +18,20 @@ public sealed class BackupCommandTests
         Assert.Equal((true, false), (full.Contains(1), full.Contains(2)));
     }
 
-    [Fact]
-    public void ImportCommand_WithRandomDamage_IsRejectedOrReadConsistently()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ImportCommand_WithRandomDamage_IsRejectedOrReadConsistently(bool hasTimes)
     {
         var (table, queue) = (new QueueTable { Freed = new([(20, 25)]) }, new PartitionQueue(new(3), 40));
         queue.Runs.Add(new(10, 12, RunState.Leased) { Token = 8, At = 1000, Deliveries = 2 });
         queue.Aside.Add(30, 35);
         table.Add(queue);
-        var intact = new ImportCommand(5, 7, 900, table) { SortedFrom = 6 }.Encode().ToArray();
+        var times = new AppendTimes(trackedFrom: 8);
+        times.Add(50, 1_000);
+        var command = new ImportCommand(5, 7, 900, table) { SortedFrom = 6, Times = hasTimes ? times : null };
+        var intact = command.Encode().ToArray();
+        Assert.Equal(hasTimes ? 50 : 25, command.EndOffsetMin);
         Assert.Equal(intact, Recode(intact));
         for (var seed = 0; seed < 5_000; seed++)
         {

@@ -1,0 +1,117 @@
+using ClusterLog.Broker.Foundation.Features;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>Names what a restore leaves out. Stateless, so a resumed restore gives the same list.</summary>
+/// <param name="target">The metadata after all of <see cref="RestorePlan.Pending"/> is applied.</param>
+internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target)
+{
+    private const string Always = "Backups omit broker settings, replica placement, topic ids, group members, "
+        + "groups without offsets, producer ids, open transactions, leases and record traces.";
+
+    private MetadataSnapshot Source => plan.Source;
+
+    public IEnumerable<string> All() =>
+    [
+        .. plan.Topics.SelectMany(OfTopic),
+        .. OfSubscriptions(),
+        .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
+        Always,
+    ];
+
+    private IEnumerable<string> OfTopic(TopicInfo topic)
+    {
+        var name = plan.NameOf(topic.Name);
+        if (plan.Replicas == 0 && target.Topics.GetValueOrDefault(name)?.ReplicaCount is { } count
+            && count < topic.ReplicaCount)
+        {
+            yield return $"Topic '{name}' has {count} of its {topic.ReplicaCount} replicas: there are too few brokers.";
+        }
+
+        if (Source.FeatureLevel < FeatureLevel.Resilience && HasAgeLimit(topic))
+        {
+            yield return $"The age of the records of '{name}' starts again: the backup has no append times.";
+        }
+
+        if (!topic.WasEmptyAtResize && !topic.Config.Cleanup.Has(CleanupPolicy.Compact)
+            && topic.Partitions[0].CreatedAt != topic.Partitions[^1].CreatedAt)
+        {
+            yield return $"Topic '{name}' no longer records that partitions were added to it. Do not compact it.";
+        }
+    }
+
+    private IEnumerable<string> OfSubscriptions()
+    {
+        var planned = plan.Subscriptions.Select(static one => one.Name).ToHashSet();
+        var restored = plan.Names.Select(plan.NameOf).ToHashSet();
+        foreach (var (name, one) in Source.Subscriptions)
+        {
+            var letters = one.Settings.DeadLetterTopic;
+            if (!planned.Contains(name))
+            {
+                if (plan.IsWhole || plan.Names.Any(one.Includes))
+                {
+                    yield return $"Subscription '{name}' is not restored: it is for '{one.Topic}'.";
+                }
+            }
+            else if (target.Subscriptions.TryGetValue(name, out var other) && other.CreationId != plan.CreationIdOf(one))
+            {
+                yield return $"Subscription '{name}' exists and is not restored.";
+            }
+            else if (Source.Topics.ContainsKey(letters) && !restored.Contains(letters))
+            {
+                yield return $"The dead letters of subscription '{name}' are not restored: they are in '{letters}'.";
+            }
+        }
+    }
+
+    private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
+        .Where(topic => !plan.Names.Contains(topic.Name) && topic is not { IsInternal: true, Name: InternalTopics.Groups })
+        .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+        .Select(static topic => topic switch
+        {
+            { IsInternal: true, Name: InternalTopics.Audit } => "The audit log is not restored.",
+            { IsInternal: true, Name: InternalTopics.Transactions } =>
+                "Transactional ids are not restored; producers register them again.",
+            { Config.IsRestoring: true } => $"Topic '{topic.Name}' is not in the backup: it was being restored.",
+            _ => $"Topic '{topic.Name}' is not in the backup: it was created or deleted during the backup.",
+        });
+
+    private IEnumerable<string> OfAccounts()
+    {
+        var (saved, current) = (Source.Security, target.Security);
+        return
+        [
+            .. saved.Users.Keys.Where(current.Users.ContainsKey)
+                .Select(static user => $"User '{user}' exists and keeps its current password and roles."),
+            .. saved.AccessKeys
+                .Where(key => current.Users.ContainsKey(key.Value.User) && !current.AccessKeys.ContainsKey(key.Key))
+                .Select(static key => $"Access key '{key.Key}' is not restored: user '{key.Value.User}' exists."),
+            .. saved.Quotas.Where(quota => current.Quotas.GetValueOrDefault(quota.Key, quota.Value) != quota.Value)
+                .Select(static quota => $"The quota of '{quota.Key}' exists and is not restored."),
+        ];
+    }
+
+    private IEnumerable<string> OfCatalog() => Source.Catalog.Entries
+        .Where(entry => target.Catalog.Find(entry.Key)?.Value.Span.SequenceEqual(entry.Value.Span) != true)
+        .Select(entry => target.Catalog.Find(entry.Key) is null
+            ? $"Catalog entry {entry.Key} is not restored: its topic or subscription is not."
+            : $"Catalog entry {entry.Key} exists and is not restored.");
+
+    private IEnumerable<string> OfCluster()
+    {
+        if (Source.Security is not { Users.IsEmpty: true, Acls.Entries.IsEmpty: true, Quotas.IsEmpty: true })
+        {
+            yield return "Users, access keys, ACLs and quotas are restored only with the whole cluster.";
+        }
+
+        if (Source.Catalog.Entries.Any())
+        {
+            yield return "Gateway definitions and push endpoints are restored only with the whole cluster.";
+        }
+    }
+
+    private static bool HasAgeLimit(TopicInfo topic) =>
+        topic.Config is { RetentionMs: > 0 } or { Depth.AgeMs: > 0 }
+        || topic.Subscriptions.Any(static one => one.Settings is { Depth.AgeMs: > 0 } or { Policy.TtlMs: > 0 });
+}
