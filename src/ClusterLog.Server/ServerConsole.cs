@@ -9,4 +9,8 @@ namespace ClusterLog.Server;
 /// <param name="Variables">The environment.</param>
 /// <param name="DiskLayer">What stands between each broker and its disk; nothing when null.</param>
 internal sealed record ServerConsole(
-    TextWriter Output, TextWriter Error, IDictionary Variables, Func<IStorageDisk, IStorageDisk>? DiskLayer = null);
+    TextWriter Output, TextWriter Error, IDictionary Variables, Func<IStorageDisk, IStorageDisk>? DiskLayer = null)
+{
+    /// <summary>The brokers' clocks. The chaos harness makes the wall clock jump.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+}

@@ -16,7 +16,7 @@ internal sealed class BrokerRunner
     private readonly ServerLogging _logs;
     private readonly StopSignals _signals;
     private readonly ServerConsole _console;
-    private readonly TimeProvider _time = TimeProvider.System;
+    private readonly TimeProvider _time;
     private readonly List<RestartingBroker> _brokers = [];
 
     public BrokerRunner(
@@ -26,6 +26,7 @@ internal sealed class BrokerRunner
         _logs = logs;
         _signals = signals;
         _console = console;
+        _time = console.Time;
         Logger = logs.Factory.CreateLogger<BrokerRunner>();
     }
 
