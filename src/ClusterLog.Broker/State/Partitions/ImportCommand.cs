@@ -40,7 +40,7 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
 
     public static ImportCommand Read(ref WireReader reader, int count)
     {
-        TransactionCodec.RequireFields(ref reader, count, FieldCount);
+        TransactionCodec.RequireFields(ref reader, count, count > FieldCount ? FieldCount + 1 : FieldCount);
         var (start, expiredTo) = (CommandFields.ReadNumber(ref reader, "an offset"), CommandFields.ReadNumber(ref reader, "an offset"));
         var command = new ImportCommand(start, expiredTo, CommandFields.ReadNumber(ref reader, "a size"), QueueTableCodec.Read(ref reader, start));
         var freed = QueueRangesCodec.ReadKept(ref reader, start, long.MaxValue);
