@@ -167,7 +167,11 @@ internal sealed class ReceiveService(ClientServices services)
                 return (null, SortingPause);
             }
 
-            return (Nothing, default);
+            // Callers that do not wait take an empty answer to mean that the queue is drained.
+            return isBeingSorted && body.MaxWaitMs == 0
+                ? throw new BrokerException(
+                    ErrorCode.LeaderNotAvailable, $"The leader is still scanning for records of '{body.Subscription}'.")
+                : (Nothing, default);
         }
 
         var due = Math.Clamp(nextDueAt - services.Time.GetUtcNow().ToUnixTimeMilliseconds(), 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
