@@ -110,6 +110,10 @@ internal abstract class FramedConnection
         {
             Abort("frame_timeout", $"A frame was begun and not completed within {limits.FrameTimeout}.");
         }
+        else if (Caller.ReportedTime?.IsOutdated(Services.Clock) == true)
+        {
+            Abort("clock_step", "The cluster time has jumped, so the client must measure its clock skew again.");
+        }
         else if (Window.IsEmpty && IsOver(now, Interlocked.Read(ref _lastFrameAt), limits.IdleTimeout))
         {
             Abort("idle", $"No request came for {limits.IdleTimeout}.");

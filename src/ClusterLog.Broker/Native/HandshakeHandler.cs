@@ -37,6 +37,7 @@ internal sealed class HandshakeHandler(ClientServices services)
             return;
         }
 
+        var time = request.Caller.ReportedTime = body.WantsIds ? ReportedTime.Of(services.Clock) : null;
         request.Succeed(new HandshakeResponse(
             options.BrokerId,
             options.ClusterName,
@@ -45,7 +46,7 @@ internal sealed class HandshakeHandler(ClientServices services)
             options.Limits.RecordBytesMax,
             ApiRegistry.Ranges)
         {
-            TimeMs = body.WantsIds && services.Clock.Trust == ClockTrust.Agreed ? services.Clock.LatestMs : 0,
+            TimeMs = time?.UnixMs ?? 0,
             LargeBatches = body.WantsIds && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Distance ? LargeBatches.Remembered : 0,
         });
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
@@ -47,6 +48,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     public NamedPolls Polls { get; } = new();
 
     public HeldSuspects Suspects { get; } = new();
+
+    /// <summary>The time that the handshake gave the client; null if it gave none.</summary>
+    public ReportedTime? ReportedTime { get; set; }
 
     /// <summary>The brokers' addresses for a client of an external listener; otherwise null.</summary>
     public AddressMap? ExternalAddresses { get; set; }

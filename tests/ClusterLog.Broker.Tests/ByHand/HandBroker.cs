@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
@@ -52,6 +53,9 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
     public StorageEngine Storage { get; }
 
     public Shard Shard { get; }
+
+    /// <summary>Whether its cluster time follows the estimate that a test sets, instead of the manual clock.</summary>
+    public bool ComparesClocks { get; set; }
 
     public HandArchive Archive { get; } = new();
 
@@ -159,7 +163,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Leaders = new LeaderTable(),
         ColdReads = this,
         Metrics = _cluster.Metrics,
-        Time = _cluster.Time,
+        Time = new ClusterClock(_cluster.Time, () => !ComparesClocks),
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
         QueueRecordsMax = _cluster.QueueRecordsMax,

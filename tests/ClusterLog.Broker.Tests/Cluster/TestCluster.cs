@@ -94,13 +94,16 @@ internal sealed class TestCluster : IAsyncDisposable
         return options;
     }
 
-    public async Task StartBrokerAsync(int id, CancellationToken cancellationToken)
+    public Task StartBrokerAsync(int id, CancellationToken cancellationToken) =>
+        StartBrokerAsync(id, TimeProvider.System, cancellationToken);
+
+    public async Task StartBrokerAsync(int id, TimeProvider time, CancellationToken cancellationToken)
     {
         var payloads = Payloads[id] = new PayloadMemory(256L << 20, 16L << 20, _payloadBlockBytes, poisons: true);
         _running.Add(
             id,
             await BrokerHost.StartAsync(
-                _options[id], NullLoggerFactory.Instance, TimeProvider.System, cancellationToken, _diskLayer, payloads));
+                _options[id], NullLoggerFactory.Instance, time, cancellationToken, _diskLayer, payloads));
     }
 
     /// <summary>Stops a broker gracefully, or, with <paramref name="abruptly"/>, without handing anything over.</summary>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
@@ -34,7 +35,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
 
     private OffsetSet FindExpired(LeaseRead read, LeaseExpiry expiry)
     {
-        var expired = new ExpiredRecords(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var expired = new ExpiredRecords(ClusterClock.Of(time).ConfirmedMs);
         foreach (var batch in read.Batches)
         {
             expired.Add(batch.First);

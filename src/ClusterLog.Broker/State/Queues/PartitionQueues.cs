@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -145,7 +146,11 @@ internal sealed partial class PartitionQueues
     /// <summary>Takes a request in, for the end of the turn; while leadership moves, it waits for that.</summary>
     public void Add(QueueWork work)
     {
-        if (IsServing)
+        if (IsServing && Replica.Services.Clock.Trust == ClockTrust.None)
+        {
+            work.Fail(ErrorCode.LeaderNotAvailable, $"{work.Address} waits to compare its clock with another broker's.");
+        }
+        else if (IsServing)
         {
             if (work.Begin(this))
             {

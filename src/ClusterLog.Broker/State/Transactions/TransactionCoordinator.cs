@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
@@ -38,7 +39,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     public LogIndex NotedAssignment => LogIndex.Max(Table.NotedAssignment, Address.CreatedAt);
 
-    private long UnixNow => Replica.Services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long UnixNow => Replica.Services.Clock.LatestMs;
 
     public void Propose(Proposal proposal, TransactionCommand command)
     {
@@ -105,8 +106,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     {
         foreach (var state in Table.Ids.Values.Where(state => _serves && state.Active is not null))
         {
-            // Also if it starts in the future: the previous leader's clock may have been far ahead.
-            if (state.Active is { IsCommitted: null } open && Math.Abs(UnixNow - open.StartedAt) > state.TimeoutMs)
+            if (state.Active is { IsCommitted: null } open && HasTimedOut(open.StartedAt, state.TimeoutMs))
             {
                 var abort = new TransactionCommand(TransactionVerb.ForceAbort, state.Id, Argument: open.Number);
                 Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
@@ -130,6 +130,11 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     public void Restore(RaftSnapshot snapshot) => (Table, _commitApplied) = (TransactionCodec.DecodeTable(snapshot.State), snapshot.Index);
 
     public void TrimLog(PartitionLog log) => log.TrimTo(log.LastIndex);
+
+    // Also if it starts in the future: the clocks may have been set back.
+    private bool HasTimedOut(long startedAt, long timeoutMs) =>
+        Replica.Services.Clock is { Trust: not ClockTrust.None } clock
+        && Math.Max(clock.EarliestMs - startedAt, startedAt - clock.LatestMs) > timeoutMs;
 
     private void Watch(TransactionState state)
     {
