@@ -11,6 +11,9 @@ namespace ClusterLog.Broker.Services;
 /// <summary>A partition, and the subscription whose queue there a request is about.</summary>
 internal readonly record struct SubscribedPartition(PartitionInfo Partition, SubscriptionInfo Subscription)
 {
+    // Odd, so that a token range comes back only after 2^20 recoveries.
+    private const ulong TokenEpochStep = 65_537;
+
     /// <summary>The id of the topic that the partition belongs to.</summary>
     public Guid TopicId { get; init; }
 
@@ -18,7 +21,10 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
     /// What the tokens of clients are above the indexes of their entries. Workers may outlive a topic, and one that is
     /// made anew has the same offsets and indexes again, but other groups. Tokens stay below 2^53, for languages that have only doubles.
     /// </summary>
-    private ulong TokenBase => Subscription.HasTokensByGroup ? (Partition.Group.Value % (1 << 20)) << 32 : 0;
+    private ulong TokenBase => (TokenRange % (1 << 20)) << 32;
+
+    private ulong TokenRange =>
+        (Subscription.HasTokensByGroup ? Partition.Group.Value : 0) + ((ulong)Subscription.TokenEpoch * TokenEpochStep);
 
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>

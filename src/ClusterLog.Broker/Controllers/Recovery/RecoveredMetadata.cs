@@ -49,6 +49,9 @@ internal static class RecoveredMetadata
             subscriptions[name] = subscription with
             {
                 ProducerIds = nextProducerId,
+
+                // Offsets and log indexes are reused, so an old token or receipt handle could settle another record.
+                TokenEpoch = metadata.FeatureLevel >= FeatureLevel.Resilience ? subscription.TokenEpoch + 1 : 0,
                 Starts = Limit(name, subscription.Topic, subscription.Starts),
                 TopicStarts = subscription.TopicStarts.SetItems(subscription.TopicStarts.Where(topic => metadata.Topics.ContainsKey(topic.Key))
                     .Select(topic => KeyValuePair.Create(topic.Key, Limit(name, topic.Key, topic.Value)))),

@@ -11,8 +11,9 @@ namespace ClusterLog.Broker.State.Metadata;
 /// Subscriptions and their settings in metadata commands and in captured metadata. Fields are appended at the end; a reader skips
 /// those that it does not know.
 /// <code>
-/// subscription  [name, topic, id, creationId, producerIds, [start ...], settings, more?]
+/// subscription  [name, topic, id, creationId, producerIds, [start ...], settings, more?, tokenEpoch?]
 ///               more: of a pattern its <see cref="TopicStartsCodec"/>; of others hasTokensByGroup, absent for false
+///               unless tokenEpoch follows, which is absent for 0
 /// settings      [leaseMs, failuresMax, backoffMs, backoffMaxMs, jitterMs, deadLetterTopic, inFlightMax,
 ///                isByKey?, isWeighted?, routingKeys?, filter?, isParking?,     these five absent where all have their defaults,
 ///                                                                              unless more follows
@@ -25,6 +26,7 @@ internal static class SubscriptionCodec
 {
     private const int FieldCount = 7;
     private const int LongFieldCount = 8;
+    private const int EpochFieldCount = 9;
     private const int SettingsFieldCount = 7;
     private const int WideSettingsFieldCount = 12;
     private const int DepthSettingsFieldCount = 13;
@@ -35,7 +37,10 @@ internal static class SubscriptionCodec
         writer.WriteArrayHeader(subscriptions.Count);
         foreach (var subscription in subscriptions.Values)
         {
-            writer.WriteArrayHeader(subscription.HasTokensByGroup ? LongFieldCount : FieldCount);
+            var count = subscription.TokenEpoch > 0 ? EpochFieldCount
+                : subscription.HasTokensByGroup ? LongFieldCount
+                : FieldCount;
+            writer.WriteArrayHeader(count);
             writer.Write(subscription.Name);
             writer.Write(subscription.Topic);
             writer.Write(subscription.Id.Value);
@@ -47,9 +52,14 @@ internal static class SubscriptionCodec
             {
                 TopicStartsCodec.Write(ref writer, subscription.TopicStarts);
             }
-            else if (subscription.HasTokensByGroup)
+            else if (count >= LongFieldCount)
             {
-                writer.Write(true);
+                writer.Write(subscription.HasTokensByGroup);
+            }
+
+            if (count >= EpochFieldCount)
+            {
+                writer.Write(subscription.TokenEpoch);
             }
         }
     }
@@ -68,7 +78,8 @@ internal static class SubscriptionCodec
             var isPattern = TopicName.IsPattern(topic);
             var topicStarts = isPattern ? TopicStartsCodec.Read(ref reader) : SubscriptionInfo.NoStarts;
             var hasTokensByGroup = isPattern || (count > FieldCount && reader.ReadBoolean());
-            StateFields.SkipRest(ref reader, count, LongFieldCount);
+            var tokenEpoch = count >= EpochFieldCount ? reader.ReadInt32() : 0;
+            StateFields.SkipRest(ref reader, count, EpochFieldCount);
             if (reader.Ok
                 && (RecordFilter.Refuse(settings.RoutingKeys, settings.Filter) ?? (isPattern ? TopicPatterns.Refuse(topic) : null)) is { } problem)
             {
@@ -84,6 +95,7 @@ internal static class SubscriptionCodec
             {
                 TopicStarts = topicStarts,
                 HasTokensByGroup = hasTokensByGroup,
+                TokenEpoch = tokenEpoch,
             };
             if ((!isPattern && !snapshot.Topics.ContainsKey(topic)) || !subscriptions.TryAdd(name, subscription))
             {

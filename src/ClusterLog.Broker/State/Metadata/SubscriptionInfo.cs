@@ -57,6 +57,9 @@ internal sealed record SubscriptionInfo(
     /// </summary>
     public bool HasTokensByGroup { get; init; } = TopicName.IsPattern(Topic);
 
+    /// <summary>How many recoveries from a lost majority have invalidated its lease tokens.</summary>
+    public int TokenEpoch { get; init; }
+
     /// <summary>Whether it is a <see cref="RedriveSubscription"/>: letters go in their order, however urgent their records were.</summary>
     public bool IsOfLetters => Settings.DeadLetterTopic.Length == 0 && Name.EndsWith(RedriveSubscription.Suffix, StringComparison.Ordinal);
 
