@@ -27,4 +27,7 @@ public sealed record AssignedPartition(TopicPartition Partition, long Epoch)
 
     /// <summary>The <see cref="TopicDescription.Id"/> that its offsets and epoch belong to. Empty if brokers are too old to send ids.</summary>
     public Guid TopicId { get; init; }
+
+    /// <summary>The cluster's unique id, which a recovery from a lost majority changes; 0 if unknown.</summary>
+    internal long ClusterId { get; init; }
 }

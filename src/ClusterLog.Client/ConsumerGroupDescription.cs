@@ -15,4 +15,8 @@ public sealed record ConsumerGroupDescription(
     GroupState State,
     long Epoch,
     IReadOnlyList<ConsumerGroupMember> Members,
-    IReadOnlyList<ConsumerGroupPartition> Partitions);
+    IReadOnlyList<ConsumerGroupPartition> Partitions)
+{
+    /// <summary>The unique id of the cluster that the offsets belong to; 0 if unknown.</summary>
+    internal long ClusterId { get; init; }
+}

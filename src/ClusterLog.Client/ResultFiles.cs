@@ -86,7 +86,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
 
     /// <inheritdoc/>
     /// <exception cref="InvalidOperationException">There are results of the partition, and its group has committed nothing: they are
-    /// another group's, or of a topic that was deleted.</exception>
+    /// another group's, or of a topic that was deleted. Or a recovery from a lost majority may have given their offsets to
+    /// other records.</exception>
     public async ValueTask OpenAsync(AssignedPartition partition, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(partition);
@@ -110,8 +111,13 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         ResultFile? file = null;
         try
         {
+            RequireNoReusedOffsets(path, position.Current, partition);
             position.Recover(hasResults && partition.CommittedOffset?.Value > 0);
-            file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile) { TopicId = partition.TopicId };
+            file = new ResultFile(position, path + ".results", partition.Epoch, SyncFile)
+            {
+                TopicId = partition.TopicId,
+                ClusterId = partition.ClusterId,
+            };
             SyncDirectory();
             _files[partition.Partition] = file;
         }
@@ -147,6 +153,22 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         foreach (var partition in _files.Keys)
         {
             await CloseAsync(partition).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// A recovery keeps the topic id, and moves the group back to the end of what survived. New records from there on
+    /// would be skipped as already processed.
+    /// </summary>
+    private static void RequireNoReusedOffsets(string path, ResultPosition stored, AssignedPartition partition)
+    {
+        var isOtherCluster = stored.ClusterId != 0 && partition.ClusterId != 0 && stored.ClusterId != partition.ClusterId;
+        if (isOtherCluster && stored.End > partition.CommittedOffset?.Value)
+        {
+            throw new InvalidOperationException(
+                $"'{path}.results' has results of {partition.Partition} up to offset {stored.End - 1}, but the cluster "
+                + $"was recovered since, and offsets from {partition.CommittedOffset} on may hold other records. "
+                + "Move the files away, or choose another directory.");
         }
     }
 

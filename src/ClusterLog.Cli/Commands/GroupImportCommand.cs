@@ -17,7 +17,7 @@ internal static class GroupImportCommand
         };
         var ignoreIds = new Option<bool>("--ignore-topic-ids")
         {
-            Description = "Accept offsets exported from another topic, for a copy with the same offsets",
+            Description = "Accept offsets exported from another topic or before a recovery, if the offsets are the same",
         };
         var dryRun = GroupResetCommand.DryRun();
         var command = new CliCommand(
@@ -52,7 +52,7 @@ internal static class GroupImportCommand
         var positions = await OffsetLines.ReadAsync(input.Stream, byTime, cancellationToken);
         if (byTime || ignoreIds)
         {
-            positions = [.. positions.Select(static position => position with { TopicId = Guid.Empty })];
+            positions = [.. positions.Select(static position => position with { TopicId = Guid.Empty, ClusterId = 0 })];
         }
 
         await using var cluster = context.Connect();

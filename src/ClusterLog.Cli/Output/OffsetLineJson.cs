@@ -26,4 +26,8 @@ internal sealed record OffsetLineJson
     /// <summary>The id of the topic that the offset belongs to; left out if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Guid TopicId { get; init; }
+
+    /// <summary>The cluster's unique id in hexadecimal, which a recovery changes; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ClusterId { get; init; }
 }

@@ -31,6 +31,7 @@ internal static class OffsetLines
                         : partition.OldestTimestamp?.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture),
                     Metadata = partition.Metadata,
                     TopicId = partition.TopicId,
+                    ClusterId = group.ClusterId == 0 ? null : group.ClusterId.ToString("x16", CultureInfo.InvariantCulture),
                 }));
             }
         }
@@ -84,8 +85,17 @@ internal static class OffsetLines
         var position = byTime
             ? ReadTime(json, partition)
             : StartPosition.AtOffset(json.Integer("offset", long.MaxValue) ?? throw JsonFields.Missing("offset"));
-        return new GroupPosition(partition, position, json.Text("metadata") ?? string.Empty) { TopicId = ReadTopicId(json) };
+        return new GroupPosition(partition, position, json.Text("metadata") ?? string.Empty)
+        {
+            TopicId = ReadTopicId(json),
+            ClusterId = ReadClusterId(json),
+        };
     }
+
+    private static long ReadClusterId(JsonElement json) =>
+        json.Text("clusterId") is not { Length: > 0 } text ? 0
+        : long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id
+        : throw new FormatException($"clusterId '{JsonFields.Shorten(text)}' is not a hexadecimal number");
 
     private static Guid ReadTopicId(JsonElement json) =>
         json.Text("topicId") is not { Length: > 0 } text ? Guid.Empty

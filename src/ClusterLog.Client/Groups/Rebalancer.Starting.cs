@@ -42,7 +42,9 @@ internal sealed partial class Rebalancer
         {
             if (_options.ProcessedIds is { } ids)
             {
-                await ids.OpenAsync(partition.Describe(), partition.Ending).ConfigureAwait(false);
+                var clusterId = ids is ResultFiles ? await FindClusterIdAsync(partition.Ending).ConfigureAwait(false) : 0;
+                var assigned = partition.Describe() with { ClusterId = clusterId };
+                await ids.OpenAsync(assigned, partition.Ending).ConfigureAwait(false);
                 partition.Opened.SetResult(true);
             }
 
@@ -65,6 +67,23 @@ internal sealed partial class Rebalancer
 
         partition.Opened.TrySetResult(false);
         _assignment.HasWork.Set();
+    }
+
+    /// <summary>Asks the brokers, because the cached id may be from before a recovery.</summary>
+    private async Task<long> FindClusterIdAsync(CancellationToken cancellationToken)
+    {
+        for (var failures = 1; ; failures++)
+        {
+            try
+            {
+                await _access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+                return _access.Metadata.ClusterUniqueId;
+            }
+            catch (ClusterLogException error) when (error.IsTransient)
+            {
+                await _access.Backoff.DelayAsync(failures, error.RetryAfter, cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>

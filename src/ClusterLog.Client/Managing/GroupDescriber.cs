@@ -34,7 +34,10 @@ internal static class GroupDescriber
             cancellationToken).ConfigureAwait(false);
         var now = access.Time.GetUtcNow();
         return new ConsumerGroupDescription(
-            name, group.State, group.Epoch, members, Array.ConvertAll(behind, one => WithTime(one, times, now)));
+            name, group.State, group.Epoch, members, Array.ConvertAll(behind, one => WithTime(one, times, now)))
+        {
+            ClusterId = access.Metadata.ClusterUniqueId,
+        };
     }
 
     private static ConsumerGroupMember ToMember(GroupMember member) => new(

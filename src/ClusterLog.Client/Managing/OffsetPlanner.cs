@@ -35,6 +35,7 @@ internal sealed class OffsetPlanner
         foreach (var position in positions)
         {
             TopicIds.RequireSame(position.Partition.Topic, position.TopicId, _topicIds[position.Partition.Topic]);
+            RequireSameCluster(position);
         }
 
         // The ends come first: a record that is produced while its time is looked for lies behind them, and is not skipped.
@@ -93,6 +94,19 @@ internal sealed class OffsetPlanner
 
         var ranges = await OffsetRanges.FindAllAsync(_lookup, partitions, cancellationToken).ConfigureAwait(false);
         return Array.ConvertAll(partitions, one => ToOffset(one, ranges[one].Nearest(Add(before[one], shift))));
+    }
+
+    private void RequireSameCluster(GroupPosition position)
+    {
+        var current = _access.Metadata.ClusterUniqueId;
+        if (position.ClusterId != 0 && current != 0 && position.ClusterId != current)
+        {
+            throw new ClusterLogException(
+                ErrorCode.InvalidArgument,
+                $"The offset of {position.Partition} was exported from cluster {position.ClusterId:x16}, and this is "
+                + $"{current:x16}. After a recovery it may name another record. Import with --by-time, or with "
+                + "--ignore-topic-ids if the partition lost nothing before that offset.");
+        }
     }
 
     /// <summary>From outside the group, which is the epoch 0.</summary>

@@ -45,6 +45,9 @@ internal sealed class ResultFile : IDisposable
     /// <summary>The topic that the results belong to; empty if unknown.</summary>
     public Guid TopicId { get; init; }
 
+    /// <summary>The cluster in which the records are read; 0 if unknown.</summary>
+    public long ClusterId { get; init; }
+
     /// <summary>Whether a record's result is here.</summary>
     public bool Contains(Offset offset)
     {
@@ -101,6 +104,7 @@ internal sealed class ResultFile : IDisposable
                         last.Number + 1, _epoch, Math.Max(last.Next, next.Value), _results.Position, [.. _processed.Runs])
                     {
                         TopicId = TopicId == Guid.Empty ? last.TopicId : TopicId,
+                        ClusterId = ClusterId == 0 ? last.ClusterId : ClusterId,
                     });
                 }
             });

@@ -15,6 +15,7 @@ namespace ClusterLog.Client.Groups.Results;
 /// at 32  i64  length      bytes of the file of results; what lies behind is not there
 /// at 40  [i64 from, i64 until] x runs    offsets from next on that are processed too
 /// then   16 bytes topic id, u32 CRC32C of all from 4 on    optional; earlier versions neither write nor read it
+/// then   i64 cluster id, u32 CRC32C of all from 4 on       the same, and only behind a topic id
 /// </code>
 /// </remarks>
 internal sealed record ResultPosition(long Number, long Epoch, long Next, long Length, IReadOnlyList<OffsetRun> Runs)
@@ -23,12 +24,19 @@ internal sealed record ResultPosition(long Number, long Epoch, long Next, long L
     public const int RunBytes = 16;
     private const int IdBytes = 16;
     private const int TrailerBytes = IdBytes + sizeof(uint);
+    private const int ClusterTrailerBytes = sizeof(long) + sizeof(uint);
 
     /// <summary>Nothing was ever written.</summary>
     public static ResultPosition None { get; } = new(0, 0, 0, 0, []);
 
     /// <summary>The topic that the offsets belong to; empty if unknown.</summary>
     public Guid TopicId { get; init; }
+
+    /// <summary>The cluster in which the offsets were read; 0 if unknown.</summary>
+    public long ClusterId { get; init; }
+
+    /// <summary>One past the highest processed offset.</summary>
+    public long End => Runs is [.., var last] ? Math.Max(Next, last.Until) : Next;
 
     public byte[] ToBytes()
     {
@@ -45,6 +53,13 @@ internal sealed record ResultPosition(long Number, long Epoch, long Next, long L
         {
             Array.Resize(ref bytes, bytes.Length + TrailerBytes);
             TopicId.TryWriteBytes(bytes.AsSpan(^TrailerBytes), bigEndian: true, out _);
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^4), Crc32C.Compute(bytes.AsSpan(4..^4)));
+        }
+
+        if (TopicId != Guid.Empty && ClusterId != 0)
+        {
+            Array.Resize(ref bytes, bytes.Length + ClusterTrailerBytes);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(^ClusterTrailerBytes), ClusterId);
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(^4), Crc32C.Compute(bytes.AsSpan(4..^4)));
         }
 
@@ -81,14 +96,19 @@ internal sealed record ResultPosition(long Number, long Epoch, long Next, long L
             runs)
         {
             TopicId = ReadTopicId(bytes, HeaderBytes + (RunBytes * count)),
+            ClusterId = ReadClusterId(bytes, HeaderBytes + (RunBytes * count) + TrailerBytes),
         };
     }
 
     private static Guid ReadTopicId(ReadOnlySpan<byte> bytes, int at) =>
-        bytes.Length >= at + TrailerBytes
-        && Crc32C.Compute(bytes[4..(at + IdBytes)]) == BinaryPrimitives.ReadUInt32LittleEndian(bytes[(at + IdBytes)..])
-            ? new Guid(bytes.Slice(at, IdBytes), bigEndian: true)
-            : Guid.Empty;
+        IsIntactUpTo(bytes, at + IdBytes) ? new Guid(bytes.Slice(at, IdBytes), bigEndian: true) : Guid.Empty;
+
+    private static long ReadClusterId(ReadOnlySpan<byte> bytes, int at) =>
+        IsIntactUpTo(bytes, at + sizeof(long)) ? BinaryPrimitives.ReadInt64LittleEndian(bytes[at..]) : 0;
+
+    private static bool IsIntactUpTo(ReadOnlySpan<byte> bytes, int end) =>
+        bytes.Length >= end + sizeof(uint)
+        && Crc32C.Compute(bytes[4..end]) == BinaryPrimitives.ReadUInt32LittleEndian(bytes[end..]);
 
     private static void WriteAll(Span<byte> bytes, params ReadOnlySpan<long> values)
     {
