@@ -30,6 +30,13 @@ internal sealed class MoveJob(ILocalBroker broker, TimeProvider time) : IBackgro
         {
             var receiver = new QueueReceiver(lease.Client, source, (int)Math.Min(total - moved, Math.Clamp(rate ?? RecordsMax, 1, RecordsMax)), LeaseMs) { Topic = source };
             var records = await receiver.ReceiveAsync(Slice, cancellationToken);
+            if (broker.FindSubscription(source)?.Version > entry.Version)
+            {
+                // The queue was created again, and this task was deleted with the earlier one.
+                await QueueSettler.SettleAsync(
+                    lease.Client, source, [new([.. records.Select(static one => one.Leased)], SettleVerb.Release)]);
+                return;
+            }
 
             // Others may have taken the rest. Messages in flight can be those of a run that was interrupted.
             if (records.Count == 0 && await lease.Client.Admin.Queues.CountAsync(source, cancellationToken) is { InFlight: 0, Ready: 0, Retrying: 0 })
@@ -61,8 +68,9 @@ internal sealed class MoveJob(ILocalBroker broker, TimeProvider time) : IBackgro
 
         try
         {
-            // The id makes a repeated copy a duplicate.
-            var copy = new ProducerRecord(topic, record.Value) { Key = record.Key, Headers = [.. LetterHeaders.OfOriginal(record)], MessageId = MessageView.IdOf(record) };
+            // The id makes a repeated copy a duplicate. The time tells it from a record whose offset a recovery reused.
+            var id = $"{MessageView.IdOf(record)}-{record.Timestamp.ToUnixTimeMilliseconds()}";
+            var copy = new ProducerRecord(topic, record.Value) { Key = record.Key, Headers = [.. LetterHeaders.OfOriginal(record)], MessageId = id };
             await lease.Producer.ProduceAsync(copy, lease.Ended);
             return null;
         }

@@ -50,7 +50,11 @@ internal sealed record MoveTask(CatalogEntry Entry, Definition Definition)
             [ToMove] = $"{(await call.Admin.Queues.CountAsync(source.Topic, call.Aborted)).Ready}",
         };
         var definition = new Definition(source.Name, attributes, []);
-        var entry = new CatalogEntry(source.Entry.Key with { Kind = Kind, Name = $"{earlier.FirstOrDefault()?.Sequence + 1 ?? 1}" }, definition.Encode()) { OwnerSubscription = source.Topic };
+
+        // Numbers start at the queue's id, so the handle of an earlier queue's task cannot cancel this one.
+        var sequence = earlier.FirstOrDefault()?.Sequence + 1 ?? call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
+        var key = source.Entry.Key with { Kind = Kind, Name = $"{sequence}" };
+        var entry = new CatalogEntry(key, definition.Encode()) { OwnerSubscription = source.Topic };
 
         // The job records its progress as this caller.
         call.Broker.Authorize(call.Lease.Caller, call.Request.Action, AclResourceType.Subscription, source.Topic, AclOperation.Alter);

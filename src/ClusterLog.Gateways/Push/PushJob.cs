@@ -25,7 +25,14 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
 
         async Task PostAsync(LeasedRecord leased, CancellationToken token)
         {
-            using var request = PushRequest.Create(subscription, target, secret.Value.Span, leased, time.GetUtcNow());
+            if (broker.FindSubscription(subscription)?.Version > entry.Version)
+            {
+                // The record is a later subscription's, which this endpoint must not see. The job is about to be stopped.
+                await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
+            }
+
+            var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
+            using var request = PushRequest.Create(subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
             try
             {
                 using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);

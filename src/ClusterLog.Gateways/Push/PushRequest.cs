@@ -9,10 +9,18 @@ namespace ClusterLog.Gateways.Push;
 /// <summary>The POST for one record, signed in the Standard Webhooks format.</summary>
 internal static class PushRequest
 {
-    public static HttpRequestMessage Create(string subscription, PushTarget target, ReadOnlySpan<byte> key, LeasedRecord leased, DateTimeOffset now)
+    /// <summary>The id by which endpoints drop repeats. Once offsets may have been reused, a position is not unique.</summary>
+    public static string IdOf(ConsumedRecord record, bool wasRecovered)
+    {
+        var position = $"{record.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}";
+        return wasRecovered ? $"{position}-{record.Timestamp.ToUnixTimeMilliseconds()}" : position;
+    }
+
+    public static HttpRequestMessage Create(
+        string subscription, PushTarget target, ReadOnlySpan<byte> key, LeasedRecord leased, string id, DateTimeOffset now)
     {
         var (record, body) = (leased.Record, leased.Record.Value.GetValueOrDefault());
-        var (id, timestamp) = ($"{record.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}", now.ToUnixTimeSeconds());
+        var timestamp = now.ToUnixTimeSeconds();
         var request = new HttpRequestMessage(HttpMethod.Post, target.Url)
         {
             Content = new ReadOnlyMemoryContent(body) { Headers = { ContentType = new("application/octet-stream") } },

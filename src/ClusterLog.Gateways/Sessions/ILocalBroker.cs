@@ -19,6 +19,9 @@ internal interface ILocalBroker
     /// <summary>The version of its metadata. The lookups here read that metadata without a request, and without checking ACLs.</summary>
     long Version { get; }
 
+    /// <summary>Whether the cluster was ever recovered from a lost majority, which can reuse offsets.</summary>
+    bool WasRecovered { get; }
+
     CatalogSnapshot Catalog { get; }
 
     /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>

@@ -26,6 +26,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public long Version => (long)Services.Metadata.Snapshot.Version.Value;
 
+    public bool WasRecovered => !Services.Metadata.Snapshot.Recoveries.IsEmpty;
+
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
     private ClientServices Services => broker.Services;

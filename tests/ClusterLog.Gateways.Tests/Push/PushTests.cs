@@ -43,6 +43,16 @@ public sealed class PushTests(SecureCluster secure) : IAsyncLifetime
         "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=",
         PushRequest.Sign(Convert.FromBase64String("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"), "msg_p5jXN8AQM9LWM0D4loKWxJek", 1614265330, """{"test": 2432232314}"""u8));
 
+    [Theory]
+    [InlineData(false, "-3-7")]
+    [InlineData(true, "-3-7-5")]
+    public void IdOf_AfterARecovery_AddsTheTimestamp(bool wasRecovered, string suffix)
+    {
+        var (id, time) = (Guid.NewGuid(), DateTimeOffset.FromUnixTimeMilliseconds(5));
+        var record = new ConsumedRecord(new("t", 3), new(7), time, null, null, []) { TopicId = id };
+        Assert.Equal($"{id:N}{suffix}", PushRequest.IdOf(record, wasRecovered));
+    }
+
     [Fact]
     public async Task Push_SignsRecords_AndRetriesARedirectUntilItIsADeadLetter()
     {
