@@ -128,6 +128,7 @@ internal sealed partial class BrokerParts
             {
                 Tickets = Clients.Tickets,
                 Catalog = Clients.CatalogPeers,
+                Redrives = new(Clients),
                 Sync = Health.Sync,
             },
             Balancer,

@@ -8,6 +8,7 @@ using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -36,6 +37,8 @@ internal sealed class PeerQuestions(
 
     public CatalogPeers? Catalog { get; init; }
 
+    public LeasedLetters? Redrives { get; init; }
+
     public SyncReporter? Sync { get; init; }
 
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
@@ -56,6 +59,7 @@ internal sealed class PeerQuestions(
             CatalogPeers.Kind when reader.Ok && Catalog is not null => Catalog.AnswerAsync(request, cancellationToken),
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
+            LeasedLetters.Kind when reader.Ok && Redrives is not null => Redrives.AnswerAsync(request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),

@@ -30,9 +30,10 @@ internal static class DeadLetterText
     /// <summary>What has come of a redrive.</summary>
     public static string Redriven(string subscription, RedriveResult result, bool areCopies)
     {
+        var others = HumanFormat.Count(result.Gone, "other");
         var gone = result.Gone == 0 ? string.Empty
-            : areCopies ? $"There is no topic any more for {HumanFormat.Count(result.Gone, "other")}: their letters stay.\n"
-            : $"Retention has deleted {HumanFormat.Count(result.Gone, "other")}: their letters stay, and --copies produces them anew.\n";
+            : areCopies ? $"The subscription no longer has the topic of {others}: their letters stay.\n"
+            : $"The topic no longer holds {others}: their letters stay, and --copies produces them anew.\n";
         return $"{HumanFormat.Count(result.Redriven, "record")} of {subscription} will be worked on again.\n{gone}";
     }
 }

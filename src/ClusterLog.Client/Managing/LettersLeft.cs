@@ -16,7 +16,7 @@ internal static class LettersLeft
         ClusterAccess access, ClusterSnapshot topics, SubscriptionDescription[] subscriptions, CancellationToken cancellationToken)
     {
         var byName = subscriptions.ToDictionary(static one => one.Name);
-        var positions = subscriptions.Where(one => !byName.ContainsKey(RedriveSubscription.NameOf(one.Name)))
+        var positions = subscriptions.Where(one => RedriveOf(one) is null)
             .Select(static one => DeadLetterQueue.TopicOf(one.Settings)).OfType<string>().Distinct()
             .SelectMany(topic => EndsOf(topics, topic));
         var found = await new OffsetLookup(access).FindEachAsync(topics, positions, cancellationToken).ConfigureAwait(false);
@@ -24,9 +24,13 @@ internal static class LettersLeft
         return Array.ConvertAll(subscriptions, one => one with
         {
             DeadLetters = DeadLetterQueue.TopicOf(one.Settings) is not { } topic ? 0
-                : byName.TryGetValue(RedriveSubscription.NameOf(one.Name), out var redrive) ? CountUndone(redrive)
+                : RedriveOf(one) is { } redrive ? CountUndone(redrive)
                 : CountBetween([.. ends[topic]]),
         });
+
+        SubscriptionDescription? RedriveOf(SubscriptionDescription one) =>
+            byName.GetValueOrDefault(RedriveSubscription.NameOf(one.Name)) is { } found
+            && found.Topic == DeadLetterQueue.TopicOf(one.Settings) ? found : null;
     }
 
     private static IEnumerable<ListOffsetsPartition> EndsOf(ClusterSnapshot topics, string topic)

@@ -55,7 +55,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
     public async IAsyncEnumerable<ConsumedRecord> PeekAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var topic = await FindTopicAsync(cancellationToken).ConfigureAwait(false);
-        if (await _lookup.FindOrNullAsync(_name, cancellationToken).ConfigureAwait(false) is null)
+        if (!await _lookup.HasRedriveAsync(subscription, topic, cancellationToken).ConfigureAwait(false))
         {
             var all = new Consuming.TopicStream(access, new ConsumeOptions { Topic = topic, UntilEnd = true });
             await foreach (var letter in all.ReadAsync(cancellationToken).ConfigureAwait(false))
@@ -110,7 +110,15 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.SubscriptionAlreadyExists)
         {
-            // By an earlier call.
+            // By an earlier call. The records of any other topic would be acknowledged as not ours.
+            var existing = await _lookup.FindAsync(_name, cancellationToken).ConfigureAwait(false);
+            if (existing.Topic != topic)
+            {
+                throw new ClusterLogException(
+                    ErrorCode.InvalidArgument,
+                    $"Subscription '{_name}' reads '{existing.Topic}', but is needed to track the dead letters in "
+                    + $"'{topic}'. Delete it and try again.");
+            }
         }
 
         // Brokers write all letters to the first partition.

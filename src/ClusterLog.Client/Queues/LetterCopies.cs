@@ -3,7 +3,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Client.Queues;
 
 /// <summary>Produces the records of dead letters anew, to the topics that they came from. One call at a time.</summary>
-internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
+internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
 {
     /// <summary>Why the first letter that could not be copied was left; null if there was none.</summary>
     public ClusterLogException? Refusal { get; private set; }
@@ -11,7 +11,10 @@ internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
     /// <summary>Whether any copy was stored.</summary>
     public bool HasCopied { get; private set; }
 
-    /// <summary>Does so in their order, and returns the letters that were copied: not refused ones, nor those of deleted topics.</summary>
+    /// <summary>
+    /// Does so in their order, and returns the letters that were copied: not refused ones, nor those of topics that are
+    /// deleted or that the subscription no longer reads.
+    /// </summary>
     /// <exception cref="ClusterLogException">A letter does not say where it came from, or a record was not delivered.</exception>
     public async Task<IReadOnlyList<LeasedRecord>> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
     {
@@ -21,7 +24,10 @@ internal sealed class LetterCopies(ClusterAccess access, RedriveOptions redrive)
         var producer = new Producer(access, options);
         await using var closing = producer.ConfigureAwait(false);
         List<LeasedRecord> copied = [];
-        foreach (var topic in letters.GroupBy(static letter => LetterOriginals.PartitionOf(letter).Topic))
+        var subscribed = await new SubscriptionLookup(access).FindTopicsAsync(subscription, cancellationToken)
+            .ConfigureAwait(false);
+        var byTopic = letters.GroupBy(static letter => LetterOriginals.PartitionOf(letter).Topic);
+        foreach (var topic in byTopic.Where(topic => subscribed.Contains(topic.Key)))
         {
             if (await CountPartitionsAsync(topic.Key, cancellationToken).ConfigureAwait(false) is > 0 and var partitions)
             {

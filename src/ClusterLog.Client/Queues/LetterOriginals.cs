@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Protocol;
+using RecordFingerprint = ClusterLog.Protocol.Batches.RecordFingerprint;
 
 namespace ClusterLog.Client.Queues;
 
@@ -41,14 +42,26 @@ internal sealed class LetterOriginals(ClusterAccess access, string subscription)
     {
         var sender = new SettleSender(access, subscription);
         await using var closing = sender.ConfigureAwait(false);
-        var call = new SettleCall([.. letters.Select(ToOriginal)], verb);
+        var call = new SettleCall([.. letters.Select(ToOriginal)], verb)
+        {
+            Fingerprints = [.. letters.Select(static letter => FingerprintOf(letter.Record))],
+        };
         await sender.SendAsync(call).WaitAsync(cancellationToken).ConfigureAwait(false);
         return call;
     }
 
-    /// <summary>Whether there is no such record any more: its topic may have been made anew, with fewer partitions.</summary>
+    /// <summary>
+    /// Whether the original is no longer this subscription's work. Its topic may have been created again, with other
+    /// records or fewer partitions, or the subscription may have been created again on another topic.
+    /// </summary>
     private static bool IsGone(ErrorCode error) =>
-        error is ErrorCode.OffsetOutOfRange or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition;
+        error is ErrorCode.OffsetOutOfRange or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition
+            or ErrorCode.UnknownSubscription;
+
+    private static long FingerprintOf(ConsumedRecord letter) => RecordFingerprint.OfOriginal(
+        letter.Key,
+        letter.Value,
+        [.. letter.Headers.Select(static header => new Protocol.Batches.RecordHeader(header.Name, header.Value))]);
 
     private static bool HasOriginal(LeasedRecord letter) =>
         letter.Record.GetHeader(LetterHeaders.Topic) is not null

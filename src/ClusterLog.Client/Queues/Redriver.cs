@@ -5,7 +5,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 {
     private readonly DeadLetterQueue _letters = new(access, subscription);
     private readonly LetterOriginals _originals = new(access, subscription);
-    private readonly LetterCopies _copies = new(access, options);
+    private readonly LetterCopies _copies = new(access, subscription, options);
     private long _redriven;
     private long _gone;
 

@@ -22,6 +22,9 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
 
     public string Reason { get; } = reason;
 
+    /// <summary>For the originals of dead letters: the fingerprint that each record must have.</summary>
+    public IReadOnlyList<long>? Fingerprints { get; init; }
+
     /// <summary>Completes when each record has its answer. Never fails.</summary>
     public Task Answered => _answered.Task;
 

@@ -15,14 +15,14 @@ internal readonly record struct SettlingRecord(SettleCall Call, int Index, long 
     public long Order => Call.Verb == SettleVerb.Extend ? long.MinValue + Offset : Offset;
 
     public SettledItem ToItem() =>
-        new(Offset, 1, (ulong)Token, Call.Verb, Call.DelayMs, Call.Reason);
+        new(Offset, 1, (ulong)Token, Call.Verb, Call.DelayMs, Call.Reason) { Fingerprint = Call.Fingerprints?[Index] ?? 0 };
 
     /// <summary>
     /// Whether the two may be one item, which is done as a whole or not at all. Brokers take records apart that have failed differently
-    /// often, and those that are to come again may be gone one by one.
+    /// often, and check the originals of dead letters one by one.
     /// </summary>
     public bool Continues(SettlingRecord before) => Offset == before.Offset + 1
-        && Call.Verb != SettleVerb.Redeliver
+        && Call.Verb is not (SettleVerb.Redeliver or SettleVerb.Drop)
         && (Token, Failures) == (before.Token, before.Failures)
         && (Call.Verb, Call.DelayMs, Call.Reason) == (before.Call.Verb, before.Call.DelayMs, before.Call.Reason);
 }

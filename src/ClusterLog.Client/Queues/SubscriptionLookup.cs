@@ -43,9 +43,13 @@ internal sealed class SubscriptionLookup(ClusterAccess access)
             cancellationToken);
     }
 
-    /// <summary>The subscription; null where the broker that answers knows of none.</summary>
-    public Task<ListedSubscription?> FindOrNullAsync(string name, CancellationToken cancellationToken) =>
-        access.RetryAsync(token => FindOnceAsync(name, token), cancellationToken);
+    /// <summary>Whether a subscription's <see cref="RedriveSubscription"/> exists and tracks this dead-letter topic.</summary>
+    public async Task<bool> HasRedriveAsync(string subscription, string topic, CancellationToken cancellationToken)
+    {
+        var name = RedriveSubscription.NameOf(subscription);
+        var found = await access.RetryAsync(token => FindOnceAsync(name, token), cancellationToken).ConfigureAwait(false);
+        return found?.Topic == topic;
+    }
 
     private async Task<ListedSubscription?> FindOnceAsync(string name, CancellationToken cancellationToken)
     {

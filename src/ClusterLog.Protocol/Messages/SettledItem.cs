@@ -13,6 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 /// delayMs  int         Release: after how long they come again; Fail: the same, -1 = as the subscription says;
 ///                      Extend: how long the lease lasts from now on; of no meaning for the others
 /// reason   str         Fail and Reject: for people; else empty
+/// fingerprint  i64     appended
 /// </code>
 /// </remarks>
 internal sealed record SettledItem(
@@ -21,6 +22,14 @@ internal sealed record SettledItem(
 {
     /// <inheritdoc/>
     public static int FieldCount => 6;
+
+    /// <summary>
+    /// For Redeliver and Drop: the <see cref="Batches.RecordFingerprint"/> that the first record must have; 0 for none.
+    /// </summary>
+    public long Fingerprint { get; init; }
+
+    /// <inheritdoc/>
+    public int AppendedFieldCount => Fingerprint == 0 ? 0 : 1;
 
     /// <inheritdoc/>
     public static SettledItem Read(ref WireReader reader) => new(
@@ -32,6 +41,18 @@ internal sealed record SettledItem(
         reader.ReadString());
 
     /// <inheritdoc/>
+    public static SettledItem ReadAppended(SettledItem fields, ref WireReader reader, ref int left)
+    {
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Fingerprint = reader.ReadInt64() };
+    }
+
+    /// <inheritdoc/>
     public void Write(ref WireWriter writer, FrameBuffer frame)
     {
         writer.Write(Offset);
@@ -40,5 +61,9 @@ internal sealed record SettledItem(
         writer.Write((byte)Verb);
         writer.Write(DelayMs);
         writer.Write(Reason);
+        if (Fingerprint != 0)
+        {
+            writer.Write(Fingerprint);
+        }
     }
 }

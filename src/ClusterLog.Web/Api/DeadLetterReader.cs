@@ -15,7 +15,9 @@ internal sealed class DeadLetterReader(ApiCall call, string subscription)
     {
         var topic = DeadLetterQueue.TopicOf((await _lookup.FindAsync(subscription, call.Aborted)).Settings)
             ?? throw new ArgumentException($"Subscription '{subscription}' has no dead-letter topic.");
-        var (skipped, next) = await _lookup.FindOrNullAsync(_redrive, call.Aborted) is null ? ([], 0) : await FindLeftAsync(topic);
+        var (skipped, next) = await _lookup.HasRedriveAsync(subscription, topic, call.Aborted)
+            ? await FindLeftAsync(topic)
+            : ([], 0);
         var options = new ConsumeOptions
         {
             Topic = topic,

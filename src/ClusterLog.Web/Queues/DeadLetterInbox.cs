@@ -66,7 +66,7 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
     private async Task<IAsyncEnumerable<ConsumedRecord>> PeekAsync(CancellationToken cancellationToken)
     {
         var redrive = RedriveSubscription.NameOf(subscription);
-        if (await new SubscriptionLookup(client.Access).FindOrNullAsync(redrive, cancellationToken) is null)
+        if (!await new SubscriptionLookup(client.Access).HasRedriveAsync(subscription, topic, cancellationToken))
         {
             return client.ConsumeAsync(new ConsumeOptions { Topic = topic, UntilEnd = true }, cancellationToken).Take(LettersMax);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.State.Metadata;
@@ -65,7 +66,8 @@ public sealed class DeadLetterTests : IDisposable
         Assert.Equal("0", found["clusterlog.failed.offset"]);
         Assert.Equal("1", found["clusterlog.failed.attempts"]);
         Assert.Equal("5000", found["clusterlog.failed.timestamp"]);
-        Assert.Equal("work/0/0", found["clusterlog.failed.id"]);
+        var firstFailure = DateTimeOffset.Parse(found["clusterlog.failed.first"]!, CultureInfo.InvariantCulture);
+        Assert.Equal($"work/0/0/{firstFailure.ToUnixTimeMilliseconds()}", found["clusterlog.failed.id"]);
         Assert.Equal(0, _cluster[1].Partition(_info).Queues.Table.Find(HandQueue.Subscription.Id)!.Runs.Records);
     }
 

@@ -44,7 +44,7 @@ public sealed class DeadLetterTests : IAsyncDisposable
     {
         Assert.Equal(
             "1 record of mails will be worked on again.\n"
-            + "Retention has deleted 1 other: their letters stay, and --copies produces them anew.\n",
+            + "The topic no longer holds 1 other: their letters stay, and --copies produces them anew.\n",
             await RunAsync("dlq", "redrive", "mails", "--where", "tenant=8", "--rate", "10", "--limit", "5"));
         Assert.Equal((10.0, 5), (_cluster.RedriveOptions!.Rate, _cluster.RedriveOptions.RecordsMax));
         using var document = JsonDocument.Parse(await RunAsync("dlq", "redrive", "mails", "--copies", "-o", "json"));

@@ -30,6 +30,15 @@ internal static class DeadLetter
     public static bool Fits(in BatchRecord record, int encodedBytes, int recordBytesMax) =>
         encodedBytes <= recordBytesMax || (encodedBytes <= recordBytesMax + HeaderBytesMax && Is(record));
 
+    /// <summary>The offset of a letter's original; null unless it is this subscription's letter from this partition.</summary>
+    public static long? OffsetIn(in BatchRecord letter, string subscription, TopicPartition source) =>
+        Read(letter.Headers, "subscription") == subscription
+        && Read(letter.Headers, "topic") == source.Topic
+        && Read(letter.Headers, "partition") == source.Partition.ToString(CultureInfo.InvariantCulture)
+        && long.TryParse(Read(letter.Headers, "offset"), NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+            ? offset
+            : null;
+
     /// <summary>Stands in for a record that cannot be copied: its value is the record's stored batch, or nothing.</summary>
     public static BatchRecord Substitute(long offset, long timestamp, ReadOnlyMemory<byte>? batch) =>
         new(offset, timestamp, null, batch, [Text("content", batch is null ? "omitted" : "batch")]);
@@ -45,6 +54,7 @@ internal static class DeadLetter
     /// <param name="letter">The letter's number.</param>
     /// <param name="unixNow">When it has failed last, about, in Unix milliseconds: so old is the letter for retention.</param>
     /// <param name="compression">How the batch is compressed.</param>
+    /// <param name="topicId">The id of the record's topic.</param>
     public static Memory<byte> Build(
         BatchRecord record,
         PartitionInfo from,
@@ -52,13 +62,15 @@ internal static class DeadLetter
         QueueRun dead,
         long letter,
         long unixNow,
-        CompressionType compression = CompressionType.None)
+        CompressionType compression = CompressionType.None,
+        Guid topicId = default)
     {
         RecordHeader[] added =
         [
             Text("reason", dead.Reason),
             Text("reasons", ReasonList.Add(dead.EarlierReasons, dead.Reason, bytesMax: int.MaxValue)),
             Text("topic", from.Topic),
+            Text("topic.id", $"{topicId}"),
             Text("partition", $"{from.Partition}"),
             Text("offset", $"{record.Offset}"),
             Text("attempts", $"{dead.Deliveries}"),
@@ -67,7 +79,9 @@ internal static class DeadLetter
             Text("first", ToText(dead.FailedSince)),
             Text("last", ToText(unixNow)),
             Text("timestamp", $"{record.Timestamp}"),
-            Text("id", $"{subscription.Name}/{subscription.NumberOf(from)}/{letter}"),
+
+            // Letter numbers repeat in a re-created subscription and after a restore or recovery; failure times do not.
+            Text("id", $"{subscription.Name}/{subscription.NumberOf(from)}/{letter}/{dead.FailedSince}"),
             .. record.Delivery.MessageId is { Length: > 0 } id ? [Text("message.id", id)] : Array.Empty<RecordHeader>(),
         ];
         var kept = record.Headers.Where(header => !added.Any(known => known.Key == header.Key));
@@ -76,6 +90,9 @@ internal static class DeadLetter
         builder.Compress(compression);
         return builder.Build(subscription.LetterProducerOf(from), checked((int)letter), baseSequence: 0).ToArray();
     }
+
+    private static string Read(RecordHeader[] headers, string name) =>
+        Encoding.UTF8.GetString(Array.Find(headers, header => header.Key == Prefix + name).Value.GetValueOrDefault().Span);
 
     private static RecordHeader Text(string name, FormattableString value) =>
         Text(name, value.ToString(CultureInfo.InvariantCulture));

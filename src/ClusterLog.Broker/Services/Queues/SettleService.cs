@@ -14,12 +14,15 @@ namespace ClusterLog.Broker.Services.Queues;
 /// <summary>Settles leased records: they are a part of the next entry of their partition's log.</summary>
 internal sealed class SettleService(ClientServices services)
 {
+    private readonly RedriveCheck _redrives = new(services);
+
     /// <param name="transaction">If set, the items are acks that take effect when it commits, and a lost lease fails the call.</param>
     public async Task<IReadOnlyList<ErrorCode>> SettleAsync(
         ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Queue(name, target.Topic);
-        if (items.Any(static item => item.Verb is SettleVerb.Redeliver or SettleVerb.Drop))
+        var isAboutLetters = items.Any(static item => item.Verb is SettleVerb.Redeliver or SettleVerb.Drop);
+        if (isAboutLetters)
         {
             request.Access.Subscription(name, AclOperation.Alter);
         }
@@ -52,12 +55,30 @@ internal sealed class SettleService(ClientServices services)
             return new ErrorCode[items.Count];
         }
 
-        var work = new SettleWork(partition, subscription, items, services.RandomOf(partition.Group))
+        return isAboutLetters
+            ? await SettleMatchingAsync(request, found, items, timeoutMs)
+            : await PostAsync(found, items, timeoutMs);
+    }
+
+    /// <summary>A dead letter whose original has been replaced gets the same answer as one whose original is deleted.</summary>
+    private async Task<ErrorCode[]> SettleMatchingAsync(
+        ServiceRequest request, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+    {
+        var mismatches = await _redrives.FindMismatchesAsync(found, items, request.Caller.Closed);
+        SettledItem[] matching = [.. items.Where((_, i) => !mismatches.Contains(i))];
+        var errors = matching.Length == 0 ? [] : await PostAsync(found, matching, timeoutMs);
+        var next = 0;
+        return [.. items.Select((_, i) => mismatches.Contains(i) ? ErrorCode.OffsetOutOfRange : errors[next++])];
+    }
+
+    private Task<ErrorCode[]> PostAsync(SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+    {
+        var work = new SettleWork(found.Partition, found.Subscription, items, services.RandomOf(found.Partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
         };
         found.Post(services, work);
-        return await work.Answer;
+        return work.Answer;
     }
 }

@@ -120,12 +120,26 @@ internal static class SubscriptionRules
     private static Applied Add(MetadataSnapshot before, SubscriptionInfo created)
     {
         var deadLetters = created.Settings.DeadLetterTopic;
-        return deadLetters.Length > 0 && !before.Topics.ContainsKey(deadLetters)
-            ? Refuse(before, ErrorCode.UnknownTopic, $"Topic '{deadLetters}', which is to take dead letters, does not exist.")
-            : Done(before.With(before.Subscriptions.Add(created.Name, created)) with
-            {
-                NextProducerId = before.NextProducerId + created.ProducerIdCount,
-            });
+        if (deadLetters.Length > 0 && !before.Topics.ContainsKey(deadLetters))
+        {
+            return Refuse(
+                before, ErrorCode.UnknownTopic, $"Topic '{deadLetters}', which is to take dead letters, does not exist.");
+        }
+
+        // An earlier subscription of this name left its redrive progress, which tracks another dead-letter topic.
+        if (before.FeatureLevel >= FeatureLevel.Resilience
+            && deadLetters.Length > 0
+            && before.Subscriptions.GetValueOrDefault(RedriveSubscription.NameOf(created.Name)) is { } redrive
+            && redrive is { IsOfLetters: true, Patterns: null }
+            && redrive.Topic != deadLetters)
+        {
+            before = CatalogRules.RemoveOrphans(Delete(before, new(redrive.Name))).Snapshot;
+        }
+
+        return Done(before.With(before.Subscriptions.Add(created.Name, created)) with
+        {
+            NextProducerId = before.NextProducerId + created.ProducerIdCount,
+        });
     }
 
     private static string? RefuseCreation(MetadataSnapshot before, CreatePatternSubscriptionCommand command) =>

@@ -88,6 +88,19 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
         return record with { Key = null, Value = builder.Build().ToArray(), Headers = [RecordHeader.Text(LetterHeaders.Content, "batch")] };
     }
 
+    /// <summary>
+    /// A key that no other record's letter has, or compaction would delete that letter. The topic id and the timestamp
+    /// tell apart the records that have had one position.
+    /// </summary>
+    private string PositionKey(string? range)
+    {
+        var record = failed.Record;
+        var position = $"{record.Partition}/{record.Offset}/{range}".TrimEnd('/');
+        return record.TopicId == Guid.Empty
+            ? position
+            : $"{position}@{record.TopicId:N}-{record.Timestamp.ToUnixTimeMilliseconds()}";
+    }
+
     private ProducerRecord ToLetter(ConsumedRecord record, string? range = null)
     {
         var reason = $"{failed.Error.GetType().Name}: {failed.Error.Message}";
@@ -99,6 +112,7 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
             RecordHeader.Text(LetterHeaders.Offset, record.Offset.Value.ToString(CultureInfo.InvariantCulture)),
             RecordHeader.Text(LetterHeaders.Attempts, failed.Attempts.ToString(CultureInfo.InvariantCulture)),
         ];
+        Add("topic.id", record.TopicId == Guid.Empty ? null : record.TopicId.ToString());
         Add("message.id", record.MessageId);
         Add("range", range);
         var letter = new ProducerRecord(topic, record.Value) { Key = record.Key, Delivery = record.Delivery.OfCopy() };
@@ -111,7 +125,7 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
             if (record.Key is null || record.Value is null || range is not null)
             {
                 added.Add(new RecordHeader(LetterHeaders.Prefix + "key", record.Key));
-                letter = letter with { Key = Encoding.UTF8.GetBytes($"{record.Partition}/{record.Offset}/{range}".TrimEnd('/')) };
+                letter = letter with { Key = Encoding.UTF8.GetBytes(PositionKey(range)) };
             }
         }
 

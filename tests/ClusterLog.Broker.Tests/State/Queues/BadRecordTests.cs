@@ -98,6 +98,7 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
         await _client.ConsumeAsync(_name, [_name], (one, _) => one.Offset.Value == 2 ? stop.CancelAsync() : Task.CompletedTask, options, stop.Token);
         Assert.All(await ReadAsync($"{_name}.dead", 2), letter => Assert.Equal(
             ("1", "batch", batch.Length), (letter.GetHeader(Failed + "offset"), letter.GetHeader(Failed + "content"), letter.Value!.Value.Length)));
+        Assert.Equal(new RedriveResult(1, 0), await _client.Admin.RedriveAsync(_name, cancellationToken: Cancelled));
     }
 
     [Theory]
@@ -188,6 +189,16 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
         var letter = Assert.Single(await DeadLetterAsync(new(new("t", 0), new(7), default, "k"u8.ToArray(), null, [])));
         Assert.Equal(("t/0/7", ""), (letter.As<string, string>().Key, letter.As<string, string>().Value));
         Assert.Equal(("k", "true"), (letter.GetHeader(Failed + "key"), letter.GetHeader(Failed + "tombstone")));
+    }
+
+    [Fact]
+    public async Task DeadLettersTo_KeylessRecordInACompactedTopic_IsKeyedByTopicIdAndTimeToo()
+    {
+        await CreateAsync("cleanup", "compact");
+        var (id, time) = (Guid.NewGuid(), DateTimeOffset.FromUnixTimeMilliseconds(5));
+        var record = new ConsumedRecord(new("t", 0), new(7), time, null, "v"u8.ToArray(), []) { TopicId = id };
+        var letter = Assert.Single(await DeadLetterAsync(record));
+        Assert.Equal(($"t/0/7@{id:N}-5", $"{id}"), (letter.As<string, string>().Key, letter.GetHeader(Failed + "topic.id")));
     }
 
     [Theory]

@@ -1,0 +1,134 @@
+using System.Buffers;
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>
+/// Asks the leader of a dead-letter topic for the fingerprints of the letters that redrives have leased. Thread safe.
+/// <code>
+/// request   [26, letters' group, subscription, topic, partition, [offset ...]]     the originals' positions
+/// response  [offset, fingerprint, offset, fingerprint ...]
+/// </code>
+/// </summary>
+internal sealed class LeasedLetters(ClientServices services)
+{
+    public const int Kind = 26;
+
+    private const int FieldCount = 6;
+
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The fingerprints by the offsets of their originals. Empty while brokers may be too old to answer.</summary>
+    /// <exception cref="BrokerException">LeaderNotAvailable: the dead-letter topic cannot be read now.</exception>
+    public async Task<ILookup<long, long>> FindAsync(
+        SubscribedPartition queue, long[] offsets, CancellationToken cancellationToken)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        IReadOnlyList<long> pairs = [];
+        if (snapshot.FeatureLevel >= FeatureLevel.Resilience
+            && snapshot.FindPartition(queue.Subscription.Settings.DeadLetterTopic, 0) is { } letters)
+        {
+            try
+            {
+                pairs = await AskAsync(letters.Group, Encode(letters.Group, queue, offsets), cancellationToken);
+            }
+            catch (Exception error) when (error is BrokerException or PeerUnavailableException)
+            {
+                // Not NotLeader, which would mean the original's partition.
+                throw new BrokerException(
+                    ErrorCode.LeaderNotAvailable, $"The dead letters in {letters} cannot be read now: {error.Message}");
+            }
+        }
+
+        return pairs.Chunk(2).ToLookup(static pair => pair[0], static pair => pair[^1]);
+    }
+
+    /// <exception cref="InvalidDataException">The request is malformed.</exception>
+    /// <exception cref="BrokerException">This broker does not lead the dead-letter topic.</exception>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    {
+        var reader = new WireReader(request);
+        WireArray.ReadHeader(ref reader, FieldCount);
+        var (_, group, subscription) = (reader.ReadInt32(), new GroupId(reader.ReadUInt64()), reader.ReadString());
+        var source = new TopicPartition(reader.ReadString(), reader.ReadInt32());
+        var offsets = WireList.ReadLongs(ref reader);
+        if (!reader.Ok)
+        {
+            throw new InvalidDataException($"A peer's question about dead letters cannot be read. {reader.Error}");
+        }
+
+        var found = await ReadAsync(group, subscription, source, [.. offsets]);
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        WireList.WriteLongs(ref writer, [.. found.SelectMany(static one => new[] { one.Offset, one.Fingerprint })]);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    private static ReadOnlyMemory<byte> Encode(GroupId letters, SubscribedPartition queue, long[] offsets)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.WriteArrayHeader(FieldCount);
+        writer.Write(Kind);
+        writer.Write(letters.Value);
+        writer.Write(queue.Subscription.Name);
+        writer.Write(queue.Partition.Topic);
+        writer.Write(queue.Partition.Partition);
+        WireList.WriteLongs(ref writer, offsets);
+        writer.Flush();
+        return output.WrittenMemory;
+    }
+
+    private async Task<IReadOnlyList<long>> AskAsync(
+        GroupId letters, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        var leader = services.Leaders.LeaderOf(letters).Leader;
+        var response = leader.IsNone || leader.Value == services.Options.BrokerId
+            ? await AnswerAsync(request)
+            : await services.Peers.RequestAsync(leader, request, AnswerTimeout, cancellationToken);
+        var reader = new WireReader(response);
+        var pairs = WireList.ReadLongs(ref reader);
+        return reader.Ok ? pairs : throw new BrokerException(ErrorCode.Internal, $"Malformed answer. {reader.Error}");
+    }
+
+    private async Task<HashSet<(long Offset, long Fingerprint)>> ReadAsync(
+        GroupId group, string subscription, TopicPartition source, HashSet<long> offsets)
+    {
+        HashSet<(long, long)> found = [];
+        services.RequireCaughtUp();
+        if (services.Metadata.Snapshot.ByGroup.GetValueOrDefault(group) is not { } letters
+            || letters.FindServed(RedriveSubscription.NameOf(subscription)) is not { } redrive)
+        {
+            return found;
+        }
+
+        var work = new PeekWork(letters, redrive, WorkState.Leased, int.MaxValue)
+        {
+            DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+        };
+        new SubscribedPartition(letters, redrive).Post(services, work);
+        var leased = (await work.Answer).Runs
+            .SelectMany(static run => Enumerable.Range(0, (int)run.Count).Select(i => run.First + i));
+        await RecordScanner.ScanAsync(services.ColdFetches.Leases, letters, leased, (_, _, record) =>
+        {
+            if (record is { } letter
+                && DeadLetter.OffsetIn(letter, subscription, source) is { } offset && offsets.Contains(offset)
+                && RecordFingerprint.OfOriginal(letter.Key, letter.Value, letter.Headers) is var fingerprint
+                && fingerprint != RecordFingerprint.None)
+            {
+                found.Add((offset, fingerprint));
+            }
+        });
+        return found;
+    }
+}
