@@ -2,8 +2,8 @@
 """A rolling upgrade that producers do not notice: brokers of an earlier version are replaced by this one, one at a time.
 
 Usage: rolling_upgrade.py [--from COMMIT] [--rate R] [--partitions P]
-  COMMIT is the earlier version: the newest tag, or where there is none, what the file previous-version names. It is built
-  from this repository's history; where a shallow clone lacks it, the exit code is 77 and nothing has been tested.
+  COMMIT is the earlier version; by default, each release in the file `releases` in turn. It is built from this
+  repository's history; where a shallow clone lacks it, the exit code is 77 and nothing has been tested.
 
 Under a steady produce and consume load, one broker goes to this version and back, then two do and one of them goes back, then
 all stay. Fails when a produce fails; when a record is lost, doubled or out of order; when the cluster's feature level rises
@@ -12,6 +12,8 @@ not kept out, with a broker's data and without. Where both versions speak the sa
 
 The earlier version's clients take part. Its CLI stores the data of released_state.py first and checks it afterwards. Its chaos
 workloads (producers, consumers, a group, workers, gets) run and are judged on the mixed cluster, and again while the level rises.
+
+From 0.2.0 on, a secure, encrypted cluster is upgraded as well: see secure_upgrade.py, which needs kcat, pika and boto3.
 """
 import argparse
 import contextlib
@@ -25,6 +27,7 @@ import time
 
 import cluster as harness
 import load
+import secure_upgrade
 import versions
 from cluster import Cluster, say, wait_for
 from released_state import ReleasedState
@@ -193,11 +196,13 @@ def main():
     parser.add_argument("--rate", type=int, default=600)
     parser.add_argument("--partitions", type=int, default=12)
     arguments = parser.parse_args()
-    commit = arguments.commit or versions.previous()
-    with tempfile.TemporaryDirectory(prefix="clusterlog-earlier-") as folder:
-        release = versions.build(commit, pathlib.Path(folder) / "source")
-        harness.build(load.PROJECT)
-        run(commit, release, arguments)
+    harness.build(load.PROJECT)
+    for commit in [arguments.commit] if arguments.commit else versions.releases():
+        with tempfile.TemporaryDirectory(prefix="clusterlog-earlier-") as folder:
+            release = versions.build(commit, pathlib.Path(folder) / "source")
+            run(commit, release, arguments)
+            if secure_upgrade.applies_to(commit):
+                secure_upgrade.run(release)
     print("ok")
 
 

@@ -12,9 +12,9 @@ def settings(values):
 class SecureCluster(harness.Cluster):
     """`tls` turns on TLS, SCRAM, ACLs and audit; commands then run as `app`, who is no admin. `encrypted` encrypts data at rest."""
 
-    def __init__(self, port_offset, tls=False, encrypted=False):
+    def __init__(self, port_offset, tls=False, encrypted=False, server=harness.SERVER):
         self.port_offset, self.tls = port_offset, tls
-        super().__init__()
+        super().__init__(server=server)
         self.ca = self.folder / "ca.crt"
         if encrypted:
             self.run_server("keygen", self.folder / "master.key")

@@ -6,8 +6,8 @@ import sys
 
 from cluster import ROOT, say
 
-# Named here until there are tags: the last released commit.
-FILE = pathlib.Path(__file__).resolve().parent / "previous-version"
+# One release a line, oldest first: its version and its commit.
+FILE = pathlib.Path(__file__).resolve().parent / "releases"
 SKIPPED = 77
 
 PROGRAMS = {
@@ -22,10 +22,14 @@ def git(*arguments, check=True, **options):
     return subprocess.run(["git", *arguments], cwd=ROOT, check=check, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, **options)
 
 
-def previous():
-    """The newest tag that this version comes from; where there is none, the commit that the file names."""
-    tag = git("describe", "--tags", "--abbrev=0", check=False, text=True).stdout.strip()
-    return tag or FILE.read_text().strip()
+def releases() -> list[str]:
+    """The released commits, oldest first."""
+    return [line.split()[1] for line in FILE.read_text().splitlines()]
+
+
+def previous() -> str:
+    """The commit of the last release."""
+    return releases()[-1]
 
 
 def build(commit, folder):
