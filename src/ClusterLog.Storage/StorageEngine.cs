@@ -56,7 +56,10 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Stores = new WalStores(disk, options, time, logger, recovered.Stores);
         Files = new WalFiles(disk, options, time, logger, Stores, recovered.NextEpoch, recovered.Spares);
         Stores.Release = Files.Release;
-        SegmentWriter = new SegmentWriter(disk, options, Counters, Stores, Progress.All, time, logger);
+        SegmentWriter = new SegmentWriter(disk, options, Counters, Stores, Progress.All, time, logger)
+        {
+            OutOfSpace = Files.ReleaseSpare,
+        };
         var aside = new DamagedFolder(disk, options, logger);
         Salvage = new GroupSalvage(disk, aside, logger);
         Scrubber = new Scrubber(disk, options, Counters, SegmentWriter, aside, () => [.. Progress.All], time, logger);
@@ -105,6 +108,9 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     public int Ordinal { get; internal set; }
 
     public StorageState State => Lane.State;
+
+    /// <summary>Which writes may be submitted. Any thread.</summary>
+    public DiskSpace Space => Lane.Space;
 
     /// <summary>Told, once, why <see cref="State"/> is Failed; any thread, must not block.</summary>
     public Action<Exception> OnFailed { get; set; } = static _ => { };

@@ -33,6 +33,13 @@ internal sealed partial class StorageSet : IAsyncDisposable
     public StorageEngine? HomeOf(GroupId group) =>
         Engines.Count == 1 ? Engines[0] : _homes.GetValueOrDefault(group);
 
+    /// <summary>Whether the disk of any working directory is full.</summary>
+    public bool HasFullDirectory => Engines.Any(static engine => engine.State == StorageState.Full);
+
+    /// <summary>The groups whose directories are not full. Empty with a single directory, which keeps no such list.</summary>
+    public IEnumerable<GroupId> GroupsWithSpace =>
+        _homes.Where(static home => home.Value.State == StorageState.Ok).Select(static home => home.Key);
+
     /// <summary>A figure, over all directories.</summary>
     public long Sum(Func<StorageCounters, long> figure) => Engines.Sum(engine => figure(engine.Counters));
 

@@ -10,6 +10,7 @@ public sealed class LowSpaceTests
 {
     private static readonly GroupId Group = new(1);
     private static readonly GroupId Other = new(2);
+    private static readonly GroupId Blocker = new(999);
 
     [Theory]
     [InlineData(false)]
@@ -32,7 +33,7 @@ public sealed class LowSpaceTests
         }
 
         machine.Restart(powerLost: true);
-        Assert.Equal([Other], machine.Engine.RecoveredGroups);
+        Assert.Equal([Other], machine.Engine.RecoveredGroups.Except([Blocker]));
         Assert.Equal(new LogIndex(restartsAtOnce ? 10u : 11u), machine.Engine.OpenLog(Other).LastIndex);
     }
 
@@ -43,6 +44,7 @@ public sealed class LowSpaceTests
         TakeRoom(machine);
         machine.Restart(powerLost: true);
         machine.Engine.Remove(Group);
+        machine.Engine.Remove(Blocker);
         machine.RunAll();
         Assert.Empty(Segments(machine, Group));
         Assert.Equal(StorageState.Full, machine.Engine.State);
@@ -314,8 +316,20 @@ public sealed class LowSpaceTests
         return submission;
     }
 
+    // Blocks the lane behind a snapshot that finds no space.
     private static void TakeRoom(Machine machine)
     {
+        machine.Disk.Before = static (what, path) =>
+        {
+            if (what == "write" && path.StartsWith($"segments/{Blocker}/", StringComparison.Ordinal))
+            {
+                throw new Disk.DiskFullException("simulated: no room");
+            }
+        };
+        var blocking = new WalSubmission(machine.Completion);
+        machine.Engine.OpenLog(Blocker).Reset(SnapshotAt(30));
+        blocking.Add(new GroupWrite(Blocker, State(1), [], default, null, SnapshotAt(30)));
+        machine.Engine.Submit(blocking);
         machine.Disk.Capacity -= machine.Disk.FreeBytes - (512 << 10);
         machine.Time.Advance(TimeSpan.FromSeconds(2));
         machine.RunAll();
@@ -324,6 +338,7 @@ public sealed class LowSpaceTests
     private static void GiveRoom(Machine machine)
     {
         machine.Disk.Capacity = 1L << 40;
+        machine.Engine.Remove(Blocker);
         machine.Time.Advance(TimeSpan.FromSeconds(2));
         machine.RunAll();
     }

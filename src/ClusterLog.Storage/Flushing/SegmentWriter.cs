@@ -64,6 +64,9 @@ internal sealed partial class SegmentWriter : IDisposable
     /// <summary>Called when there is something to do.</summary>
     public Action Wake { get; set; } = () => { };
 
+    /// <summary>Called when a write fails for lack of space.</summary>
+    public Action OutOfSpace { get; init; } = () => { };
+
     /// <summary>An empty list for the entries of a write. Any thread.</summary>
     public HeldEntries BeginEntries() => _spares.Take() ?? new HeldEntries(_spares);
 
@@ -111,6 +114,7 @@ internal sealed partial class SegmentWriter : IDisposable
             TakeAppends().ForEach(append => CutBack(append.Progress));
             SegmentLog.DiskFull(_logger, error, _together[0].Value.Progress.Group);
             _fullSince = _time.GetTimestamp();
+            OutOfSpace();
             return FreeRoom();
         }
         finally

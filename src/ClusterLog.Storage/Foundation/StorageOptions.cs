@@ -74,8 +74,8 @@ internal sealed class StorageOptions
     public long TailBytesMax { get; set; } = 48L << 20;
 
     /// <summary>
-    /// Free bytes of the disk below which storage is full and writes wait. Default 64 MiB, from 0 up: room for the
-    /// segments of what was acknowledged already.
+    /// Free bytes of the disk below which storage is full and new records are refused. Default 64 MiB, from 0 up:
+    /// the reserve for commands, checkpoints and dead letters.
     /// </summary>
     public long MinFreeBytes { get; set; } = 64L << 20;
 

@@ -6,7 +6,7 @@ internal enum StorageState
     /// <summary>Writes go on.</summary>
     Ok,
 
-    /// <summary>There is no room: writes wait in the queue, reads go on; ends by itself when there is room again.</summary>
+    /// <summary>Space is short, see <see cref="DiskSpace"/>. Ends by itself when there is space again.</summary>
     Full,
 
     /// <summary>A write or sync failed: nothing is written until the process is started again.</summary>

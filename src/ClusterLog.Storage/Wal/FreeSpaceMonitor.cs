@@ -4,46 +4,66 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
 
-/// <summary>Polls the disk's free space once a second, and logs when the lane stops or resumes because of it.</summary>
+/// <summary>Tracks a directory's <see cref="DiskSpace"/>, and logs when it fills or recovers. Used on the lane's thread.</summary>
 internal sealed class FreeSpaceMonitor(
-    IStorageDisk disk, StorageOptions options, WalStores stores, TimeProvider time, ILogger logger)
+    IStorageDisk disk,
+    StorageOptions options,
+    WalStores stores,
+    StorageCounters counters,
+    TimeProvider time,
+    ILogger logger)
 {
-    private volatile bool _isFull;
-    private long? _freePolledAt;
+    /// <summary>A fast disk fills the whole reserve within a second, so polls also follow the bytes written.</summary>
+    private const int BytesPerPoll = 4 << 20;
 
-    /// <summary>The last poll found less than <see cref="StorageOptions.MinFreeBytes"/>.</summary>
-    public bool IsLow { get; private set; }
+    private volatile DiskSpace _space;
+    private DiskSpace _polled;
+    private long? _polledAt;
+    private long _bytesSincePoll;
 
-    /// <summary>Writes are waiting for space. Thread-safe.</summary>
-    public bool IsFull => _isFull;
+    /// <summary>Thread-safe.</summary>
+    public DiskSpace Space => _space;
+
+    public void OnWritten(int bytes) => _bytesSincePoll += bytes;
 
     public void PollFreeSpace()
     {
-        if (_freePolledAt is { } polled && time.GetElapsedTime(polled) < TimeSpan.FromSeconds(1))
+        if (_bytesSincePoll < BytesPerPoll && _polledAt is { } at && time.GetElapsedTime(at) < TimeSpan.FromSeconds(1))
         {
             return;
         }
 
-        _freePolledAt = time.GetTimestamp();
-        IsLow = disk.FreeBytes < options.MinFreeBytes;
-        stores.IsRoomShort = IsLow;
+        (_polledAt, _bytesSincePoll) = (time.GetTimestamp(), 0);
+
+        // Accepted entries still have to be copied to segments, so their space is already spent.
+        var available = disk.FreeBytes - counters.SegmentQueueBytes - counters.WalQueueBytes;
+        _polled = available >= options.MinFreeBytes ? DiskSpace.Ok
+            : available >= options.MinFreeBytes / 2 ? DiskSpace.Full
+            : DiskSpace.ReserveLow;
+        stores.IsRoomShort = _polled != DiskSpace.Ok;
     }
 
-    public void SetFull(bool isFull, string reason)
+    /// <summary>Combines the last poll with the space left in the WAL's own files.</summary>
+    public void Update(DiskSpace wal)
     {
-        if (_isFull == isFull)
+        var (before, now) = (_space, wal > _polled ? wal : _polled);
+        if (now == before)
         {
             return;
         }
 
-        _isFull = isFull;
-        if (isFull)
-        {
-            WalLog.Full(logger, reason);
-        }
-        else
+        _space = now;
+        if (now == DiskSpace.Ok)
         {
             WalLog.RoomAgain(logger);
+        }
+        else if (now == DiskSpace.Exhausted)
+        {
+            WalLog.ReserveExhausted(logger);
+        }
+        else if (before == DiskSpace.Ok)
+        {
+            WalLog.Full(logger, _polled == DiskSpace.Ok ? "no space for the next WAL file" : "little free space");
         }
     }
 }

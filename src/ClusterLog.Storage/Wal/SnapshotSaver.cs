@@ -6,11 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Storage.Wal;
 
 /// <summary>Saves an installed snapshot as a checkpoint file. On a full disk it retries at most once a second.</summary>
-internal sealed class SnapshotSaver(IStorageDisk disk, TimeProvider time, ILogger logger)
+/// <param name="outOfSpace">Called when a save fails for lack of space.</param>
+internal sealed class SnapshotSaver(IStorageDisk disk, Action outOfSpace, TimeProvider time, ILogger logger)
 {
     private long? _noRoomSince;
-
-    public bool IsWaitingForSpace => _noRoomSince is not null;
 
     public bool TrySave(GroupProgress progress, RaftSnapshot snapshot)
     {
@@ -30,6 +29,7 @@ internal sealed class SnapshotSaver(IStorageDisk disk, TimeProvider time, ILogge
         {
             CheckpointLog.NoRoomForSnapshot(logger, error, progress.Group, snapshot.Index);
             _noRoomSince = time.GetTimestamp();
+            outOfSpace();
             return false;
         }
     }

@@ -19,7 +19,7 @@ internal sealed class WalControlRecords(WalWriter writer, WalGroups groups, WalR
         }
 
         var group = groups.GroupOf(id);
-        var fit = writer.FitOf(GroupStartRecord.RecordBytes);
+        var fit = writer.FitOf(GroupStartRecord.RecordBytes, freesSpace: true);
         if (fit == Fit.Yes)
         {
             writer.RequireSync();
@@ -73,7 +73,7 @@ internal sealed class WalControlRecords(WalWriter writer, WalGroups groups, WalR
 
     public Fit TryAddRemoval(GroupId id)
     {
-        var fit = writer.FitOf(RecordHeader.RecordBytes(0));
+        var fit = writer.FitOf(RecordHeader.RecordBytes(0), freesSpace: true);
         if (fit == Fit.Yes)
         {
             writer.RequireSync();

@@ -123,6 +123,23 @@ internal sealed class WalFile
     /// <summary>The same file through the page cache, while the lane writes to it.</summary>
     public IStorageFile Buffered(IStorageDisk disk) => _buffered ??= disk.Open(Path, FileUse.Write);
 
+    /// <summary>Opens a recovered file for more blocks after <see cref="Position"/>.</summary>
+    public void Resume(IStorageDisk disk)
+    {
+        // Blocks behind a torn one have this epoch too, and recovery would take them for successors of the new blocks.
+        using (var file = disk.Open(Path, FileUse.Write))
+        {
+            for (var position = Position; position < FileBytes;)
+            {
+                position += WalFiller.FillPiece(file, position, FileBytes);
+            }
+
+            file.Sync();
+        }
+
+        File = disk.Open(Path, FileUse.WalDirect);
+    }
+
     public void Close()
     {
         File?.Dispose();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
@@ -17,7 +16,7 @@ namespace ClusterLog.Storage.Wal;
 /// </para>
 /// <para>
 /// Where files may be kept as stores, one is held ready beside the next: should the disk fill up, two files that segments have
-/// nothing in are enough for what frees room to go on.
+/// nothing in are enough for what frees room to go on. It is also the last reserve: see <see cref="ReleaseSpare"/>.
 /// </para>
 /// <para>
 /// Policy for failed writes: when there is no room the .tmp file is deleted and making it is tried again about each
@@ -31,7 +30,6 @@ internal sealed class WalFiles
 
     private readonly IStorageDisk _disk;
     private readonly StorageOptions _options;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly WalStores _stores;
     private readonly Lock _gate = new();
@@ -41,10 +39,9 @@ internal sealed class WalFiles
     private readonly WalDemand _demand;
     private ulong _nextEpoch;
     private WalFile? _next;
-    private long? _fullSince;
-    private volatile bool _isFull;
+    private volatile bool _isOutOfFiles;
+    private volatile bool _isSpareWanted;
     private volatile bool _areWritesLong;
-    private int _made;
 
     public WalFiles(
         IStorageDisk disk,
@@ -55,13 +52,16 @@ internal sealed class WalFiles
         ulong nextEpoch,
         IEnumerable<string> spares)
     {
-        (_disk, _options, _time, _logger, _stores, _nextEpoch) = (disk, options, time, logger, stores, nextEpoch);
+        (_disk, _options, _logger, _stores, _nextEpoch) = (disk, options, logger, stores, nextEpoch);
+        Maker = new SpareMaker(disk, options, Filler, stores.LookAgain, time, logger);
         _spares = new Queue<string>(spares);
         (_demand, Deleter) = (new WalDemand(time), new SpareDeleter(disk, options.WalFileBytes, time));
     }
 
-    /// <summary>There was no room for the next file at the last attempt.</summary>
-    public bool IsFull => _isFull;
+    /// <summary>There is no next file, and no space to make one.</summary>
+    public bool IsOutOfFiles => _isOutOfFiles;
+
+    public long FileBytes => _options.WalFileBytes;
 
     /// <summary>Whether the lane's writes are so long that new files are better not filled by writing. Any thread.</summary>
     public bool AreWritesLong
@@ -72,6 +72,8 @@ internal sealed class WalFiles
 
     /// <summary>What new files are filled by.</summary>
     public WalFiller Filler { get; } = new();
+
+    public SpareMaker Maker { get; }
 
     public SpareDeleter Deleter { get; }
 
@@ -109,6 +111,13 @@ internal sealed class WalFiles
         Wake();
     }
 
+    /// <summary>Deletes a spare file, if there is one, for a segment or checkpoint that found no space. Any thread.</summary>
+    public void ReleaseSpare()
+    {
+        _isSpareWanted = true;
+        Wake();
+    }
+
     /// <summary>Does one step; false when there is nothing to do, or nothing before the next retry.</summary>
     public bool RunOnce()
     {
@@ -127,6 +136,11 @@ internal sealed class WalFiles
             return true;
         }
 
+        if (!wanted && _isSpareWanted)
+        {
+            return GiveUpSpare();
+        }
+
         if (!wanted && (_spares.Count > 0 || !_stores.IsOn))
         {
             return (Deleter.IsBusy || TrimSpares()) && Deleter.TryStep(IsSpaceScarce(), _spares.Count);
@@ -138,7 +152,14 @@ internal sealed class WalFiles
             return true;
         }
 
-        return Deleter.IsBusy ? Deleter.TryStep(isUrgent: true, filesWaiting: 0) : TryMakeSpare();
+        var hasWorked = Deleter.IsBusy ? Deleter.TryStep(isUrgent: true, filesWaiting: 0) : TryMakeSpare(wanted);
+        if (wanted && !hasWorked && !_isOutOfFiles)
+        {
+            _isOutOfFiles = true;
+            Ready();
+        }
+
+        return hasWorked;
     }
 
     /// <summary>Gives back the file that was made ready and not taken.</summary>
@@ -163,7 +184,7 @@ internal sealed class WalFiles
             return;
         }
 
-        var free = NewName("free");
+        var free = Maker.NewName("free");
         _disk.Rename(file.Path, free);
         _disk.SyncDirectory(StorageLayout.WalFolder);
         if (file.FileBytes == _options.WalFileBytes && file.BytesKept == long.MaxValue)
@@ -195,6 +216,21 @@ internal sealed class WalFiles
         return true;
     }
 
+    private bool GiveUpSpare()
+    {
+        if (!Deleter.IsBusy && _spares.TryDequeue(out var spare))
+        {
+            WalLog.SpareReleased(_logger);
+            _onlyReserved.Remove(spare);
+            Deleter.Begin(spare);
+        }
+
+        // The failed write is retried after a second, and must come before a new spare takes the space.
+        Maker.Pause(seconds: 2);
+        _isSpareWanted = false;
+        return !Deleter.IsBusy || Deleter.TryStep(isUrgent: true, filesWaiting: 0);
+    }
+
     private void Prepare(string spare)
     {
         _demand.Add();
@@ -216,82 +252,26 @@ internal sealed class WalFiles
         };
         lock (_gate)
         {
-            _next = next;
+            (_next, _isOutOfFiles) = (next, false);
             Filler.IsAwaited = false;
         }
 
         Ready();
     }
 
-    private bool TryMakeSpare()
+    private bool TryMakeSpare(bool isNext)
     {
-        if (_fullSince is { } since && _time.GetElapsedTime(since) < TimeSpan.FromSeconds(1))
+        if (Maker.TryMake(mayReserve: _areWritesLong, isNext) is not { } spare)
         {
             return false;
         }
 
-        var temporary = NewName("tmp");
-        var free = Path.ChangeExtension(temporary, "free");
-        try
+        if (spare.IsOnlyReserved)
         {
-            if (_disk.FreeBytes - _options.WalFileBytes < _options.MinFreeBytes)
-            {
-                throw new DiskFullException(
-                    $"{_disk.FreeBytes} bytes are free: a WAL file takes {_options.WalFileBytes}, "
-                    + $"and {_options.MinFreeBytes} are to stay free.");
-            }
-
-            if (!Fill(temporary))
-            {
-                _onlyReserved.Add(free);
-            }
-        }
-        catch (DiskFullException error)
-        {
-            _disk.Delete(temporary);
-            if (!_isFull)
-            {
-                WalLog.NoRoomForFile(_logger, error);
-            }
-
-            _fullSince = _time.GetTimestamp();
-            _isFull = true;
-            _stores.LookAgain();
-            Ready();
-            return false;
+            _onlyReserved.Add(spare.Path);
         }
 
-        _disk.Rename(temporary, free);
-        _disk.SyncDirectory(StorageLayout.WalFolder);
-        _spares.Enqueue(free);
-        _fullSince = null;
-        _isFull = false;
+        _spares.Enqueue(spare.Path);
         return true;
-    }
-
-    /// <returns>False where its room is only reserved.</returns>
-    private bool Fill(string path)
-    {
-        using var file = _disk.Open(path, FileUse.Create);
-        var writes = !_areWritesLong || !file.TryReserve(_options.WalFileBytes);
-        if (writes)
-        {
-            Filler.Fill(file, _options.WalFileBytes);
-        }
-
-        file.Sync();
-        return writes;
-    }
-
-    private string NewName(string extension)
-    {
-        while (true)
-        {
-            var stem = string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.WalFolder}/spare-{++_made:d4}");
-            if (!_disk.Exists(stem + ".free") && !_disk.Exists(stem + ".tmp"))
-            {
-                return $"{stem}.{extension}";
-            }
-        }
     }
 }

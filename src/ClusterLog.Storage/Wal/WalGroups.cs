@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Wal;
 
@@ -29,6 +30,11 @@ internal sealed class WalGroups
     }
 
     public bool AnySyncsLater => _groups.Values.Any(static group => group.SyncsLater);
+
+    /// <summary>An upper bound of what <see cref="AddStates"/> and <see cref="AddRemovals"/> add to a block.</summary>
+    public long HeadBytesMax =>
+        ((long)_groups.Count * (GroupStartRecord.RecordBytes + GroupStateRecord.RecordBytes))
+        + ((long)_removed.Count * RecordHeader.RecordBytes(0));
 
     public WalGroup? Find(GroupId id) => _groups.GetValueOrDefault(id);
 

@@ -13,9 +13,8 @@ namespace ClusterLog.Storage.Wal;
 /// <para>
 /// Policy for failed writes. A failed write or sync poisons the lane: nothing is retried, since after a failed sync
 /// nobody knows what is on disk; all that waits and all that comes is told <see cref="IStorageCompletion.OnFailed"/>.
-/// A full disk is met before it can hurt: blocks go into space that was written before, and while there is no next
-/// file, or less than <see cref="StorageOptions.MinFreeBytes"/>, the queue is held and nothing is attempted but what
-/// frees room (<see cref="WalQueue"/>).
+/// Blocks go into preallocated files, so the lane keeps writing on a full disk. Callers limit what they submit by
+/// <see cref="Space"/>. With no file left the queue waits, and only removals and trims pass (<see cref="WalQueue"/>).
 /// </para>
 /// </summary>
 internal sealed class WalLane : IDisposable
@@ -33,6 +32,9 @@ internal sealed class WalLane : IDisposable
     private readonly WalBlockBuilder _builder;
     private volatile Exception? _failure;
 
+    // The head of the queue is waiting for disk space.
+    private bool _isBlocked;
+
     public WalLane(
         IStorageDisk disk,
         StorageOptions options,
@@ -49,10 +51,10 @@ internal sealed class WalLane : IDisposable
         _boot = new BootMarker(disk);
         _groups = new WalGroups(progressOf, recovered);
         _queue = new WalQueue(_groups);
-        _space = new FreeSpaceMonitor(disk, options, stores, time, logger);
-        _snapshots = new SnapshotSaver(disk, time, logger);
+        _space = new FreeSpaceMonitor(disk, options, stores, counters, time, logger);
+        _snapshots = new SnapshotSaver(disk, files.ReleaseSpare, time, logger);
         _writer = new WalWriter(disk, options, runs, counters, time, recovered.NextSequence);
-        _rotation = new WalRotation(files, _writer, _groups, counters, progressOf, recovered.Files);
+        _rotation = new WalRotation(disk, files, _writer, _groups, counters, progressOf, recovered.Files);
         _builder = new WalBlockBuilder(_writer, _groups, _rotation, runs, _snapshots, _boot);
         Completions = new WalCompletions(_groups, runs, counters, progressOf);
         counters.SetWalFiles(_rotation.SealedCount);
@@ -67,7 +69,9 @@ internal sealed class WalLane : IDisposable
     public WalCompletions Completions { get; }
 
     public StorageState State =>
-        _failure is not null ? StorageState.Failed : _space.IsFull ? StorageState.Full : StorageState.Ok;
+        _failure is not null ? StorageState.Failed : Space != DiskSpace.Ok ? StorageState.Full : StorageState.Ok;
+
+    public DiskSpace Space => _space.Space;
 
     public Exception? Failure => _failure;
 
@@ -131,7 +135,10 @@ internal sealed class WalLane : IDisposable
 
         try
         {
-            return Work();
+            var hasWorked = Work();
+            _space.Update(WalSpace());
+            _files.Maker.IsUrgent = Space == DiskSpace.Exhausted;
+            return hasWorked;
         }
         catch (Exception error) when (error is IOException or InvalidOperationException or UnauthorizedAccessException)
         {
@@ -181,78 +188,65 @@ internal sealed class WalLane : IDisposable
         _writer.SyncIfDue();
         _space.PollFreeSpace();
         _rotation.FindReleasable();
-        if (_space.IsLow)
+        if (_isBlocked)
         {
             _queue.TakePassing();
         }
 
-        var freesSpace = _queue.HasPassing || _rotation.HasReleasable;
-        if (!_queue.HasPending && !freesSpace)
+        if (!_queue.HasPending && !_queue.HasPassing && !_rotation.HasReleasable)
         {
+            _isBlocked = false;
             _writer.SealIfDue();
-            _space.SetFull(_space.IsLow, "little free space");
             return false;
         }
 
-        if (_space.IsLow && !freesSpace)
-        {
-            _space.SetFull(true, "little free space");
-            return false;
-        }
-
-        if (_writer.Current is null && !TryRoll())
+        if (_writer.Current is null && !_rotation.TryRoll(_queue.HasHeld) && !_rotation.TryResume())
         {
             return false;
         }
 
-        var needsRoll = BuildBlock();
-        if (_writer.Block.RecordCount > 0)
+        var fit = BuildBlock();
+        var hasRecords = _writer.Block.RecordCount > 0;
+        if (hasRecords)
         {
             _writer.WriteBlock();
+            _space.OnWritten(_writer.Block.Length);
             _files.Deleter.OnWalWrite();
             _rotation.ReleaseFiles();
         }
 
         Completions.CompleteEnded(_writer.NextSequence);
-        if (_writer.Block.RecordCount == 0 && needsRoll)
+        var wasBlocked = _isBlocked;
+        if (hasRecords || fit == Fit.Yes || (fit == Fit.NotInFile && _rotation.TryRoll(_queue.HasHeld)))
         {
-            return TryRoll();
+            _isBlocked &= hasRecords && fit != Fit.Yes;
+            return true;
         }
 
-        if (_writer.Block.RecordCount == 0 && _snapshots.IsWaitingForSpace)
-        {
-            _space.SetFull(true, "no room for a snapshot");
-            return false;
-        }
-
-        _space.SetFull(_space.IsLow, "little free space");
-        return true;
+        // Once blocked, the next call looks for work that may pass.
+        _isBlocked = fit == Fit.NoRoom || _files.IsOutOfFiles;
+        return _isBlocked && !wasBlocked;
     }
 
-    /// <summary>Lays out as much of what waits as one block and the file take; true when the file is too full.</summary>
-    private bool BuildBlock()
+    /// <summary>Lays out as much of what waits as one block and the file take; returns why the rest does not fit.</summary>
+    private Fit BuildBlock()
     {
         _writer.Begin(mustSync: false);
         _rotation.AddReleases();
         var fit = Fit.Yes;
-        while (_queue.TryPeek(_space.IsLow, out var work) && (fit = _builder.TryAdd(work)) == Fit.Yes)
+        while (_queue.TryPeek(out var work) && (fit = _builder.TryAdd(work)) == Fit.Yes)
         {
             Completions.Add(_queue.Dequeue());
         }
 
-        return fit == Fit.NotInFile;
+        return fit;
     }
 
-    private bool TryRoll()
-    {
-        if (_rotation.TryRoll(_queue.HasHeld))
-        {
-            return true;
-        }
-
-        _space.SetFull(_space.IsLow || _files.IsFull, "no room for the next WAL file");
-        return false;
-    }
+    private DiskSpace WalSpace() =>
+        _isBlocked ? DiskSpace.Exhausted
+        : !_files.IsOutOfFiles ? DiskSpace.Ok
+        : _writer.Current is { } file && file.Position <= file.FileBytes / 2 ? DiskSpace.Full
+        : DiskSpace.Exhausted;
 
     private void CloseCleanly()
     {

@@ -10,8 +10,17 @@ internal static partial class WalLog
     [LoggerMessage(3001, LogLevel.Critical, "The WAL failed: nothing is written until this broker is started again.")]
     public static partial void Failed(ILogger logger, Exception error);
 
-    [LoggerMessage(3002, LogLevel.Warning, "Storage is full ({Reason}): writes wait until there is room.")]
+    [LoggerMessage(3002, LogLevel.Warning, "Storage is full ({Reason}): new records are refused until there is space.")]
     public static partial void Full(ILogger logger, string reason);
+
+    [LoggerMessage(
+        3410,
+        LogLevel.Warning,
+        "The WAL's reserve is nearly used up: leases, acknowledgements and offset commits are refused too.")]
+    public static partial void ReserveExhausted(ILogger logger);
+
+    [LoggerMessage(3411, LogLevel.Warning, "The disk has no space left; deleting a spare WAL file to make some.")]
+    public static partial void SpareReleased(ILogger logger);
 
     [LoggerMessage(3003, LogLevel.Information, "Storage has room again: writes go on.")]
     public static partial void RoomAgain(ILogger logger);

@@ -80,9 +80,8 @@ internal sealed class WalQueue(WalGroups groups)
         _held = _pending.Count;
     }
 
-    /// <summary>The next item to write. While free space is low, only work that frees space is returned.</summary>
-    public bool TryPeek(bool freeIsLow, out WalWork work) =>
-        _passing.TryPeek(out work) || (!freeIsLow && _pending.TryPeek(out work));
+    /// <summary>The next item to write.</summary>
+    public bool TryPeek(out WalWork work) => _passing.TryPeek(out work) || _pending.TryPeek(out work);
 
     /// <summary>Removes the item that <see cref="TryPeek"/> returned.</summary>
     public WalWork Dequeue()

@@ -10,6 +10,7 @@ namespace ClusterLog.Storage.Wal;
 /// Rolls the WAL to its next file, and releases older files once segments hold their entries. Used on the lane's thread.
 /// </summary>
 internal sealed class WalRotation(
+    IStorageDisk disk,
     WalFiles files,
     WalWriter writer,
     WalGroups groups,
@@ -60,13 +61,39 @@ internal sealed class WalRotation(
 
         _firstSequence = writer.NextSequence;
         WriteHead(next, hasHeldWork);
-        for (var i = 0; i < _sealed.Count - SealedFilesUnasked; i++)
+        var unasked = files.Maker.IsFull ? 0 : SealedFilesUnasked;
+        for (var i = 0; i < _sealed.Count - unasked; i++)
         {
             _sealed[i].RequestFlush(progressOf);
         }
 
         _segmentsMoved = true;
         counters.SetWalFiles(_sealed.Count + 1);
+        return true;
+    }
+
+    /// <summary>
+    /// After a start with no space for a next file, continues in the newest recovered one; false if that is not possible.
+    /// Otherwise a few restarts on a full disk would use up all files, and nothing could be deleted any more.
+    /// </summary>
+    public bool TryResume()
+    {
+        if (!files.IsOutOfFiles || _sealed is not [.., var newest] || newest.LastSequence + 1 != writer.NextSequence)
+        {
+            return false;
+        }
+
+        var headBytes = WalBlockHeader.SizeBytes + groups.HeadBytesMax + FileListRecord.RecordBytes(_sealed.Count);
+        if (newest.FileBytes != files.FileBytes || newest.Position + AlignedBuffer.RoundUp(headBytes) > newest.FileBytes)
+        {
+            return false;
+        }
+
+        newest.Resume(disk);
+        _sealed.Remove(newest);
+        _releasing.Remove(newest);
+        (_firstSequence, _waitingSince) = (writer.NextSequence, null);
+        WriteHead(newest, hasHeldWork: false);
         return true;
     }
 

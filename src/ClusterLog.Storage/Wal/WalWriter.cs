@@ -66,8 +66,9 @@ internal sealed class WalWriter(
 
     public void WriteHead()
     {
+        var start = Current!.Position;
         WriteBlock();
-        _afterHead = Current!.Position;
+        _afterHead = WalFileHeader.PageBytes + Current.Position - start;
     }
 
     public void Begin(bool mustSync)
@@ -79,10 +80,11 @@ internal sealed class WalWriter(
     /// <summary>The block being built must be synced before it is acknowledged.</summary>
     public void RequireSync() => _mustSync = true;
 
-    public Fit FitOf(int bytes)
+    /// <param name="freesSpace">The record may use half of the reserve at the end of the file.</param>
+    public Fit FitOf(int bytes, bool freesSpace = false)
     {
         var length = (long)Block.Length + bytes;
-        var end = Current!.FileBytes - ReserveBytes(Current);
+        var end = Current!.FileBytes - (ReserveBytes(Current) / (freesSpace ? 2 : 1));
         if (Current.Position + AlignedBuffer.RoundUp(length) > end)
         {
             // The next file is no larger: rolling on would never end.

@@ -1,0 +1,97 @@
+using System.Globalization;
+using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Storage.Wal;
+
+/// <summary>Creates spare WAL files. On a full disk it retries once a second. Used on the thread of <see cref="WalFiles"/>.</summary>
+/// <param name="outOfSpace">Called after each attempt that found no space.</param>
+internal sealed class SpareMaker(
+    IStorageDisk disk, StorageOptions options, WalFiller filler, Action outOfSpace, TimeProvider time, ILogger logger)
+{
+    private long _nextAttemptAt = long.MinValue;
+    private volatile bool _isFull;
+    private volatile bool _isUrgent;
+    private int _made;
+
+    /// <summary>The last attempt found no space. Thread-safe.</summary>
+    public bool IsFull => _isFull;
+
+    /// <summary>The WAL is running out, so a file may take the space that is otherwise kept free. Thread-safe.</summary>
+    public bool IsUrgent
+    {
+        get => _isUrgent;
+        set => _isUrgent = value;
+    }
+
+    /// <summary>Returns the new file's path and whether it was only reserved, not written; null without space.</summary>
+    public (string Path, bool IsOnlyReserved)? TryMake(bool mayReserve, bool isNext)
+    {
+        if (time.GetTimestamp() < _nextAttemptAt)
+        {
+            return null;
+        }
+
+        var temporary = NewName("tmp");
+        bool isOnlyReserved;
+        try
+        {
+            isOnlyReserved = Create(temporary, mayReserve, keptBytes: isNext && IsUrgent ? 0 : options.MinFreeBytes);
+        }
+        catch (DiskFullException error)
+        {
+            disk.Delete(temporary);
+            if (!_isFull)
+            {
+                WalLog.NoRoomForFile(logger, error);
+            }
+
+            Pause(seconds: 1);
+            _isFull = true;
+            outOfSpace();
+            return null;
+        }
+
+        var free = Path.ChangeExtension(temporary, "free");
+        disk.Rename(temporary, free);
+        disk.SyncDirectory(StorageLayout.WalFolder);
+        _isFull = false;
+        return (free, isOnlyReserved);
+    }
+
+    /// <summary>Makes no attempt for this long.</summary>
+    public void Pause(int seconds) => _nextAttemptAt = time.GetTimestamp() + (seconds * time.TimestampFrequency);
+
+    public string NewName(string extension)
+    {
+        while (true)
+        {
+            var stem = string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.WalFolder}/spare-{++_made:d4}");
+            if (!disk.Exists(stem + ".free") && !disk.Exists(stem + ".tmp"))
+            {
+                return $"{stem}.{extension}";
+            }
+        }
+    }
+
+    private bool Create(string path, bool mayReserve, long keptBytes)
+    {
+        if (disk.FreeBytes - options.WalFileBytes < keptBytes)
+        {
+            throw new DiskFullException(
+                $"{disk.FreeBytes} bytes are free: a WAL file takes {options.WalFileBytes}, "
+                + $"and {keptBytes} are to stay free.");
+        }
+
+        using var file = disk.Open(path, FileUse.Create);
+        var isOnlyReserved = mayReserve && file.TryReserve(options.WalFileBytes);
+        if (!isOnlyReserved)
+        {
+            filler.Fill(file, options.WalFileBytes);
+        }
+
+        file.Sync();
+        return isOnlyReserved;
+    }
+}
