@@ -94,7 +94,7 @@ internal sealed partial class BrokerParts
         Letters = new LetterBox(
             Shards,
             () => Metadata.Snapshot,
-            group => WriteCheck.Refuse(Storage, group, Options.BrokerId),
+            partition => WriteCheck.RefuseLetters(Shards.Services, partition, Options.BrokerId),
             Options.Limits.FrameBytesMax,
             Time);
         Courier = new DeadLetterCourier(

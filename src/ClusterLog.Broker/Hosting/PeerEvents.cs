@@ -80,7 +80,9 @@ internal sealed class PeerEvents : IPeerEvents
 
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-        _questions.OnRequestAsync(peer, request, cancellationToken);
+        DiskReport.IsKindOf(request)
+            ? _balancer.Disks.AnswerAsync(peer, request)
+            : _questions.OnRequestAsync(peer, request, cancellationToken);
 
     /// <summary>A peer that has just come up hears of every group that this broker leads and serves, or has given up.</summary>
     private sealed class SendLeadersWork(PeerMesh mesh, ReplicaId peer) : IShardWork

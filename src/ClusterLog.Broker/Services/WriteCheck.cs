@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
@@ -7,7 +8,10 @@ using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Services;
 
-/// <summary>Whether this broker's disk takes more in for a group: else its leader refuses what would have to be written.</summary>
+/// <summary>
+/// Decides whether a partition's leader accepts a write, by its own disk and those of the other replicas. Each method returns
+/// the error for the client, or null. Metadata changes, trims and transaction markers are never refused.
+/// </summary>
 internal static class WriteCheck
 {
     /// <summary>What a client is told to wait when the disk does not keep up.</summary>
@@ -16,20 +20,77 @@ internal static class WriteCheck
     /// <summary>What a client is told to wait when the disk is full.</summary>
     private const int FullRetryMs = 1000;
 
-    /// <summary>Why nothing can be written, as it is told to clients; null where it can, and where the group is not here yet.</summary>
-    /// <param name="storage">The broker's.</param>
-    /// <param name="group">Whose log is to grow.</param>
-    /// <param name="broker">This broker's id.</param>
+    /// <summary>For new records.</summary>
+    public static BrokerException? RefuseRecords(ShardServices services, PartitionInfo partition, int broker) =>
+        Refuse(services, partition, broker, DiskSpace.Ok);
+
+    /// <summary>For dead letters and audit events: a queue cannot drain past a record whose letter is not written.</summary>
+    public static BrokerException? RefuseLetters(ShardServices services, PartitionInfo partition, int broker) =>
+        Refuse(services, partition, broker, DiskSpace.Full);
+
+    /// <summary>For leases, acknowledgements and offset commits.</summary>
+    public static BrokerException? RefuseProgress(ShardServices services, PartitionInfo partition, int broker) =>
+        Refuse(services, partition, broker, DiskSpace.ReserveLow);
+
+    /// <summary>For leases and acknowledgements, by this broker's disk alone.</summary>
     public static BrokerException? Refuse(StorageSet storage, GroupId group, int broker) => storage.HomeOf(group) switch
     {
-        null => null,
-        { State: StorageState.Ok } home when WritePressure.IsTooHigh(home) => new BrokerException(
-            ErrorCode.TooManyRequests,
-            $"{WritePressure.BytesInMemory(home)} bytes wait for the disk of broker {broker}; the limit is {WritePressure.BytesMax(home)}.",
-            BusyRetryMs),
-        { State: StorageState.Ok } => null,
-        { State: StorageState.Full } => new BrokerException(
-            ErrorCode.StorageFull, $"The disk of broker {broker} is full.", FullRetryMs),
-        _ => new BrokerException(ErrorCode.StorageFailed, $"The disk of broker {broker} has failed."),
+        { State: StorageState.Failed } => new(ErrorCode.StorageFailed, $"The disk of broker {broker} has failed."),
+        { Space: DiskSpace.Exhausted } => new(ErrorCode.StorageFull, $"The disk of broker {broker} is full.", FullRetryMs),
+        _ => null,
     };
+
+    private static BrokerException? Refuse(ShardServices services, PartitionInfo partition, int broker, DiskSpace atMost)
+    {
+        if (services.Storage.HomeOf(partition.Group) is not { } home)
+        {
+            return null;
+        }
+
+        if (home.State == StorageState.Failed)
+        {
+            return new BrokerException(ErrorCode.StorageFailed, $"The disk of broker {broker} has failed.");
+        }
+
+        var fullBroker = home.Space > atMost ? broker : FindFullFollower(services, partition, broker, atMost);
+        if (fullBroker is not null)
+        {
+            // A follower answers NotLeader instead, which sends the client to a broker that may have space.
+            var leader = services.Leaders.LeaderOf(partition.Group).Leader;
+            return leader.IsNone || leader.Value == broker
+                ? new BrokerException(ErrorCode.StorageFull, $"The disk of broker {fullBroker} is full.", FullRetryMs)
+                : null;
+        }
+
+        if (home.Space != DiskSpace.Ok || !WritePressure.IsTooHigh(home))
+        {
+            return null;
+        }
+
+        var (waiting, limit) = (WritePressure.BytesInMemory(home), WritePressure.BytesMax(home));
+        return new BrokerException(
+            ErrorCode.TooManyRequests,
+            $"{waiting} bytes wait for the disk of broker {broker}; the limit is {limit}.",
+            BusyRetryMs);
+    }
+
+    /// <summary>A broker without enough space, if the remaining replicas are no majority.</summary>
+    private static int? FindFullFollower(ShardServices services, PartitionInfo partition, int broker, DiskSpace atMost)
+    {
+        int? full = null;
+        var available = 0;
+        foreach (var replica in partition.Replicas)
+        {
+            if (services.PeerDisks.SpaceOf(replica, partition.Group) > atMost)
+            {
+                full = replica.Value;
+            }
+            else if (replica.Value == broker || services.Peers.IsConnected(replica))
+            {
+                available++;
+            }
+        }
+
+        return available > partition.Replicas.Length / 2 ? null : full;
+    }
 }

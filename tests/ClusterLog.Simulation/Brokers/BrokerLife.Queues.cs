@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Delays;
@@ -48,9 +49,8 @@ internal sealed partial class BrokerLife
         return new QueueSorter(this, Leases, timetables, Time, loggers.Logger, _world.Settings.SortReadBytes);
     }
 
-    private BrokerException? RefuseWrite(GroupId group) => Storage.State == StorageState.Ok
-        ? null
-        : new BrokerException(ErrorCode.StorageFailed, $"The disk takes no writes of group {group}.");
+    private BrokerException? RefuseWrite(PartitionInfo partition) =>
+        WriteCheck.RefuseLetters(Shard.Services, partition, _broker.Id);
 
     public Task<IReadOnlyList<LogEntry>> ReadColdAsync(PartitionInfo partition, Func<IReadOnlyList<LogEntry>> read)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -11,7 +12,7 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 
 /// <summary>
 /// Tells this broker's replicas who is to lead their groups, by a <see cref="LeaderPlan"/>: the brokers that are
-/// connected and neither draining nor about to stop share the leaders. It moves nothing itself: a leader hands over by
+/// connected and not full, draining or stopping share the leaders. It moves nothing itself: a leader hands over by
 /// Raft's own preferences, once the one that is to lead has caught up, and so many groups in a tick. A change is looked at
 /// once nothing has changed for a while; that a broker stops, at once. Safe for use by many threads.
 /// </summary>
@@ -31,6 +32,7 @@ internal sealed class LeaderBalancer : IAsyncDisposable
 
     private readonly ConcurrentDictionary<int, bool> _leaving = new();
     private readonly Rounds _rounds;
+    private readonly Rounds _diskRounds;
     private readonly int _broker;
     private readonly IMetadataGroup _metadata;
     private readonly ShardSet _shards;
@@ -52,10 +54,18 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         (_broker, _metadata, _shards, _peers, _time, _logger) = (broker, metadata, shards, peers, time, logger);
         _appliedAt = time.GetTimestamp();
         _rounds = new Rounds(Interval, time, _ => LookAsync(), logger.BalancingEnded);
+        Disks = new DiskReporter(shards.Services, shards, peers, ReportReceivers, () => metadata.Snapshot.ByGroup.Keys);
+        _diskRounds = new Rounds(DiskReporter.Interval, time, Disks.RunOnceAsync, logger.BalancingEnded);
     }
 
+    public DiskReporter Disks { get; }
+
     /// <summary>Begins to look. Once.</summary>
-    public void Start() => _rounds.Start();
+    public void Start()
+    {
+        _rounds.Start();
+        _diskRounds.Start();
+    }
 
     /// <summary>A peer has connected: whatever it was about to do, it has begun anew.</summary>
     public void OnPeerUp(ReplicaId peer) => _leaving.TryRemove(peer.Value, out _);
@@ -79,7 +89,15 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         return PlanNow();
     }
 
-    public ValueTask DisposeAsync() => _rounds.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _rounds.DisposeAsync();
+        await _diskRounds.DisposeAsync();
+    }
+
+    private IEnumerable<ReplicaId> ReportReceivers() => _peers.Status
+        .Select(static status => status.Peer)
+        .Where(peer => _peers.LevelsOf(peer)?.Highest >= FeatureLevel.Resilience);
 
     private async Task LookAsync()
     {
@@ -122,7 +140,10 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     private bool IsAble(BrokerInfo broker) =>
         broker.State == BrokerState.Active
         && !_leaving.ContainsKey(broker.BrokerId)
-        && (broker.BrokerId == _broker || _peers.IsConnected(new ReplicaId(broker.BrokerId)));
+        && (broker.BrokerId == _broker
+            ? !_shards.Services.Storage.HasFullDirectory
+            : _peers.IsConnected(new ReplicaId(broker.BrokerId))
+                && !_shards.Services.PeerDisks.IsFull(new ReplicaId(broker.BrokerId)));
 
     private async Task TellAsync(ReplicaId peer, CancellationToken cancellationToken)
     {

@@ -16,7 +16,11 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// <param name="frameBytesMax">The maximum size of a client's frame.</param>
 /// <param name="time">The broker's clock.</param>
 internal sealed class LetterBox(
-    IShards shards, Func<MetadataSnapshot> metadata, Func<GroupId, BrokerException?> refuse, int frameBytesMax, TimeProvider time)
+    IShards shards,
+    Func<MetadataSnapshot> metadata,
+    Func<PartitionInfo, BrokerException?> refuse,
+    int frameBytesMax,
+    TimeProvider time)
 {
     /// <summary>The maximum size of a letter's batch. Record size limits do not apply: the record has already been accepted.</summary>
     public int BytesMax => frameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
@@ -32,7 +36,7 @@ internal sealed class LetterBox(
             return (ErrorCode.UnknownPartition, $"There is no partition of group {group}.");
         }
 
-        if (refuse(group) is { } refusal)
+        if (refuse(partition) is { } refusal)
         {
             return (refusal.Code, refusal.Message);
         }

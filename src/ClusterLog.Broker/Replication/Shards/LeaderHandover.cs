@@ -1,8 +1,9 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Shards;
 
-/// <summary>Moves a group's leadership: to the preferred leader, or away from a stopping broker. Runs on the replica's shard.</summary>
+/// <summary>Moves a group's leadership: to the preferred leader, or away from a full disk or a stopping broker.</summary>
 /// <param name="isSecondChoice">Whether the replica campaigns first when the preferred leader's broker is down.</param>
 internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSecondChoice)
 {
@@ -94,7 +95,7 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         }
 
         ReplicaId[] candidates = [.. replica.Followers.Where(CanLead)];
-        ReplicaId[] ready = [.. candidates.Where(KeepsUpClosely)];
+        var ready = ReadyWithMostSpace();
         if (ready.Length > 0)
         {
             // Each group to another of them: to one alone all of this broker's load would go.
@@ -105,6 +106,19 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         {
             TransferLeadership(candidates.MaxBy(candidate => core.Progress(candidate).Match));
         }
+    }
+
+    /// <summary>Hands over to a voter with more disk space. With none, as when all disks are full, the leader stays.</summary>
+    /// <returns>Whether a transfer has begun.</returns>
+    public bool LeaveFullDisk()
+    {
+        if (ReadyWithMostSpace() is not [var best, ..] || SpaceOf(best) >= replica.Log.Storage.Space)
+        {
+            return false;
+        }
+
+        HandOver(anyone: false, _firstChoice);
+        return true;
     }
 
     /// <summary>Ticks the core, and tracks the handover that this may begin or end.</summary>
@@ -133,6 +147,12 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         }
     }
 
+    private ReplicaId[] ReadyWithMostSpace() =>
+        [.. replica.Followers.Where(CanLead).Where(KeepsUpClosely).GroupBy(SpaceOf).MinBy(static same => same.Key)
+            ?? Enumerable.Empty<ReplicaId>()];
+
+    private DiskSpace SpaceOf(ReplicaId peer) => replica.Services.PeerDisks.SpaceOf(peer, replica.Group);
+
     private bool CanLead(ReplicaId follower) =>
         replica.Configuration.IsVoter(follower) && replica.Services.Peers.IsConnected(follower);
 
@@ -149,7 +169,7 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     private void TickCore(Shard shard)
     {
         var wasBeingHandedOver = IsBeingHandedOver;
-        core.MayHandOver = shard.HandoversLeft > 0;
+        core.MayHandOver = shard.HandoversLeft > 0 && SpaceOf(_firstChoice) <= replica.Log.Storage.Space;
         core.Tick();
         if (!wasBeingHandedOver && IsBeingHandedOver)
         {

@@ -1,6 +1,4 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage;
-using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Replication.Shards;
@@ -26,7 +24,9 @@ internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShar
     private void Deliver(Shard shard)
     {
         var replica = shard.Find(group);
-        if (message is AppendRequest { Entries.Count: > 0 } && replica is not null && !CanTakeEntries(replica.Log.Storage))
+        if (message is AppendRequest { Entries.Count: > 0 } append
+            && replica is not null
+            && !DiskAdmission.Accepts(replica, append))
         {
             return;
         }
@@ -39,9 +39,6 @@ internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShar
 
         replica?.Step(message);
     }
-
-    private static bool CanTakeEntries(StorageEngine storage) =>
-        storage.State != StorageState.Full && !WritePressure.IsTooHighToFollow(storage);
 }
 
 /// <summary>A peer's broker has come up or gone down: told once per broker, passed to every replica (raft-notes rule 14).</summary>

@@ -59,6 +59,9 @@ internal sealed partial class Replica
         }
     }
 
+    /// <inheritdoc cref="LeaderHandover.LeaveFullDisk"/>
+    public bool LeaveFullDisk() => _handover.LeaveFullDisk();
+
     public void Step(RaftMessage message)
     {
         if (!IsStopped)

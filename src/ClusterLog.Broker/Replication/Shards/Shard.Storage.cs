@@ -1,4 +1,5 @@
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Broker.Replication.Shards;
@@ -6,7 +7,11 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// <content>What goes to the disks, and what becomes of the replicas of one that fails.</content>
 internal sealed partial class Shard
 {
+    /// <summary>A disk may be full for a moment while a WAL file is recycled, which is not worth an election.</summary>
+    private const int FullSecondsBeforeHandover = 3;
+
     private readonly HashSet<StorageEngine> _failed = [];
+    private int _fullSeconds;
     private ShardWrites?[] _writes = [];
 
     /// <summary>Stops the replicas of directories that have failed: nothing of theirs may be acknowledged any more.</summary>
@@ -38,6 +43,27 @@ internal sealed partial class Shard
         if (!goesOn)
         {
             Services.OnStorageFailed(error);
+        }
+    }
+
+    /// <summary>Hands over the leaderships on full disks, a limited number at a time. Called about once a second.</summary>
+    public void LeaveFullDisks()
+    {
+        _fullSeconds = Services.Storage.HasFullDirectory ? Math.Min(_fullSeconds + 1, FullSecondsBeforeHandover) : 0;
+        if (_fullSeconds < FullSecondsBeforeHandover)
+        {
+            return;
+        }
+
+        var left = AwakeReplicas.AdmittedPerTickMax;
+        foreach (var replica in _replicas.Values)
+        {
+            if (replica is { Leads: true, IsBeingHandedOver: false, Log.Storage.State: StorageState.Full }
+                && replica.LeaveFullDisk()
+                && --left == 0)
+            {
+                return;
+            }
         }
     }
 

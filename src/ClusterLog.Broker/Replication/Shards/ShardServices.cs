@@ -16,6 +16,8 @@ internal sealed class ShardServices
 
     public required IReplicaTransport Peers { get; init; }
 
+    public PeerDisks PeerDisks { get; } = new();
+
     public required LeaderTable Leaders { get; init; }
 
     public required IColdReads ColdReads { get; init; }

@@ -16,10 +16,13 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
 
     public ShardSet(int shards, TimeSpan tick, ShardServices services, Action<Exception> onFailed)
     {
+        Services = services;
         _timer = new TickTimer(tick, services.Time, IsResting);
         _loops = [.. Enumerable.Range(0, shards).Select(id =>
             new ShardLoop(new Shard(id, services, new ShardInbox()), _timer.Wake, onFailed, services.Logger))];
     }
+
+    public ShardServices Services { get; }
 
     public int Count => _loops.Length;
 

@@ -11,6 +11,11 @@ internal sealed class TickWork(bool maintains) : IShardWork
     {
         // Whoever waits for a write is told of it; a leader to whom nobody writes any more must not keep its place.
         shard.StopFailed();
+        if (maintains)
+        {
+            shard.LeaveFullDisks();
+        }
+
         shard.Tick(maintains);
     }
 }

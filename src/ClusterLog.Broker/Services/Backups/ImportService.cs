@@ -75,7 +75,7 @@ internal sealed class ImportService(ClientServices services)
         BackupCalls.Authorize(request);
         var topic = FindRestoring(key, version);
         var target = topic.Partitions[key.Partition];
-        if (WriteCheck.Refuse(services.Storage, target.Group, services.Options.BrokerId) is { } refusal)
+        if (WriteCheck.RefuseRecords(services.Shards.Services, target, services.Options.BrokerId) is { } refusal)
         {
             throw refusal;
         }

@@ -4,7 +4,6 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
-using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -13,9 +12,6 @@ internal sealed class GroupRouter(ClientServices services)
 {
     /// <summary>What a client is told to wait for a coordinator's leader.</summary>
     public const int LeaderRetryMs = 50;
-
-    /// <summary>What a client is told to wait when the disk is full.</summary>
-    private const int FullRetryMs = 1000;
 
     private const int NameLengthMax = 512;
 
@@ -63,17 +59,12 @@ internal sealed class GroupRouter(ClientServices services)
     public Task<GroupResult> ChangeAsync(string group, Func<GroupCoordinator, GroupCommand> command) =>
         AskAsync<GroupResult>(group, (work, machine) => work.Propose(command(machine), static result => result));
 
-    /// <summary>As <see cref="Find"/>, but fails if the disk is full.</summary>
+    /// <summary>As <see cref="Find"/>, but fails once the reserve of a full disk is used up.</summary>
     public PartitionInfo FindWritable(string group)
     {
         var coordinator = Find(group);
-        if (services.Storage.HomeOf(coordinator.Group)?.State == StorageState.Full)
-        {
-            throw new BrokerException(
-                ErrorCode.StorageFull, $"The disk of broker {services.Options.BrokerId}, which holds {coordinator}, is full.", FullRetryMs);
-        }
-
-        return coordinator;
+        var refusal = WriteCheck.RefuseProgress(services.Shards.Services, coordinator, services.Options.BrokerId);
+        return refusal is { Code: ErrorCode.StorageFull } ? throw refusal : coordinator;
     }
 
     /// <summary>Accepts the names that Kafka clients use, so that native tools can manage their groups.</summary>

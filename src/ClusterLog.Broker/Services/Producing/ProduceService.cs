@@ -137,7 +137,7 @@ internal sealed class ProduceService(ClientServices services)
 
     private bool CanWrite(ServiceRequest request, PartitionInfo partition)
     {
-        if (WriteCheck.Refuse(services.Storage, partition.Group, services.Options.BrokerId) is { } refusal)
+        if (WriteCheck.RefuseRecords(services.Shards.Services, partition, services.Options.BrokerId) is { } refusal)
         {
             request.Fail(refusal.Code, refusal.Message, refusal.RetryAfterMs);
             return false;

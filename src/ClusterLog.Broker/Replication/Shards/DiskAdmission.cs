@@ -1,0 +1,50 @@
+using ClusterLog.Raft;
+using ClusterLog.Raft.Quorum;
+using ClusterLog.Storage.Foundation;
+
+namespace ClusterLog.Broker.Replication.Shards;
+
+/// <summary>
+/// Decides which entries a follower takes when its disk is full. It spends its reserve on records only if the group cannot
+/// commit without it: a trim or an acknowledgement would otherwise wait behind those records forever. That is bounded,
+/// because a leader refuses new records once no majority has space.
+/// </summary>
+internal static class DiskAdmission
+{
+    /// <summary>False if the append is to be dropped. The leader repeats it.</summary>
+    public static bool Accepts(Replica follower, AppendRequest append)
+    {
+        var storage = follower.Log.Storage;
+        var space = storage.Space;
+        if (space == DiskSpace.Ok)
+        {
+            return !WritePressure.IsTooHighToFollow(storage);
+        }
+
+        if (!append.Entries.Any(static entry => entry.Kind == EntryKind.Data))
+        {
+            return space < DiskSpace.Exhausted
+                || follower.Group == GroupId.Metadata
+                || IsNeeded(follower, othersAtMost: DiskSpace.ReserveLow);
+        }
+
+        // A follower that is far behind may catch up only with the first half of its reserve.
+        var isUncommitted = append.Entries[^1].Index > append.Commit;
+        return space <= (isUncommitted ? DiskSpace.ReserveLow : DiskSpace.Full)
+            && !WritePressure.IsTooHighToFollow(storage)
+            && IsNeeded(follower, othersAtMost: DiskSpace.Ok);
+    }
+
+    /// <summary>Whether the other connected voters with enough space are too few to commit.</summary>
+    private static bool IsNeeded(Replica follower, DiskSpace othersAtMost) =>
+        follower.Configuration.IsVoter(follower.Identity)
+        && follower.Configuration.Quorum.Result(new OthersWithSpace(follower, othersAtMost)) != VoteResult.Won;
+
+    private readonly struct OthersWithSpace(Replica follower, DiskSpace atMost) : IVotes
+    {
+        public bool? VoteOf(ReplicaId voter) =>
+            voter != follower.Identity
+            && follower.Services.Peers.IsConnected(voter)
+            && follower.Services.PeerDisks.SpaceOf(voter, follower.Group) <= atMost;
+    }
+}
