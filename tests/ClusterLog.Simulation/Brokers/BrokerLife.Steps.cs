@@ -157,6 +157,8 @@ internal sealed partial class BrokerLife
                 {
                     step.Wake();
                 }
+
+                life.ReportDisk();
             }
 
             life._world.After(life._broker.Clock.ToWorld(life._world.Settings.Tick), this);

@@ -10,7 +10,7 @@ namespace ClusterLog.Simulation.CommandLine;
 /// <summary>Every simulation that this program runs: its faults, its clients, and those who watch.</summary>
 internal static class Cluster
 {
-    /// <summary>Runs a seed's main world and, if that passes, its transaction world.</summary>
+    /// <summary>Runs a seed's main world and, as long as they pass, its transaction and full disk worlds.</summary>
     public static SimulationResult Run(ulong seed, TextWriter? text)
     {
         var scenario = Scenario.Of(seed);
@@ -22,7 +22,14 @@ internal static class Cluster
 
         var second = TransactionWorkload.Run(seed, text);
         second.Statistics.Add(main.Statistics);
-        return second with { Hash = main.Hash ^ second.Hash };
+        if (second.Violation is not null)
+        {
+            return second with { Hash = main.Hash ^ second.Hash };
+        }
+
+        var third = FullDiskWorkload.Run(seed, text);
+        third.Statistics.Add(second.Statistics);
+        return third with { Hash = main.Hash ^ second.Hash ^ third.Hash };
     }
 
     /// <summary>The single world that <c>--world</c> selects; null without the option.</summary>
@@ -31,8 +38,11 @@ internal static class Cluster
         null => null,
         ExpiryWorkload.Name => ExpiryWorkload.Run,
         TransactionWorkload.Name => TransactionWorkload.Run,
+        FullDiskWorkload.Name => FullDiskWorkload.Run,
         TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
-        var other => throw new UsageException($"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name}, found {other}."),
+        var other => throw new UsageException(
+            $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
+            + $"or {FullDiskWorkload.Name}, found {other}."),
     };
 
     /// <summary>Runs a part of what a seed draws.</summary>

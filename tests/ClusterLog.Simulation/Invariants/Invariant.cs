@@ -129,6 +129,9 @@ internal enum Invariant
     /// <summary>A backup has whole transactions and every record that it held, and a restore reproduces it.</summary>
     BackupsAreWhole,
 
+    /// <summary>On full disks a deletion, trim or lower retention commits and frees space, and writes resume.</summary>
+    SpaceCanBeFreed,
+
     /// <summary>Once faults have stopped, every group has a leader that commits.</summary>
     Progress,
 

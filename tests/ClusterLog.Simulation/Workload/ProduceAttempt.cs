@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Partitions;
@@ -6,7 +7,6 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
-using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Workload;
 
@@ -74,10 +74,9 @@ internal sealed class ProduceAttempt(ProducerClient producer, ProducerBatch batc
         {
             Fail(ErrorCode.NotLeader, $"Broker {broker.Id} holds no replica of {partition}.");
         }
-        else if (life.Storage.State != StorageState.Ok)
+        else if (WriteCheck.RefuseRecords(life.Shard.Services, partition, broker.Id) is { } refusal)
         {
-            var code = life.Storage.State == StorageState.Full ? ErrorCode.StorageFull : ErrorCode.StorageFailed;
-            Fail(code, "The disk takes no writes.");
+            Fail(refusal.Code, refusal.Message);
         }
         else
         {

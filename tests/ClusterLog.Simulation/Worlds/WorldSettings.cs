@@ -113,6 +113,8 @@ internal sealed class WorldSettings
 
     public long WalFileBytes { get; init; }
 
+    public long MinFreeBytes { get; init; }
+
     public long SegmentBytesMax { get; init; }
 
     public int SegmentFlushBytes { get; init; }
@@ -173,7 +175,7 @@ internal sealed class WorldSettings
         RunBytesMin = RunBytesMin,
         RunsFlushFactor = SegmentFlushBytes > 1 << 10 ? 1 : 4,
         RunPercentMin = RunPercentMin,
-        MinFreeBytes = 0,
+        MinFreeBytes = MinFreeBytes,
         ScrubBytesPerSecond = ScrubBytesPerSecond,
         ScrubInterval = TimeSpan.FromMicroseconds(ScrubInterval),
     };
