@@ -27,7 +27,7 @@ internal sealed class ExportService(ClientServices services)
         request.AuditChange("cluster");
         var snapshot = await BackupCalls.ReadLatestAsync(request);
         var topics = snapshot.Topics.Values
-            .Where(topic => !topic.IsInternal && !topic.Config.IsRestoring && !IsTemporary(snapshot, topic))
+            .Where(topic => !topic.IsInternal && !topic.Config.IsRestoring && !QueueRules.IsTemporary(snapshot, topic))
             .ToList();
         var depths = DeadLetterDepths(topics);
         return (
@@ -62,12 +62,6 @@ internal sealed class ExportService(ClientServices services)
             _ => throw new BrokerException(ErrorCode.InvalidArgument, $"Step {step} does not apply to {target}."),
         });
     }
-
-    // Such a topic is deleted with the connection that owns its queue, so a restore has no use for it.
-    private static bool IsTemporary(MetadataSnapshot snapshot, TopicInfo topic) =>
-        topic.Subscriptions.Where(static one => one.Patterns is null).ToList() is [var queue]
-        && snapshot.Catalog.OwnerOf(queue.Name) is not null
-        && QueueRules.OwnsTopic(snapshot, queue);
 
     private Task<Exported> HoldAsync(PartitionInfo target, ExportStep step, long id) => services.AskLeaderAsync(
         target,

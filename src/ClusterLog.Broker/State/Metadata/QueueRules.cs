@@ -11,6 +11,12 @@ internal static class QueueRules
     /// <summary>The kind of catalog entry that marks a queue as its topic's owner. Only brokers write it.</summary>
     public const string OwnershipKind = "clusterlog.topic-owner";
 
+    /// <summary>Whether the topic is deleted with the connection that owns its queue. Backups omit it.</summary>
+    public static bool IsTemporary(MetadataSnapshot snapshot, TopicInfo topic) =>
+        topic.Subscriptions.Where(static one => one.Patterns is null).ToList() is [var queue]
+        && snapshot.Catalog.OwnerOf(queue.Name) is not null
+        && OwnsTopic(snapshot, queue);
+
     /// <summary>Whether the subscription's topic was created together with it.</summary>
     public static bool OwnsTopic(MetadataSnapshot snapshot, SubscriptionInfo queue) => snapshot.Catalog.Find(OwnershipOf(queue.Name).Key) is not null;
 

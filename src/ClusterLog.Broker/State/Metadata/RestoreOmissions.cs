@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.State.Metadata;
 internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target)
 {
     private const string Always = "Backups omit broker settings, replica placement, topic ids, group members, "
-        + "groups without offsets, producer ids, open transactions, leases and record traces.";
+        + "groups without offsets, producer ids, open transactions, leases, record traces and temporary queues.";
 
     private MetadataSnapshot Source => plan.Source;
 
@@ -49,12 +49,12 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             var letters = one.Settings.DeadLetterTopic;
             if (!planned.Contains(name))
             {
-                if (plan.IsWhole || plan.Names.Any(one.Includes))
+                if (plan.IsWhole ? !IsTemporary(one.Topic) : plan.Names.Any(one.Includes))
                 {
                     yield return $"Subscription '{name}' is not restored: it is for '{one.Topic}'.";
                 }
             }
-            else if (target.Subscriptions.TryGetValue(name, out var other) && other.CreationId != plan.CreationIdOf(one))
+            else if (target.Subscriptions.TryGetValue(name, out var same) && same.CreationId != plan.CreationIdOf(one))
             {
                 yield return $"Subscription '{name}' exists and is not restored.";
             }
@@ -66,7 +66,8 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
     }
 
     private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
-        .Where(topic => !plan.Names.Contains(topic.Name) && topic is not { IsInternal: true, Name: InternalTopics.Groups })
+        .Where(topic => !plan.Names.Contains(topic.Name) && !IsTemporary(topic.Name))
+        .Where(static topic => topic is not { IsInternal: true, Name: InternalTopics.Groups })
         .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
         .Select(static topic => topic switch
         {
@@ -93,6 +94,8 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
     }
 
     private IEnumerable<string> OfCatalog() => Source.Catalog.Entries
+        .Where(entry => !IsTemporary(entry.OwnerTopic)
+            && !IsTemporary(Source.Subscriptions.GetValueOrDefault(entry.OwnerSubscription)?.Topic ?? ""))
         .Where(entry => target.Catalog.Find(entry.Key)?.Value.Span.SequenceEqual(entry.Value.Span) != true)
         .Select(entry => target.Catalog.Find(entry.Key) is null
             ? $"Catalog entry {entry.Key} is not restored: its topic or subscription is not."
@@ -110,6 +113,9 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return "Gateway definitions and push endpoints are restored only with the whole cluster.";
         }
     }
+
+    private bool IsTemporary(string name) =>
+        Source.Topics.TryGetValue(name, out var topic) && QueueRules.IsTemporary(Source, topic);
 
     private static bool HasAgeLimit(TopicInfo topic) =>
         topic.Config is { RetentionMs: > 0 } or { Depth.AgeMs: > 0 }
