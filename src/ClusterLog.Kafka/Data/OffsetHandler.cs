@@ -57,31 +57,18 @@ internal sealed class OffsetHandler(ClientServices services)
         var (error, _, found) = await request.CallAsync(KafkaErrors.OfPartition, call => timestamp switch
         {
             < MaxTimestamp => throw new KafkaErrorException(KafkaError.UnsupportedVersion, $"Offset query {timestamp} is not supported."),
-            MaxTimestamp => FindNewestAsync(call, new(topic, partition, 0), isUncommitted),
             _ => LookUpAsync(call, new(topic, partition, timestamp), isUncommitted),
         });
         return new(partition, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
-    }
-
-    // A binary search over timestamps: at most 64 index lookups.
-    private async Task<ListedOffset> FindNewestAsync(KafkaCall call, ListOffsetsPartition wanted, bool isUncommitted)
-    {
-        var best = await LookUpAsync(call, wanted, isUncommitted);
-        for (var (low, high) = (best.Timestamp, long.MaxValue); best.Offset >= 0 && low < high;)
-        {
-            var middle = high - ((high - low) / 2);
-            var found = await LookUpAsync(call, wanted with { Timestamp = middle }, isUncommitted);
-            (best, low, high) = found.Offset < 0 ? (best, low, middle - 1) : (found, Math.Max(middle, found.Timestamp), high);
-        }
-
-        return best;
     }
 
     private async Task<ListedOffset> LookUpAsync(KafkaCall call, ListOffsetsPartition wanted, bool isUncommitted = true)
     {
         call.ReadsUncommitted = isUncommitted;
         call.Caller.Closed.ThrowIfCancellationRequested();
-        var found = (await _offsets.ListAsync(call, [wanted]))[0];
+        var found = wanted.Timestamp == MaxTimestamp
+            ? await _offsets.FindNewestAsync(call, wanted.Topic, wanted.Partition)
+            : (await _offsets.ListAsync(call, [wanted]))[0];
         return found.Error == ErrorCode.None ? found : throw new BrokerException(found.Error, $"{wanted.Topic}/{wanted.Partition} is not served here.");
     }
 }

@@ -15,35 +15,62 @@ using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Fetching;
 
-/// <summary>Finds offsets: the earliest, the latest (linearizable), and the first record at or after a time.</summary>
+/// <summary>Finds offsets: the earliest, the latest, and the first record at or after a time. Linearizable.</summary>
 internal sealed class OffsetService(ClientServices services)
 {
     private const long Latest = -1;
     private const long Earliest = -2;
     private const long NoneFound = -1;
 
-    public async Task<ListedOffset[]> ListAsync(ServiceRequest request, IReadOnlyList<ListOffsetsPartition> partitions)
-    {
-        // Side by side: those that ask a majority wait for the same round trip.
-        return await Task.WhenAll(partitions.Select(wanted =>
-            request.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Describe) is { } refusal
-                ? Task.FromResult(Answer(wanted, refusal.Code, NoneFound, NoneFound))
-                : FindAsync(wanted, request.ReadsUncommitted)));
-    }
+    public Task<ListedOffset[]> ListAsync(ServiceRequest request, IReadOnlyList<ListOffsetsPartition> partitions) =>
+        // Side by side: they wait for the same round trip to a majority.
+        Task.WhenAll(partitions.Select(wanted => FindAsync(request, wanted, findsNewest: false)));
 
-    private async Task<ListedOffset> FindAsync(ListOffsetsPartition wanted, bool isUncommitted)
+    /// <summary>Finds the first of the records with the highest timestamp.</summary>
+    public Task<ListedOffset> FindNewestAsync(ServiceRequest request, string topic, int partition) =>
+        FindAsync(request, new(topic, partition, 0), findsNewest: true);
+
+    private async Task<ListedOffset> FindAsync(ServiceRequest request, ListOffsetsPartition wanted, bool findsNewest)
     {
+        if (request.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Describe) is { } refusal)
+        {
+            return Answer(wanted, refusal.Code, NoneFound, NoneFound);
+        }
+
         if (services.Metadata.Snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId) is not { } partition)
         {
             return Answer(wanted, services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId).Code, NoneFound, NoneFound);
         }
 
-        if (wanted.Timestamp == Latest)
+        // Also before a search: a deposed leader's "no such record" would make the caller skip or trim newer ones.
+        var isUncommitted = request.ReadsUncommitted;
+        var (code, latest) = await LeaderRead.ReadLatestAsync(services, partition, isUncommitted);
+        if (code != ErrorCode.None || wanted.Timestamp == Latest)
         {
-            var (code, offset) = await ReadLatestAsync(partition, isUncommitted);
-            return Answer(wanted, code, offset, NoneFound);
+            return Answer(wanted, code, latest, NoneFound);
         }
 
+        var first = await SearchAsync(partition, wanted, isUncommitted);
+        return findsNewest ? await SearchNewestAsync(request, partition, first) : first;
+    }
+
+    /// <summary>A binary search over timestamps, with at most 64 index lookups.</summary>
+    private async Task<ListedOffset> SearchNewestAsync(ServiceRequest request, PartitionInfo partition, ListedOffset best)
+    {
+        for (var high = long.MaxValue; best.Offset >= 0 && best.Timestamp < high;)
+        {
+            request.Caller.Closed.ThrowIfCancellationRequested();
+            var middle = high - ((high - best.Timestamp) / 2);
+            var found = await SearchAsync(partition, new(best.Topic, best.Partition, middle), request.ReadsUncommitted);
+            var isNone = found is { Error: ErrorCode.None, Offset: NoneFound };
+            (best, high) = isNone ? (best, middle - 1) : (found, high);
+        }
+
+        return best;
+    }
+
+    private async Task<ListedOffset> SearchAsync(PartitionInfo partition, ListOffsetsPartition wanted, bool isUncommitted)
+    {
         for (var from = 0L; ;)
         {
             var found = await services.Shards.AskAsync(partition.Group, shard => Look(shard, partition, wanted.Timestamp, from, isUncommitted));
@@ -71,9 +98,10 @@ internal sealed class OffsetService(ClientServices services)
                 return Answer(wanted, found.Code, found.Offset, NoneFound);
             }
 
-            if (!TransactionMarker.Is(entry.Payload.Span) && !found.Aborted.Contains(entry.BaseOffset))
+            if (!TransactionMarker.Is(entry.Payload.Span) && !found.Aborted.Contains(entry.BaseOffset)
+                && FirstRecordAt(wanted, entry, found.FirstOffset) is { } record)
             {
-                return FirstRecordAt(wanted, entry, found.FirstOffset);
+                return record;
             }
 
             from = entry.NextOffset;
@@ -92,21 +120,6 @@ internal sealed class OffsetService(ClientServices services)
         return found.Cold is { } cold
             ? await services.ColdFetches.ReadAsync(partition, () => cold.FindByTimestamp(timestamp, found.FirstOffset, found.UpTo))
             : null;
-    }
-
-    /// <summary>One past the last record, all that were acknowledged before the request included.</summary>
-    private async Task<(ErrorCode Code, long Offset)> ReadLatestAsync(PartitionInfo partition, bool isUncommitted)
-    {
-        var work = new LatestOffsetWork(partition, isUncommitted)
-        {
-            DeadlineMilliseconds = services.Time.GetMilliseconds() + (long)services.Options.Limits.ProduceTimeoutMax.TotalMilliseconds,
-        };
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
-        return await work.Answer;
     }
 
     private static Found Look(Shard shard, PartitionInfo info, long timestamp, long from, bool isUncommitted)
@@ -144,8 +157,8 @@ internal sealed class OffsetService(ClientServices services)
         };
     }
 
-    /// <summary>The entry says that it has such a record; its records say which it is.</summary>
-    private static ListedOffset FirstRecordAt(ListOffsetsPartition wanted, LogEntry entry, long firstOffset)
+    /// <summary>Null if the records that gave the batch its highest timestamp were trimmed or compacted away.</summary>
+    private static ListedOffset? FirstRecordAt(ListOffsetsPartition wanted, LogEntry entry, long firstOffset)
     {
         using var memory = new RecordMemory();
         var opened = RecordBatchReader.TryOpen(entry.Payload, memory, out var reader);
@@ -157,7 +170,8 @@ internal sealed class OffsetService(ClientServices services)
             }
         }
 
-        return Answer(wanted, ErrorCode.None, Math.Max(entry.BaseOffset, firstOffset), entry.MaxTimestamp);
+        var isIntact = opened.IsValid && reader.Error is null;
+        return isIntact ? null : Answer(wanted, ErrorCode.CorruptBatch, NoneFound, NoneFound);
     }
 
     private static ListedOffset Answer(ListOffsetsPartition wanted, ErrorCode code, long offset, long timestamp) =>

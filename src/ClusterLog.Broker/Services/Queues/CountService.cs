@@ -28,6 +28,7 @@ internal sealed class CountService(ClientServices services)
         }
 
         var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition);
+        await LeaderRead.ConfirmAsync(services, found.Partition);
         var count = await LookAsync(found, sweeps: true);
         var end = count.End;
         for (var looks = 1; (count.IsShedding || count.UnsortedFrom < end) && services.Time.GetElapsedTime(request.StartedAt) < SettlingMax; looks++)
