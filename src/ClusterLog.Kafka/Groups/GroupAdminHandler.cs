@@ -1,5 +1,7 @@
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.Services.Transactions;
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
@@ -37,7 +39,12 @@ internal sealed class GroupAdminHandler(GroupService groups)
 
     public async Task<ListGroupsResponse> ListAsync(KafkaRequest request, ListGroupsRequest body)
     {
-        var (error, _, listed) = await request.CallGroupAsync(call => groups.ListAsync(call, static (group, _) => KafkaGroupSummary.Of(group)));
+        var (error, _, listed) = await request.CallGroupAsync(async call =>
+        {
+            var found = await groups.ListAsync(call, static (group, _) => KafkaGroupSummary.Of(group));
+            RequireOtherLeaders(call.Services, found.Led);
+            return found;
+        });
         var (states, types) = (body.States.ToHashSet(StringComparer.OrdinalIgnoreCase), body.Types.ToHashSet(StringComparer.OrdinalIgnoreCase));
         return new(request.ThrottleMs, error, [.. (listed.Groups ?? [])
             .Select(static group => new GroupListing(group.Name, group.ProtocolType, GroupText.StateOf(group), GroupText.TypeOf(group)))
@@ -84,6 +91,19 @@ internal sealed class GroupAdminHandler(GroupService groups)
                     ConsumerGroupHandler.Assignor, [.. group.Members.Select(ToConsumer)], OperationsOf(request, name, body.IncludeOperations)),
             };
         }));
+
+    /// <summary>Clients merge the lists of all brokers, so each coordinator that is not listed here needs a leader.</summary>
+    private static void RequireOtherLeaders(ClientServices services, int[] listed)
+    {
+        foreach (var coordinator in services.Metadata.Snapshot.Coordinators()?.Partitions ?? [])
+        {
+            var leader = services.Leaders.LeaderOf(coordinator.Group).Leader;
+            if (!listed.Contains(coordinator.Partition) && (leader.IsNone || leader.Value == services.Options.BrokerId))
+            {
+                throw new KafkaErrorException(KafkaError.CoordinatorLoadInProgress, $"{coordinator} has no leader.");
+            }
+        }
+    }
 
     private static DescribedMember ToClassic(KafkaMemberDetails member, string protocol)
     {
