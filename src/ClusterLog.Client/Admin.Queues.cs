@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
@@ -72,25 +73,31 @@ public sealed partial class Admin
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         options ??= new PeekOptions();
         options.Validate();
-        var topic = (await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false)).Topic;
-        var topics = await FindTopicsAsync(topic, subscription, cancellationToken).ConfigureAwait(false);
         var found = new List<PeekedRecord>();
-        foreach (var partition in topics.SelectMany(static one => one.Partitions.Select(partition => new TopicPartition(one.Name, partition.Partition))))
+        await foreach (var peeked in PeekEachAsync(subscription, options, cancellationToken).ConfigureAwait(false))
         {
-            if (found.Count >= options.RecordsMax)
-            {
-                break;
-            }
-
-            var response = await _access.AskLeaderAsync<PeekRequest, PeekResponse>(
-                partition,
-                new PeekRequest(
-                    subscription, partition.Topic, partition.Partition, options.State, options.RecordsMax - found.Count, int.MaxValue),
-                cancellationToken).ConfigureAwait(false);
-            found.AddRange(PeekDecoder.Decode(partition, options.State, response));
+            found.Add(peeked);
         }
 
         return found;
+    }
+
+    /// <summary>As <see cref="PeekAsync"/>, with one response in memory at a time.</summary>
+    internal async IAsyncEnumerable<PeekedRecord> PeekEachAsync(
+        string subscription, PeekOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var topic = (await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false)).Topic;
+        var topics = await FindTopicsAsync(topic, subscription, cancellationToken).ConfigureAwait(false);
+        var left = options.RecordsMax;
+        foreach (var partition in topics.SelectMany(static one => one.Partitions.Select(partition => new TopicPartition(one.Name, partition.Partition))))
+        {
+            var reader = new PeekReader(_access, subscription, partition, options.State);
+            await foreach (var peeked in reader.ReadAsync(left, cancellationToken).ConfigureAwait(false))
+            {
+                left--;
+                yield return peeked;
+            }
+        }
     }
 
     /// <summary>
@@ -154,7 +161,7 @@ public sealed partial class Admin
         TopicName.IsPattern(topic)
             ? (await _access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(
                 new MetadataRequest(null) { Subscription = subscription }, cancellationToken).ConfigureAwait(false)).Topics
-            : [await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false)];
+            : [await _access.Metadata.GetCurrentTopicAsync(topic, cancellationToken).ConfigureAwait(false)];
 
     /// <summary>The offset of a position in each partition, or in the one of each topic that has this number.</summary>
     private Task<OffsetToCommit[]> PlaceAsync(

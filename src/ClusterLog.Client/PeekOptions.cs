@@ -9,8 +9,7 @@ public sealed record PeekOptions
     public WorkState State { get; init; } = WorkState.Ready;
 
     /// <summary>
-    /// How many at most, over all partitions; default 100. Of a partition there are at most 1,000, and as many as a broker gives out in one
-    /// answer.
+    /// How many at most, over all partitions; default 100. A peek that would pass 100,000 records of one partition fails.
     /// </summary>
     public int RecordsMax { get; init; } = 100;
 

@@ -29,4 +29,7 @@ public static class ProtocolLimits
 
     /// <summary>Maximum records that a peek without batches lists.</summary>
     internal const int PeekedOffsetsMax = 100_000;
+
+    /// <summary>The most records of one peek response that has batches.</summary>
+    internal const int PeekedRecordsMax = 1_000;
 }

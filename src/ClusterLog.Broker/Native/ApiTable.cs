@@ -159,7 +159,8 @@ internal sealed class ApiTable
         ApiRoute.Async<PeekRequest>(async (request, body) =>
         {
             var (batches, records) = await peek.PeekAsync(
-                request, body.Subscription, new(body.Topic, body.Partition), body.State, body.MaxRecords, body.MaxBytes, body.OffsetsOnly);
+                request, body.Subscription, new(body.Topic, body.Partition), body.State, body.MaxRecords, body.MaxBytes,
+                body.OffsetsOnly, body.Skip);
             request.Succeed(new PeekResponse(batches, records));
         }),
         ApiRoute.Async<TraceRecordRequest>(async (request, body) =>

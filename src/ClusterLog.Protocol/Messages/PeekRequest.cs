@@ -13,6 +13,7 @@ namespace ClusterLog.Protocol.Messages;
 /// maxRecords    int        1 or more
 /// maxBytes      int        of batches, about; the first record comes whatever its size
 /// offsetsOnly   bool       appended; omits batches and reasons
+/// skip          int        appended; how many records to leave out at the start
 /// </code>
 /// </remarks>
 internal sealed record PeekRequest(
@@ -30,15 +31,21 @@ internal sealed record PeekRequest(
 
     public bool OffsetsOnly { get; init; }
 
+    public int Skip { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => OffsetsOnly ? 1 : 0;
+    public int AppendedFieldCount => Skip != 0 ? 2 : OffsetsOnly ? 1 : 0;
 
     /// <inheritdoc/>
     public static PeekRequest ReadAppended(PeekRequest fields, ref WireReader reader, ref int left)
     {
-        var isPresent = left > 0;
-        left -= isPresent ? 1 : 0;
-        return fields with { OffsetsOnly = isPresent && reader.ReadBoolean() };
+        var count = Math.Min(left, 2);
+        left -= count;
+        return fields with
+        {
+            OffsetsOnly = count > 0 && reader.ReadBoolean(),
+            Skip = count > 1 ? reader.ReadInt32() : 0,
+        };
     }
 
     /// <inheritdoc/>
@@ -59,9 +66,14 @@ internal sealed record PeekRequest(
         writer.Write((byte)State);
         writer.Write(MaxRecords);
         writer.Write(MaxBytes);
-        if (OffsetsOnly)
+        if (AppendedFieldCount > 0)
         {
-            writer.Write(true);
+            writer.Write(OffsetsOnly);
+        }
+
+        if (Skip != 0)
+        {
+            writer.Write(Skip);
         }
     }
 }

@@ -9,6 +9,8 @@ namespace ClusterLog.Web.Api;
 /// <summary>Subscription administration.</summary>
 internal static class SubscriptionRoutes
 {
+    private const int PeekBytesMax = 8 << 20;
+
     public static void Map(IEndpointRouteBuilder api)
     {
         var all = api.MapGroup("/subscriptions").WithTags("Subscriptions");
@@ -40,11 +42,26 @@ internal static class SubscriptionRoutes
         return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");
     }
 
-    private static async Task<Page<Peeked>> PeekAsync(ApiCall call, string subscription, int? limit, string state = "ready")
+    private static async Task<PeekPage> PeekAsync(ApiCall call, string subscription, int? limit, string state = "ready")
     {
-        var found = await call.Admin.PeekAsync(subscription, new() { State = Require.Name<WorkState>(state), RecordsMax = Require.Limit(limit) }, call.Aborted);
-        return new([.. found.Select(static one => new Peeked(one.State, one.Deliveries, one.Failures, one.At, one.Reason, new(one.Record)))]);
+        var options = new PeekOptions { State = Require.Name<WorkState>(state), RecordsMax = Require.Limit(limit) };
+        var (items, bytes) = (new List<Peeked>(), 0L);
+        await foreach (var one in call.Admin.PeekEachAsync(subscription, options, call.Aborted))
+        {
+            if (bytes >= PeekBytesMax)
+            {
+                return new(items, IsTruncated: true);
+            }
+
+            items.Add(new(one.State, one.Deliveries, one.Failures, one.At, one.Reason, new(one.Record)));
+            bytes += one.Record.PayloadBytes;
+        }
+
+        return new(items, IsTruncated: false);
     }
+
+    /// <param name="IsTruncated">Whether the response's size, rather than the limit, left records out.</param>
+    internal sealed record PeekPage(IReadOnlyList<Peeked> Items, bool IsTruncated, string? Next = null);
 
     internal sealed record NewSubscription(string Name, string Topic, ScalarText? From = null, Dictionary<string, ScalarText>? Settings = null);
 

@@ -78,7 +78,11 @@ public partial class RoundTripTests
         Hold(Zip(Texts, Zip(Ints, Ints), Longs).Select(all => new TrimPartitionRequest(all.Item1, all.Item2.Item1, all.Item2.Item2, all.Item3)));
         Hold(Longs.Select(all => new TrimPartitionResponse(all)));
         Hold(Zip(Zip(Texts, Texts), Gen.ArrayOf(Ints, 3), bytes).Select(all => new PeekRequest(
-            all.Item1.Item1, all.Item1.Item2, all.Item2[0], (WorkState)all.Item3, all.Item2[1], all.Item2[2])));
+            all.Item1.Item1, all.Item1.Item2, all.Item2[0], (WorkState)all.Item3, all.Item2[1], all.Item2[2])
+        {
+            OffsetsOnly = all.Item3 % 2 == 0,
+            Skip = all.Item3 % 3,
+        }));
         var peeked = ListOf(Zip(Zip(Longs, Longs), Gen.ArrayOf(Ints, 3), Texts).Select(all => new PeekedRecords(
             all.Item1.Item1, all.Item2[0], all.Item2[1], all.Item2[2], all.Item1.Item2, all.Item3)));
         Hold(Zip(ListOf(Bytes), peeked).Select(all => new PeekResponse(all.Item1, all.Item2)));

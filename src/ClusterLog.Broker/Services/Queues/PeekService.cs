@@ -10,13 +10,11 @@ namespace ClusterLog.Broker.Services.Queues;
 /// <summary>Shows records of subscriptions, and leaves them where they are.</summary>
 internal sealed class PeekService(ClientServices services)
 {
-    /// <summary>The most records of one answer; who asks for more gets these.</summary>
-    private const int RecordsMax = 1_000;
-
     private readonly LeaseReader _reader = services.ColdFetches.Leases;
 
     public async Task<(IReadOnlyList<ReadOnlySequence<byte>> Batches, PeekedRecords[] Records)> PeekAsync(
-        ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes, bool offsetsOnly)
+        ServiceRequest request, string subscription, PartitionKey target, WorkState state, int maxRecords, int maxBytes,
+        bool offsetsOnly, int skip)
     {
         request.Access.Queue(subscription, target.Topic);
         if (maxRecords < 1 || !Enum.IsDefined(state))
@@ -27,16 +25,26 @@ internal sealed class PeekService(ClientServices services)
                 + $"{(int)state}.");
         }
 
+        if (skip is < 0 or >= ProtocolLimits.PeekedOffsetsMax)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"A peek reaches the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; cannot skip {skip}.");
+        }
+
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        await LeaderRead.ConfirmAsync(services, found.Partition);
         if (offsetsOnly)
         {
-            var all = await LookAsync(request, found, state, Math.Min(maxRecords, ProtocolLimits.PeekedOffsetsMax));
+            var count = Math.Min(maxRecords, ProtocolLimits.PeekedOffsetsMax - skip);
+            var all = Skip(await LookAsync(request, found, state, skip + count), skip);
             return ([], [.. all.Select(static run => new PeekedRecords(run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, string.Empty))]);
         }
 
         var bytesMax = Math.Clamp(maxBytes, 1, services.Options.Limits.FetchBytesMax);
         request.Weigh(bytesMax);
-        var runs = await LookAsync(request, found, state, Math.Min(maxRecords, RecordsMax));
+        var end = skip + Math.Min(maxRecords, ProtocolLimits.PeekedRecordsMax);
+        var runs = Skip(await LookAsync(request, found, state, end), skip);
         var leases = runs.OrderBy(static run => run.First).Select(static run => new QueueLease(run.First, (int)run.Count, 0, 0, 0));
         var memory = _reader.NewBuffers();
         var isHeld = false;
@@ -58,6 +66,22 @@ internal sealed class PeekService(ClientServices services)
         }
     }
 
+    private static List<QueueRun> Skip(IReadOnlyList<QueueRun> runs, long count)
+    {
+        List<QueueRun> left = [];
+        foreach (var run in runs)
+        {
+            if (count < run.Count)
+            {
+                left.Add(run.Cut(run.First + count, run.End));
+            }
+
+            count = Math.Max(0, count - run.Count);
+        }
+
+        return left;
+    }
+
     /// <summary>Looks again while the log is being read for what was there when it was first looked at.</summary>
     private async Task<IReadOnlyList<QueueRun>> LookAsync(
         ServiceRequest request, SubscribedPartition found, WorkState state, int recordsMax)
@@ -73,10 +97,16 @@ internal sealed class PeekService(ClientServices services)
             end = Math.Min(end, peeked.Unsorted?.HighWatermark ?? 0);
             if (state is not (WorkState.Ready or WorkState.Delayed)
                 || peeked.Runs.Sum(static run => run.Count) >= recordsMax
-                || !(peeked.Unsorted?.First < end)
-                || services.Time.GetElapsedTime(request.StartedAt) > ReceiveService.SortingMax)
+                || !(peeked.Unsorted?.First < end))
             {
                 return peeked.Runs;
+            }
+
+            if (services.Time.GetElapsedTime(request.StartedAt) > ReceiveService.SortingMax)
+            {
+                // The scan continues, so a retry gets further.
+                throw new BrokerException(
+                    ErrorCode.LeaderNotAvailable, $"The leader is still scanning {found.Partition} for matching records.");
             }
 
             await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
