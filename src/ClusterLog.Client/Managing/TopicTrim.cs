@@ -12,7 +12,9 @@ internal sealed class TopicTrim(ClusterAccess access, string topic, StartPositio
             async token => await access.Metadata.GetCurrentTopicAsync(topic, token).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
         try
         {
-            var starts = await access.RetryAsync(token => ResolveAsync(found, token), cancellationToken).ConfigureAwait(false);
+            var stored = await FindHighWatermarksAsync(found, cancellationToken).ConfigureAwait(false);
+            var starts = await access.RetryAsync(token => ResolveAsync(found, stored, token), cancellationToken)
+                .ConfigureAwait(false);
             return await Task.WhenAll(starts.Select(start => TrimAsync(start, cancellationToken))).ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.InvalidTopicName)
@@ -22,9 +24,36 @@ internal sealed class TopicTrim(ClusterAccess access, string topic, StartPositio
         }
     }
 
-    private async Task<IEnumerable<OffsetToCommit>> ResolveAsync(MetadataTopic found, CancellationToken cancellationToken)
+    /// <summary>Unlike the latest offsets, these count the records behind open transactions.</summary>
+    private async Task<ILookup<int, long>> FindHighWatermarksAsync(MetadataTopic found, CancellationToken cancellationToken)
     {
-        var places = await PlaceAsync(before.Kind == StartPositionKind.Offset ? StartPosition.Latest : before).ConfigureAwait(false);
+        var described = await Task.WhenAll(found.Partitions
+            .Where(one => (partition ?? one.Partition) == one.Partition)
+            .DistinctBy(static one => one.LeaderId)
+            .Select(one => access.AskLeaderAsync<DescribeTopicRequest, DescribeTopicResponse>(
+                new(topic, one.Partition), new(topic), cancellationToken))).ConfigureAwait(false);
+        return described.SelectMany(static one => one.Partitions)
+            .ToLookup(static one => one.Partition, static one => one.LatestOffset);
+    }
+
+    private async Task<IEnumerable<OffsetToCommit>> ResolveAsync(
+        MetadataTopic found, ILookup<int, long> stored, CancellationToken cancellationToken)
+    {
+        var ends = await PlaceAsync(StartPosition.Latest).ConfigureAwait(false);
+        var places = before.Kind is StartPositionKind.Offset or StartPositionKind.Latest
+            ? ends
+            : await PlaceAsync(before).ConfigureAwait(false);
+        foreach (var (place, end) in places.Zip(ends))
+        {
+            var reachesEnd = before.Kind == StartPositionKind.Offset
+                ? before.Value > end.Offset
+                : before.Kind != StartPositionKind.Earliest && place.Offset >= end.Offset;
+            if (reachesEnd && stored[end.Partition].Any(highWatermark => highWatermark > end.Offset))
+            {
+                throw OpenTransaction(end);
+            }
+        }
+
         switch (before.Kind)
         {
             case StartPositionKind.Latest:
@@ -50,6 +79,15 @@ internal sealed class TopicTrim(ClusterAccess access, string topic, StartPositio
             ],
             cancellationToken);
     }
+
+    // Transient, so that the trim waits for the transaction.
+    private ClusterLogException OpenTransaction(OffsetToCommit end) => new(
+        ErrorCode.OffsetOutOfRange,
+        $"{topic}/{end.Partition} has an open transaction at offset {end.Offset}, so the records from there on cannot "
+        + "be deleted yet. Nothing was deleted.")
+    {
+        IsTransient = true,
+    };
 
     private async Task<PartitionOffset> TrimAsync(OffsetToCommit start, CancellationToken cancellationToken)
     {
