@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Producing;
 using ClusterLog.Client.Spool.Files;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -95,6 +96,12 @@ internal sealed class BatchSender(
         {
             // A broker closes the connection on an oversized frame, so its FrameTooLarge says nothing about any one request.
             throw new ClusterLogException(ErrorCode.RecordTooLarge, $"{partition} accepts {bytesMax} bytes in a request, not {request.Batch.Length}.");
+        }
+
+        if (ExpirySupport.Refuse(connection, request.Batch.FirstSpan) is { } refusal)
+        {
+            // The forwarder retries, so the records stay in the spool until the broker is upgraded.
+            throw refusal;
         }
 
         await connection.SendAsync<ProduceRequest, ProduceResponse>(request, access.Options.RequestTimeout, cancellationToken).ConfigureAwait(false);

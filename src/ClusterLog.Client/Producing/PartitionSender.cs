@@ -277,6 +277,12 @@ internal sealed partial class PartitionSender
             return;
         }
 
+        if (ExpirySupport.Refuse(connection, batch.Bytes.Span) is { } refusal)
+        {
+            exchange.Fail(refusal);
+            return;
+        }
+
         connection.Send(exchange, isAlone);
     }
 }

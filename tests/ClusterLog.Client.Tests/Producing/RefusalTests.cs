@@ -19,4 +19,24 @@ public sealed class RefusalTests
 
         Assert.Equal((ErrorCode.KeyRequired, true, 1), (error.Code, error.IsOutcomeUnknown, partition.NextOffset));
     }
+
+    [Fact]
+    public async Task Produce_ExpiryToAnOldLeaderInAMixedCluster_IsRefusedAndNotStored()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var cluster = new FakeCluster(2);
+        var partitions = cluster.AddTopic("t", 2);
+        cluster.WithoutExpiry.Add(partitions[1].LeaderId);
+        await using var client = cluster.CreateClient();
+        await using var producer = client.CreateProducer();
+        var expiring = Text.Record("expiring") with { ExpireAfter = TimeSpan.FromHours(1) };
+        await producer.ProduceAsync(Text.Record("plain"), cancel);
+        await producer.ProduceAsync(expiring, cancel);
+
+        var error = await Assert.ThrowsAsync<ClusterLogException>(
+            () => producer.ProduceAsync(expiring with { Partition = 1 }, cancel));
+
+        Assert.Equal((ErrorCode.FeatureLevelTooLow, false), (error.Code, error.IsOutcomeUnknown));
+        Assert.Equal(Offset.Zero, (await producer.ProduceAsync(Text.Record("plain", 1), cancel)).Offset);
+    }
 }

@@ -27,6 +27,12 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Told of the offset of each fetch before it is served.</summary>
     public Action<long>? BeforeFetch { get; set; }
 
+    /// <summary>Called with the time that a ListOffsets request asks for, before it is answered.</summary>
+    public Action<long>? BeforeLookup { get; set; }
+
+    /// <summary>The brokers whose version predates queues and expiry times.</summary>
+    public HashSet<int> WithoutExpiry { get; } = [];
+
     /// <summary>The settings that topics were created with.</summary>
     public Dictionary<string, IReadOnlyList<KeyValuePair<string, string>>> TopicConfigs { get; } = new(StringComparer.Ordinal);
 

@@ -139,6 +139,7 @@ internal sealed partial class FakeConnection
         {
             return new ListOffsetsResponse([.. request.Partitions.Select(asked =>
             {
+                _cluster.BeforeLookup?.Invoke(asked.Timestamp);
                 var error = Find(asked.Topic, asked.Partition, out var partition);
                 var offset = error != ErrorCode.None ? -1 : asked.Timestamp switch
                 {

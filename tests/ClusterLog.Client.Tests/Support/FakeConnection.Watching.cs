@@ -8,7 +8,11 @@ internal sealed partial class FakeConnection
     private TaskCompletionSource _nextWatch = new();
 
     private IReadOnlyList<ApiVersionRange> Apis =>
-        [.. ApiRegistry.Ranges.Where(range => !_cluster.AreTooOldToTell || range.Api != ApiKey.WatchMetadata)];
+    [
+        .. ApiRegistry.Ranges
+            .Where(range => !_cluster.AreTooOldToTell || range.Api != ApiKey.WatchMetadata)
+            .Where(range => !_cluster.WithoutExpiry.Contains(_broker.Id) || range.Api != ApiKey.CreateQueue),
+    ];
 
     private async Task AnswerWatchAsync(uint id, WatchMetadataRequest request)
     {
