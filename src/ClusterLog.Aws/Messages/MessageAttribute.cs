@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Client.Queues;
 
 namespace ClusterLog.Aws.Messages;
 
@@ -64,6 +65,7 @@ internal sealed record MessageAttribute(string Name, string Type, ReadOnlyMemory
         var attribute = new MessageAttribute(name, type, isBinary ? input["BinaryValue"].Bytes : MessageText.Encode(input["StringValue"].Text ?? ""));
         var problem = !IsType(type) ? "has an invalid message attribute type, the set of supported type prefixes is Binary, Number, and String"
             : name.StartsWith("aws.", StringComparison.OrdinalIgnoreCase) || name.StartsWith("amazon.", StringComparison.OrdinalIgnoreCase) ? "has a reserved prefix"
+            : name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal) ? "has a prefix reserved for dead letters"
             : input["StringListValues"].Items().Count + input["BinaryListValues"].Items().Count > 0 ? "has list values, which are not supported"
             : attribute.Value.IsEmpty || input[isBinary ? "StringValue" : "BinaryValue"].Text is [_, ..] ? $"must contain one non-empty value of type '{type}'"
             : type[0] == 'N' && attribute.Number is null ? "is not a number"

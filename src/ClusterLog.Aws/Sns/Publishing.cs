@@ -71,10 +71,12 @@ internal sealed class Publishing(ILogger<Publishing> logger)
         var subscriptions = await call.Broker.TrySyncAsync().WaitAsync(call.Aborted) ? Subscription.OfTopic(call.Catalog, topic.Name)
             : throw new AwsException("ServiceUnavailable", "This broker cannot reach the controller, so it may not know all subscriptions.", 503);
         var routes = notifications.ConvertAll(notification => subscriptions.FindAll(notification.IsFor));
-        foreach (var subscription in routes.SelectMany(static route => route).DistinctBy(static one => one.Entry.Key))
+
+        // Checked first, so that a denied request stores nothing.
+        var targets = notifications.Zip(routes)
+            .SelectMany(pair => pair.Second.SelectMany(subscription => TargetsOf(call, topic, subscription, pair.First)));
+        foreach (var target in targets.Distinct())
         {
-            // Checked first, so that a denied request stores nothing.
-            var target = subscription.QueueName is { } name ? QueueNames.Of(name) : HttpQueue.NameOf(subscription);
             call.Authorize(target, AclOperation.Write);
             await call.FollowAsync(target);
         }
@@ -100,6 +102,26 @@ internal sealed class Publishing(ILogger<Publishing> logger)
         return results;
     }
 
+    /// <summary>The subscription's own topic, and its dead-letter queue's if the copy goes there.</summary>
+    private static IEnumerable<string> TargetsOf(AwsCall call, Topic topic, Subscription subscription, Notification notification)
+    {
+        yield return subscription.QueueName is { } name ? QueueNames.Of(name) : HttpQueue.NameOf(subscription);
+        if (subscription is { QueueName: not null, DeadLetterQueue: not null }
+            && FindQueue(call, topic, subscription, notification.CopyFor(call, subscription)) is { } queue)
+        {
+            yield return queue.Topic;
+        }
+    }
+
+    /// <summary>The subscribed queue if it accepts the message, or else the dead-letter queue if that does.</summary>
+    private static Queue? FindQueue(AwsCall call, Topic topic, Subscription subscription, QueueMessage message)
+    {
+        return Accepting(subscription.QueueName) ?? Accepting(subscription.DeadLetterQueue);
+
+        Queue? Accepting(string? name) => name is not null && Queue.Find(call.Catalog, name) is { } found
+            && found.AllowedTopics.Allows(topic.Name) && message.Bytes <= found.Number("MaximumMessageSize") ? found : null;
+    }
+
     /// <summary>Null if neither the subscribed queue nor a dead-letter queue takes it. As in SNS, that does not fail the publisher.</summary>
     private ProducerRecord? ToRecord(AwsCall call, Topic topic, Subscription subscription, Notification notification)
     {
@@ -109,7 +131,7 @@ internal sealed class Publishing(ILogger<Publishing> logger)
             return HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body);
         }
 
-        if ((Accepting(subscription.QueueName) ?? Accepting(subscription.DeadLetterQueue)) is { } queue)
+        if (FindQueue(call, topic, subscription, message) is { } queue)
         {
             return queue.ToRecord(message, Guid.NewGuid().ToString(), call.Lease.User) with { MessageId = DeduplicationId(topic, queue, message) };
         }
@@ -121,8 +143,5 @@ internal sealed class Publishing(ILogger<Publishing> logger)
         }
 
         return null;
-
-        Queue? Accepting(string? name) =>
-            name is not null && Queue.Find(call.Catalog, name) is { } found && found.AllowedTopics.Allows(topic.Name) && message.Bytes <= found.Number("MaximumMessageSize") ? found : null;
     }
 }

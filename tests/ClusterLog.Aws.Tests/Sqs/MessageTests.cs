@@ -116,4 +116,15 @@ public sealed class MessageTests(AwsCluster aws)
         await aws.Sqs[2].DeleteQueueAsync(url, Token);
         Assert.Equal(2, (await aws.Native.Admin.DescribeTopicAsync("events", Token)).Partitions.Count);
     }
+
+    [Fact]
+    public async Task Send_AttributeWithTheDeadLetterPrefix_IsRefused()
+    {
+        var request = new SendMessageRequest(await aws.CreateAsync("reserved"), "x")
+        {
+            MessageAttributes = new() { ["clusterlog.failed.note"] = new() { DataType = "String", StringValue = "v" } },
+        };
+
+        Assert.Equal("InvalidParameterValue", await CodeAsync(aws.Sqs[0].SendMessageAsync(request, Token)));
+    }
 }
