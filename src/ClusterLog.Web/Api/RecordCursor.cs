@@ -86,7 +86,10 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
     {
         if (from.Kind == StartPositionKind.Offset)
         {
-            return [.. numbers.Select(_ => from.Value)];
+            // Shorter partitions start at their end. An offset past the end of all stays, and the read refuses it.
+            var latest = await FindAsync(OffsetLookup.Latest);
+            var isReached = latest.Values.Any(end => end.Offset >= from.Value);
+            return [.. numbers.Select(number => isReached ? Math.Min(from.Value, latest[number].Offset) : from.Value)];
         }
 
         // The ends first, so that a record that arrives between the lookups is not skipped.
