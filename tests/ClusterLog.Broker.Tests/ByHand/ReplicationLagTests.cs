@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
+using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 
@@ -38,5 +40,32 @@ public sealed class ReplicationLagTests : IDisposable
 
         _cluster.Heal(3);
         _cluster.TickUntil(() => ReplicationSurvey.Of(leader.Shard) is { UnderReplicated: 0 } now && now.EntriesByBroker[3] == 0);
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(4, 0)]
+    public void Of_ALearnerCatchesUp_IsMissingIfItReplacesALostReplicaButNotInAMove(int target, int underReplicated)
+    {
+        var info = HandCluster.Info(1, 2, 3);
+        foreach (var id in new[] { 1, 2, 3 })
+        {
+            _cluster.Start(id).Open(info);
+        }
+
+        _cluster.TickUntil(() => _cluster.AwaitLeader(info.Group).Id == 1);
+        var (shard, leader) = (_cluster[1].Shard, _cluster[1].Replica(info.Group));
+        var learner = new ReplicaId(target, 9);
+        leader.Assign([new(1), new(2), learner], new LogIndex(9));
+        _cluster.TickUntil(() => leader.Configuration is { IsJoint: false } members && members.IsLearner(learner));
+
+        var lag = FollowerLag.Of(leader).Single(one => one.Follower == learner);
+        Assert.Equal((false, underReplicated == 1), (lag.IsInSync, lag.IsRefilling));
+        Assert.Equal(underReplicated, ReplicationSurvey.Of(shard).UnderReplicated);
+        Assert.Equal(underReplicated, SyncReport.Survey(shard).Count);
+
+        _cluster.Start(target, "empty").Open(info, learner.Incarnation);
+        _cluster.TickUntil(() => FollowerLag.Of(leader).All(one => one.IsInSync));
+        Assert.Empty(SyncReport.Survey(shard));
     }
 }

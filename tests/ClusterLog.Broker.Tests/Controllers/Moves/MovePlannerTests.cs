@@ -126,6 +126,22 @@ public sealed class MovePlannerTests
     }
 
     [Fact]
+    public void NextAndRebalance_ABrokerHasAFullDisk_MoveReplicasOffItButNotOntoIt()
+    {
+        Register(3);
+        Create("t", 1, [1], [1], [1], [1]);
+        HashSet<int> all = [1, 2, 3];
+        static BrokerFitness FitnessOf(int broker) => broker == 3 ? BrokerFitness.Healthy : BrokerFitness.Unwritable;
+
+        var levelling = RebalancePlan.Compute(_state.Snapshot, all, fitnessOf: FitnessOf);
+        Apply(new SetBrokerStateCommand(1, BrokerState.Draining));
+        var draining = MovePlanner.Next(_state.Snapshot, all, new HashSet<int>(), 100, FitnessOf);
+
+        Assert.Equal([3, 3], levelling.SelectMany(move => move.Brokers));
+        Assert.Equal([3, 3, 3, 3], draining.SelectMany(move => move.Brokers));
+    }
+
+    [Fact]
     public void Rebalance_WithRacks_SpreadsEachPartitionFirstAndNeverGivesARackUp()
     {
         Register(4, "a", "a", "b", "b");

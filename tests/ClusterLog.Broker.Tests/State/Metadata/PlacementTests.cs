@@ -37,6 +37,34 @@ public sealed class PlacementTests
         Assert.Equal(one.Select(brokers => string.Join(',', brokers)), two.Select(brokers => string.Join(',', brokers)));
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 0)]
+    [InlineData(3, 6)]
+    public void Spread_OneOfThreeBrokersIsUnfit_UsesItOnlyIfNeededAndNeverAsLeader(int replicas, int expected) =>
+        Assert.All(new[] { BrokerFitness.Degraded, BrokerFitness.Unwritable, BrokerFitness.Down }, fitness =>
+        {
+            var load = new Dictionary<int, BrokerLoad> { [1] = new(50, 50), [3] = new(50, 50) };
+            var placed = Placement.Spread([1, 2, 3], 6, replicas, load, fitnessOf: id => id == 2 ? fitness : default);
+            Assert.Equal(expected, placed.Count(brokers => brokers.Contains(2)));
+            Assert.DoesNotContain(placed, brokers => brokers[0] == 2);
+        });
+
+    [Theory]
+    [InlineData("a,a,b,c", "4", "1,3,4")]
+    [InlineData("a,a,b,c", "3,4", "1,2,3")]
+    public void Spread_RacksAreDown_KeepsAMajorityUpAndThenSpreadsOverRacks(string racks, string down, string expected)
+    {
+        var placed = Placement.Spread(
+            [1, 2, 3, 4],
+            partitions: 1,
+            replicas: 3,
+            new Dictionary<int, BrokerLoad>(),
+            broker => racks.Split(',')[broker - 1],
+            broker => down.Split(',').Contains($"{broker}") ? BrokerFitness.Down : BrokerFitness.Healthy);
+        Assert.Equal(expected, string.Join(',', placed[0]));
+    }
+
     [Fact]
     public void Spread_UnevenLoad_FillsTheEmptiestFirst()
     {

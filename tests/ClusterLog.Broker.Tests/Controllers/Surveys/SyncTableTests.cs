@@ -1,0 +1,75 @@
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.ByHand;
+
+namespace ClusterLog.Broker.Tests.Controllers.Surveys;
+
+public sealed class SyncTableTests
+{
+    private static readonly PartitionInfo Info = HandCluster.Info(1, 2, 3);
+    private static readonly SyncReport Healthy = new(BrokerFitness.Healthy, []);
+
+    private readonly HashSet<int> _connected = [2, 3];
+    private readonly SyncTable _table;
+
+    public SyncTableTests() => _table = new SyncTable(self: 1, _connected.Contains);
+
+    [Fact]
+    public void HealthOf_ReportsDisagree_IsTheWorstOfTheConnectedSenders()
+    {
+        _table.Update(3, new(BrokerFitness.Unwritable, [new(Info.Group, 1, ReplicaHealth.Offline)]));
+        _table.Update(2, new(BrokerFitness.Healthy, [new(Info.Group, 1, ReplicaHealth.Behind)]));
+        Assert.Equal((ReplicaHealth.Offline, BrokerFitness.Unwritable), (_table.HealthOf(Info, 1), _table.FitnessOf(3)));
+
+        _connected.Remove(3);
+        _table.Update(1, Healthy);
+        Assert.Equal(ReplicaHealth.Behind, _table.HealthOf(Info, 1));
+        Assert.Equal((ReplicaHealth.Offline, BrokerFitness.Down), (_table.HealthOf(Info, 3), _table.FitnessOf(3)));
+
+        _table.Update(2, Healthy);
+        Assert.Equal(ReplicaHealth.InSync, _table.HealthOf(Info, 1));
+    }
+
+    [Fact]
+    public void FindBehind_PartitionMovesHere_IsNotInSyncButDoesNotAffectReadiness()
+    {
+        var moving = Info with { MovesFrom = [2, 3] };
+        Assert.Equal(ReplicaHealth.Behind, _table.HealthOf(moving, 1));
+
+        _table.Update(2, new(BrokerFitness.Healthy, [new(Info.Group, 1, ReplicaHealth.Behind)]));
+        Assert.Empty(_table.FindBehind(SnapshotOf(moving)));
+        Assert.Equal([Info.Group], _table.FindBehind(SnapshotOf(Info)));
+    }
+
+    [Fact]
+    public void FindReplaced_ByAssignment_ListsOnlyReplacementsThatThePartitionCountsOn()
+    {
+        var replaced = Info with { Replicas = [new(1, 9), new(2), new(3)] };
+
+        Assert.Equal([Info.Group], Refills.FindReplaced(SnapshotOf(replaced), 1));
+        Assert.Empty(Refills.FindReplaced(SnapshotOf(replaced), 2));
+        Assert.Empty(Refills.FindReplaced(SnapshotOf(replaced with { MovesFrom = [4, 2, 3] }), 1));
+        Assert.Empty(Refills.FindReplaced(SnapshotOf(replaced with { Replicas = [new(1, 9)] }), 1));
+    }
+
+    [Fact]
+    public void Decode_RandomReports_RoundTripsAndSurvivesCorruption() => Assert.All(Enumerable.Range(0, 300), seed =>
+    {
+        var random = new Random(seed);
+        var entries = Enumerable.Range(0, random.Next(5)).Select(
+            _ => new SyncReport.Entry(new((ulong)random.NextInt64()), random.Next(), (ReplicaHealth)random.Next(3)));
+        var report = new SyncReport((BrokerFitness)random.Next(3), [.. entries]);
+        var bytes = report.Encode().ToArray();
+
+        var read = SyncReport.Decode(bytes)!;
+        Assert.Equal(report.Fitness, read.Fitness);
+        Assert.Equal(report.Replicas, read.Replicas);
+        Assert.Null(SyncReport.Decode(bytes.AsMemory(0, random.Next(bytes.Length))));
+
+        bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+        Assert.All(SyncReport.Decode(bytes)?.Replicas ?? [], entry => Assert.True(Enum.IsDefined(entry.Health)));
+    });
+
+    private static MetadataSnapshot SnapshotOf(PartitionInfo partition) =>
+        new() { ByGroup = MetadataSnapshot.Empty.ByGroup.Add(partition.Group, partition) };
+}
