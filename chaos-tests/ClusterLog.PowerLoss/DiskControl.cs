@@ -6,38 +6,12 @@ namespace ClusterLog.PowerLoss;
 /// Makes a disk full, slow or broken while the broker runs, by what stands in a file (<see cref="DiskTrouble.Parse"/>). Whoever
 /// writes that file replaces it whole. Thread safe.
 /// </summary>
-internal sealed class DiskControl
+/// <param name="path">The file, which may be absent; null: nothing is ever wrong.</param>
+internal sealed class DiskControl(string? path, TimeProvider time)
 {
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(20);
+    private readonly ControlFile<DiskTrouble> _file = new(path, DiskTrouble.Parse, time);
 
-    private readonly Lock _gate = new();
-    private readonly string? _path;
-    private readonly TimeProvider _time;
-    private DiskTrouble _trouble = DiskTrouble.None;
-    private long _looked;
-
-    /// <param name="path">The file, which may be absent; null: nothing is ever wrong.</param>
-    public DiskControl(string? path, TimeProvider time)
-    {
-        (_path, _time) = (path, time);
-        Look();
-    }
-
-    private DiskTrouble Trouble
-    {
-        get
-        {
-            lock (_gate)
-            {
-                if (_path is not null && _time.GetElapsedTime(_looked) >= LookAgainAfter)
-                {
-                    Look();
-                }
-
-                return _trouble;
-            }
-        }
-    }
+    private DiskTrouble Trouble => _file.Value;
 
     /// <summary>Of so many free bytes, those that can be had.</summary>
     public long Free(long bytes) => Trouble.IsFull ? 0 : bytes;
@@ -66,11 +40,5 @@ internal sealed class DiskControl
         {
             throw new IOException("Input/output error, as the disk's control says.");
         }
-    }
-
-    private void Look()
-    {
-        _looked = _time.GetTimestamp();
-        _trouble = File.Exists(_path) ? DiskTrouble.Parse(File.ReadAllText(_path)) : DiskTrouble.None;
     }
 }

@@ -31,7 +31,8 @@ internal sealed class Broker : IAsyncDisposable
     public Broker(BrokerPlace place, string wayIn, ClusterSettings settings, RunClock clock, TimeProvider time, Action<BrokerExit> onExit)
     {
         (Place, _wayIn, _settings, _clock, _time, _onExit) = (place, wayIn, settings, clock, time, onExit);
-        Disk = new BrokerDisk(place.DiskControl);
+        Disk = new BrokerControl(place.DiskControl);
+        Clock = new BrokerControl(place.ClockControl);
     }
 
     public BrokerPlace Place { get; }
@@ -44,7 +45,10 @@ internal sealed class Broker : IAsyncDisposable
     public int? ProcessId => _process?.Id;
 
     /// <summary>Its disk, to be made worse.</summary>
-    public BrokerDisk Disk { get; }
+    public BrokerControl Disk { get; }
+
+    /// <summary>The number of days by which its wall clock is wrong.</summary>
+    public BrokerControl Clock { get; }
 
     /// <summary>Starts it for the first time.</summary>
     public Task StartAsync() => ChangeAsync(() => _holdsDown--);

@@ -73,6 +73,7 @@ internal static class BrokerCommand
         ["POWER_LOSS_REACHING"] = Reaching[(place.Id - 1) % Reaching.Length],
         ["POWER_LOSS_WAL"] = HoldsWal(place, seed) ? "held" : "lasting",
         ["POWER_LOSS_CONTROL"] = place.DiskControl,
+        ["POWER_LOSS_CLOCK"] = place.ClockControl,
     };
 
     // Half of them write their log through the page cache, and sync it: some runs have none of these, some no others.

@@ -36,5 +36,8 @@ internal sealed record BrokerPlace(int Id, int PortBase, string Folder)
     /// <summary>What is wrong with its disk, as chaos-tests/ClusterLog.PowerLoss reads it.</summary>
     public string DiskControl => Path.Combine(Folder, $"broker-{Id}.disk");
 
+    /// <summary>The same for its wall clock.</summary>
+    public string ClockControl => Path.Combine(Folder, $"broker-{Id}.clock");
+
     private IPEndPoint At(int number) => new(IPAddress.Loopback, PortBase + (PortsEach * (Id - 1)) + number);
 }

@@ -64,6 +64,9 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Changes to the cluster, by the way that clients take.</summary>
     public Admin Admin => _client.Admin;
 
+    /// <summary>The client behind <see cref="Admin"/>.</summary>
+    public ClusterLogClient Client => _client;
+
     public Broker this[int id]
     {
         get

@@ -24,6 +24,8 @@ internal static class ListVerb
             {
                 Console.WriteLine($"{nemesis.Name.PadRight(width)}  {nemesis.Summary}");
             }
+
+            Console.WriteLine($"\ndisks-and-clocks stands for {string.Join(", ", NemesisTable.DisksAndClocks)}.");
         });
         return command;
     }

@@ -30,7 +30,7 @@ internal static class RunVerb
 
     private static readonly Option<string> Names = new("--nemesis")
     {
-        Description = "all, or names with commas between them, as list tells them",
+        Description = "all, disks-and-clocks, or names with commas between them, as list tells them",
         DefaultValueFactory = static _ => "all",
     };
 

@@ -41,14 +41,23 @@ internal static class NemesisTable
 
         new("full-disk", "One broker's disk has no room left.",
             Toll.Passing, 1_000, 10_000, DiskFaults.FillAsync),
+        new("all-disks-full", "All disks are full. Brokers must report it, and a topic must be deletable.",
+            Toll.Exclusive, 8_000, 15_000, CheckedFaults.FillAllAsync),
         new("slow-disk", "One broker's disk takes long for each sync.",
             Toll.Passing, 1_000, 10_000, DiskFaults.SlowAsync),
         new("failed-sync", "One broker's disk cannot sync: the broker ends until it can.",
             Toll.Passing, 500, 6_000, DiskFaults.FailAsync),
         new("wiped-disk", "One broker is killed and comes back with an empty disk.",
             Toll.Data, 200, 5_000, DiskFaults.WipeAsync),
+        new("replaced-disk", "One broker gets an empty disk; once it is ready the next stops. Writes must go on.",
+            Toll.Exclusive, 5_000, 15_000, CheckedFaults.ReplaceAndStopNextAsync),
         new("rotten-disk", "Bits flip in the files of a broker that is stopped.",
             Toll.Data, 200, 3_000, DiskFaults.RotAsync),
+
+        new("clock-ahead", "One broker's wall clock jumps ahead by days, and later back.",
+            Toll.Clock, 5_000, 18_000, ClockFaults.JumpAheadAsync),
+        new("clock-behind", "One broker's wall clock jumps back by days, and later ahead.",
+            Toll.Clock, 5_000, 18_000, ClockFaults.JumpBackAsync),
 
         new("moves", "Partitions move between brokers, or to other leaders.",
             Toll.Members, 3_000, 12_000, MemberFaults.MoveAsync),
@@ -58,10 +67,16 @@ internal static class NemesisTable
             Toll.Members, 5_000, 10_000, MemberFaults.GrowAndShrinkAsync),
     ];
 
+    /// <summary>What the name <c>disks-and-clocks</c> stands for.</summary>
+    public static IReadOnlyList<string> DisksAndClocks { get; } =
+        ["full-disk", "all-disks-full", "replaced-disk", "clock-ahead", "clock-behind"];
+
     /// <summary>Those that names mean, <c>all</c> or some with commas between them; null with what is wrong.</summary>
     public static IReadOnlyList<Nemesis>? Find(string names, out string? error)
     {
-        var wanted = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var wanted = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .SelectMany(static name => name == "disks-and-clocks" ? DisksAndClocks : [name])
+            .ToArray();
         var unknown = wanted.Where(static name => name != "all" && All.All(nemesis => nemesis.Name != name)).ToArray();
         error = wanted.Length == 0 ? "no nemesis is named"
             : unknown.Length == 0 ? null

@@ -34,14 +34,16 @@ internal sealed class Strike
 
     public CancellationToken Cancelled { get; }
 
+    public TimeSpan Elapsed => _time.GetElapsedTime(_started);
+
     /// <summary>The time is up.</summary>
-    public bool IsOver => _time.GetElapsedTime(_started) >= _lasts;
+    public bool IsOver => Elapsed >= _lasts;
 
     /// <summary>The fault is there from now on, at this target.</summary>
     public void Began(string target) => _onBegin(target);
 
     /// <summary>Waits until the time is up.</summary>
-    public Task LastAsync() => WaitAsync(_lasts - _time.GetElapsedTime(_started));
+    public Task LastAsync() => WaitAsync(_lasts - Elapsed);
 
     /// <summary>Waits for so long.</summary>
     public Task WaitAsync(TimeSpan time) => time > TimeSpan.Zero ? Task.Delay(time, _time, Cancelled) : Task.CompletedTask;

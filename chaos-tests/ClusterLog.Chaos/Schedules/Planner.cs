@@ -23,7 +23,7 @@ internal static class Planner
         var random = new Random(seed);
         var storms = Math.Max(1, (int)(length.TotalMilliseconds / (StormMs + RecoveryMs + CalmMs)));
         var faults = new List<PlannedFault>();
-        var deck = new Queue<Nemesis>();
+        var deck = new List<Nemesis>();
         for (var storm = 0; storm < storms; storm++)
         {
             var hand = DrawHand(random, deck, nemeses);
@@ -35,9 +35,9 @@ internal static class Planner
     }
 
     /// <summary>
-    /// Each has its turn before one comes again. Where there may be only one of a kind in a storm, a second waits for another.
+    /// Each has its turn before one comes again. One that does not go with the others is first in the next storm.
     /// </summary>
-    private static List<Nemesis> DrawHand(Random random, Queue<Nemesis> deck, IReadOnlyList<Nemesis> nemeses)
+    private static List<Nemesis> DrawHand(Random random, List<Nemesis> deck, IReadOnlyList<Nemesis> nemeses)
     {
         var hand = new List<Nemesis>();
         var waiting = new List<Nemesis>();
@@ -47,17 +47,24 @@ internal static class Planner
             {
                 var shuffled = nemeses.ToArray();
                 random.Shuffle(shuffled);
-                Array.ForEach(shuffled, deck.Enqueue);
+                deck.AddRange(shuffled);
             }
 
-            var next = deck.Dequeue();
-            var isTaken = next.Toll != Toll.Passing && hand.Exists(other => other.Toll == next.Toll);
-            (isTaken ? waiting : hand).Add(next);
+            var next = deck[0];
+            deck.RemoveAt(0);
+            (hand.Exists(other => Conflicts(other.Toll, next.Toll)) ? waiting : hand).Add(next);
         }
 
-        waiting.ForEach(deck.Enqueue);
+        deck.InsertRange(0, waiting);
         return hand;
     }
+
+    private static bool Conflicts(Toll first, Toll second) => (first, second) switch
+    {
+        _ when first == second => first != Toll.Passing,
+        (Toll.Clock, _) or (_, Toll.Clock) => false,
+        _ => first == Toll.Exclusive || second == Toll.Exclusive,
+    };
 
     private static PlannedFault Plan(int storm, Nemesis nemesis, int brokers, Random random)
     {

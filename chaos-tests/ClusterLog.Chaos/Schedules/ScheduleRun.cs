@@ -15,7 +15,7 @@ internal sealed class ScheduleRun(
     private static readonly TimeSpan RecoveryMax = TimeSpan.FromMinutes(3);
 
     /// <summary>Runs all storms. When it returns, everything is healed.</summary>
-    /// <returns>What did not recover, in words; nothing where all did.</returns>
+    /// <returns>What did not recover, and the checks of nemeses that failed, in words.</returns>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken cancellationToken)
     {
         var complaints = new List<string>();
@@ -24,7 +24,8 @@ internal sealed class ScheduleRun(
         {
             say($"storm {storm + 1} of {schedule.Storms}");
             var planned = schedule.Faults.Where(fault => fault.Storm == storm);
-            await Task.WhenAll(planned.Select(fault => StrikeAsync(fault, cancellationToken)));
+            var failures = await Task.WhenAll(planned.Select(fault => StrikeAsync(fault, cancellationToken)));
+            complaints.AddRange(failures.OfType<string>());
             var healed = time.GetTimestamp();
             if (await cluster.WaitUntilWellAsync(RecoveryMax, cancellationToken) is { } complaint)
             {
@@ -43,7 +44,8 @@ internal sealed class ScheduleRun(
     private Task CalmAsync(CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromMilliseconds(schedule.CalmMs), time, cancellationToken);
 
-    private async Task StrikeAsync(PlannedFault planned, CancellationToken cancellationToken)
+    /// <returns>Null, or which check of the nemesis failed.</returns>
+    private async Task<string?> StrikeAsync(PlannedFault planned, CancellationToken cancellationToken)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(planned.AtMs), time, cancellationToken);
         var nemesis = NemesisTable.All.Single(each => each.Name == planned.Nemesis);
@@ -57,6 +59,12 @@ internal sealed class ScheduleRun(
         try
         {
             await nemesis.StrikeAsync(new Strike(cluster, planned, time, Begin, cancellationToken));
+            return null;
+        }
+        catch (FaultCheckException failure)
+        {
+            say($"  {nemesis.Name} FAILED: {failure.Message}");
+            return $"{nemesis.Name} in storm {planned.Storm + 1}: {failure.Message}";
         }
         finally
         {

@@ -13,6 +13,9 @@ namespace ClusterLog.Chaos.Workloads;
 /// <summary>All clients of a run. What they do and see is in the run's history; what goes wrong is for the judge to say.</summary>
 internal sealed class Load : IAsyncDisposable
 {
+    /// <summary>The age limit of the checked topics: longer than any run, and shorter than any clock jump.</summary>
+    public const int RetentionDays = 2;
+
     private const int Producers = 3;
     private const int RegisterPartitionsMax = 4;
 
@@ -21,6 +24,9 @@ internal sealed class Load : IAsyncDisposable
     private readonly List<IWorkload> _reading = [];
 
     private Load(RunContext run) => _run = run;
+
+    /// <summary>The settings of a topic that loses no record unless a wrong clock is believed.</summary>
+    public static Dictionary<string, string> AgeRetention => new() { [TopicSetting.RetentionTime] = $"{RetentionDays}d" };
 
     public string Topic => _run.RecordsTopic;
 
@@ -86,10 +92,12 @@ internal sealed class Load : IAsyncDisposable
             return;
         }
 
-        await client.Admin.CreateTopicAsync(
-            run.RecordsTopic,
-            run.Settings.Acks is null ? TopicGrowth.InitialPartitions(run.Settings) : run.Settings.Partitions,
-            cancellationToken: cancellationToken);
+        var records = new CreateTopicOptions
+        {
+            Partitions = run.Settings.Acks is null ? TopicGrowth.InitialPartitions(run.Settings) : run.Settings.Partitions,
+            Config = AgeRetention,
+        };
+        await client.Admin.CreateTopicAsync(run.RecordsTopic, records, cancellationToken);
         var registers = new CreateTopicOptions
         {
             Partitions = Math.Min(run.Settings.Partitions, RegisterPartitionsMax),

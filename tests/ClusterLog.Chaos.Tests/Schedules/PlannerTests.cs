@@ -24,6 +24,11 @@ public class PlannerTests
             Assert.True(
                 tolls.Count(static toll => toll == Toll.Data) <= 1 && tolls.Count(static toll => toll == Toll.Members) <= 1,
                 $"seed {seed}, storm {storm.Key}: {string.Join(", ", tolls)}");
+            Assert.InRange(tolls.Count(static toll => toll == Toll.Clock), 0, 1);
+            if (tolls.Contains(Toll.Exclusive))
+            {
+                Assert.Single(tolls, static toll => toll != Toll.Clock);
+            }
         }
 
         Assert.All(schedule.Faults, static fault =>
@@ -38,6 +43,15 @@ public class PlannerTests
     public void Draw_LongRun_EveryNemesisHasItsTurn() => Assert.Equal(
         NemesisTable.All.Select(static nemesis => nemesis.Name).Order(),
         Draw(1).Faults.Select(static fault => fault.Nemesis).Distinct().Order());
+
+    [Fact]
+    public void Draw_FifteenMinutesOfDisksAndClocks_HasEachSeveralTimes() => Assert.All(Enumerable.Range(0, 50), seed =>
+    {
+        var faults = Planner.Draw(seed, 3, NemesisTable.Find("disks-and-clocks", out _)!, Hour / 4).Faults;
+        var counts = faults.CountBy(static fault => fault.Nemesis).ToDictionary();
+        Assert.Equal(NemesisTable.DisksAndClocks.Order(), counts.Keys.Order());
+        Assert.All(counts.Values, static count => Assert.True(count >= 5, $"only {count} times"));
+    });
 
     [Fact]
     public void Draw_ShortRun_HasAStorm() =>

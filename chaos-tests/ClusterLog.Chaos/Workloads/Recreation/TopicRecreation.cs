@@ -53,7 +53,7 @@ internal sealed class TopicRecreation
         var options = new CreateTopicOptions { Partitions = 1 + (number % (PartitionsMax - 1)) };
         var compact = new Dictionary<string, string> { [TopicSetting.Cleanup] = "compact" };
         await RecreateAsync(Table, options with { Config = compact }, cancellationToken);
-        await RecreateAsync(Topic, options, cancellationToken);
+        await RecreateAsync(Topic, options with { Config = Load.AgeRetention }, cancellationToken);
 
         // Every other generation at once outgrows the previous one, so that a stale offset is in range and raises no error.
         var burst = number % 2 == 0 ? 10 * RecordsPerPhase : 0;

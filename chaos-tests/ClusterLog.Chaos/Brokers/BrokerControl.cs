@@ -1,14 +1,14 @@
 namespace ClusterLog.Chaos.Brokers;
 
 /// <summary>
-/// Tells a broker's disk layer what is wrong with its disk, by a file that chaos-tests/ClusterLog.PowerLoss reads. Thread safe.
+/// Tells a broker what is wrong with its disk or clock, by a file that chaos-tests/ClusterLog.PowerLoss reads. Thread safe.
 /// </summary>
-internal sealed class BrokerDisk(string control)
+internal sealed class BrokerControl(string control)
 {
     private readonly Lock _gate = new();
     private readonly List<string> _imposed = [];
 
-    /// <summary>Makes it <c>full</c>, <c>failing</c> or <c>slow=MILLISECONDS</c> until the result is disposed.</summary>
+    /// <summary>Adds words, such as <c>full</c> for a disk or <c>-30</c> for a clock, until the result is disposed.</summary>
     public IDisposable Impose(string words)
     {
         Change(() => _imposed.Add(words));

@@ -2,7 +2,7 @@ using ClusterLog.Chaos.Brokers;
 
 namespace ClusterLog.Chaos.Tests.Brokers;
 
-public sealed class BrokerDiskTests : IDisposable
+public sealed class BrokerControlTests : IDisposable
 {
     private readonly string _control = Path.GetTempFileName();
 
@@ -11,7 +11,7 @@ public sealed class BrokerDiskTests : IDisposable
     [Fact]
     public void Impose_TwoTroubles_BothStandThereUntilTheyAreOver()
     {
-        var disk = new BrokerDisk(_control);
+        var disk = new BrokerControl(_control);
         var full = disk.Impose("full");
         var slow = disk.Impose("slow=20");
         Assert.Equal("full slow=20", File.ReadAllText(_control));
