@@ -156,6 +156,22 @@ tests:
           - {labels: '{alertname="ClusterLogClockSkew", instance="a"}', value: 1}
           - {labels: '{alertname="ClusterLogNoClockMajority", instance="a"}', value: 1}
 
+  - name: backups that keep failing, and one that succeeds at its retry
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_backup_age_seconds{job="a"}', values: "7200+60x40"}
+      - {series: 'clusterlog_broker_backup_interval_seconds{job="a"}', values: "3600x40"}
+      - {series: 'clusterlog_broker_backup_failures{job="a"}', values: "3x40"}
+      - {series: 'clusterlog_broker_backup_age_seconds{job="b"}', values: "1500+60x38 0 60"}
+      - {series: 'clusterlog_broker_backup_interval_seconds{job="b"}', values: "3600x40"}
+      - {series: 'clusterlog_broker_backup_failures{job="b"}', values: "0x36 1 1 0 0"}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogBackupOld", job="a"}', value: 1}
+          - {labels: '{alertname="ClusterLogBackupFailing", job="a"}', value: 1}
+
   - name: a transaction that stays open, and one that times out
     interval: 1m
     input_series:

@@ -202,3 +202,21 @@ groups:
         annotations:
           summary: Object store operation {{ $labels.operation }} keeps failing on {{ $labels.instance }}.
           runbook: docs/operations/alerts.md#clusterlogobjectstoreerrors
+
+      - alert: ClusterLogBackupOld
+        expr: >-
+          min by (job) (clusterlog_broker_backup_age_seconds)
+          > 2 * max by (job) (clusterlog_broker_backup_interval_seconds)
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster has no good scheduled backup from the last two intervals.
+          runbook: docs/operations/alerts.md#clusterlogbackupold
+
+      - alert: ClusterLogBackupFailing
+        expr: max by (job) (clusterlog_broker_backup_failures) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The last {{ $value }} runs of the backup schedule failed.
+          runbook: docs/operations/alerts.md#clusterlogbackupfailing
