@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Auditing;
+using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Compaction.Keys;
@@ -45,6 +46,8 @@ internal sealed partial class BrokerParts
     public KeyIndex Keys { get; private set; } = null!;
 
     public HorizonKeeper Horizons { get; private set; } = null!;
+
+    private ClockMonitor Clocks { get; set; } = null!;
 
     private ClusterMembership Membership { get; set; } = null!;
 
@@ -120,12 +123,21 @@ internal sealed partial class BrokerParts
         Membership.RecallMembers();
         Metadata.OnUnreadable = Fail;
         events.Greeted = Membership.CompareLevels;
+        Clocks = new ClockMonitor(
+            Clock,
+            Mesh,
+            () => ClusterClockSetup.Voters(Options.BrokerId, Mesh, Metadata),
+            () => Shards.PostToAll(new ClockChangedWork()),
+            logger);
+        events.Connected = Clocks.OnPeerUp;
+        Health.ClockProblem = () => Clocks.Problem;
         events.Attach(
             Shards,
             Mesh,
             Leaders,
             new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards, Clients.Transactions.Link)
             {
+                Clocks = Clocks,
                 Tickets = Clients.Tickets,
                 Catalog = Clients.CatalogPeers,
                 Redrives = new(Clients),
@@ -149,7 +161,7 @@ internal sealed partial class BrokerParts
         Shards,
         Mesh,
         Clean,
-        Time,
+        Clock,
         loggers.CreateLogger(LogCategories.HorizonKeeper));
 
     private Compactor NewCompactor(ILoggerFactory loggers) => new(
@@ -160,7 +172,7 @@ internal sealed partial class BrokerParts
         Shards,
         Clean,
         HorizonTable,
-        Time,
+        Clock,
         loggers.CreateLogger(LogCategories.Compactor));
 
     private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(

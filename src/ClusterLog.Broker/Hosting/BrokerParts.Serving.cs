@@ -105,7 +105,7 @@ internal sealed partial class BrokerParts
             Mesh,
             Leaders,
             () => Metadata.Snapshot,
-            Time,
+            Clock,
             loggers.CreateLogger(LogCategories.DeadLetterCourier));
         AuditWriter = new(Options.Audit, AuditBuffers, Metadata, MetadataService, Courier.AppendAsync, Time, loggers.CreateLogger(LogCategories.Audit));
     }
@@ -116,8 +116,8 @@ internal sealed partial class BrokerParts
         Lags = new LagReader(Shards, Clients.ColdFetches, () => Metadata.Snapshot);
         Survey = new MetricsSurvey(
             Shards,
-            new GroupLagSurvey(Options.BrokerId, Shards, Leaders, Mesh, Lags, Time),
-            new QueueSurvey(Shards, Lags, () => Metadata.Snapshot, Time),
+            new GroupLagSurvey(Options.BrokerId, Shards, Leaders, Mesh, Lags, Clock),
+            new QueueSurvey(Shards, Lags, () => Metadata.Snapshot, Clock),
             Time,
             logger);
         Exporter.Prepare = Survey.RefreshAsync;
@@ -149,7 +149,7 @@ internal sealed partial class BrokerParts
         : partition.Topic == InternalTopics.Transactions ? new TransactionCoordinator(partition, (group, state) => Clients.Transactions.FinishAsync(group, state))
         : new GroupCoordinator(partition, Groups);
 
-    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Time);
+    private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Clock);
 
     private MessageIdArchive NewMessageIdArchive(ILogger logger) => new(
         Path.Combine(Storage.Engines[0].Directory, "message-ids"), Options.Limits.MessageIdsMax, Time, logger, Storage.Engines[0].Disk.Cipher);

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -39,11 +40,15 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Payloads = payloads ?? options.Storage.ToPayloadMemory();
         Options = options;
         Time = time;
+        Clock = new(time, () => ClusterClockSetup.IsOnlyBroker(Mesh, Metadata));
     }
 
     public BrokerOptions Options { get; }
 
     public TimeProvider Time { get; }
+
+    /// <summary>Replaces <see cref="Time"/> for the parts that store the time of day or delete by it.</summary>
+    public ClusterClock Clock { get; }
 
     public TaskCompletionSource<Exception> Failure { get; } =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -98,6 +103,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Create(loggers, diskLayer);
             await parts.Registration.OpenKnownMetadataAsync();
             parts.Listeners = await BrokerListeners.StartAsync(parts, options.Kafka.Listen is null ? null : kafka!(parts.Clients), loggers, cancellationToken);
+            parts.Clocks.Start();
             parts.Mesh.Start();
             parts.Shards.StartTicking();
             parts.Compactor.Start();
@@ -144,6 +150,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Tiering);
         await DisposeAsync(Clients?.Transactions);
         await DisposeAsync(Mesh);
+        await DisposeAsync(Clocks);
         await DisposeAsync(Listeners);
         await _registering;
         await DisposeAsync(Keeper);
@@ -236,7 +243,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         OnDueSoon = OnDueSoon,
         Metrics = Metrics,
         Stalls = Stalls,
-        Time = Time,
+        Time = Clock,
         Raft = Options.Raft.ToRaftOptions(),
         Checkpoints = Options.Storage.ToCheckpointOptions(),
         Logger = logger,
@@ -286,6 +293,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             RandomOf = RandomOf,
             Health = Health,
             Time = Time,
+            Clock = Clock,
             Logger = logger,
             StartedAt = Time.GetTimestamp(),
         };

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Joining;
@@ -33,6 +34,8 @@ internal sealed class PeerQuestions(
     IShards? shards = null,
     ParticipantLink? transactions = null)
 {
+    public ClockMonitor? Clocks { get; init; }
+
     public LoginTickets? Tickets { get; init; }
 
     public CatalogPeers? Catalog { get; init; }
@@ -52,6 +55,7 @@ internal sealed class PeerQuestions(
         {
             FoundingQuestion.Kind when reader.Ok => ValueTask.FromResult(admission.Answer(peer, request)),
             LoginTickets.Kind when reader.Ok && Tickets is not null => ValueTask.FromResult(Tickets.Answer(reader.ReadString())),
+            ClockQuestion.Kind when reader.Ok && Clocks is not null => ValueTask.FromResult(Clocks.Answer()),
             LeavingNotice.Kind when reader.Ok && leaders is not null => ValueTask.FromResult(leaders.OnLeaving(peer)),
             CleanQuestion.Kind when reader.Ok && horizons is not null => horizons.AnswerAsync(peer, request),
             MembersQuestion.Kind when reader.Ok && members is not null => ValueTask.FromResult(

@@ -106,6 +106,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         Credentials = caller.Session.Credentials,
         ClientName = GatewayName.For(caller.Address),
         RequestTimeout = options.RequestTimeout,
+        TimeProvider = broker.Clock,
 
         // Each idle AMQP consumer keeps a long poll open. The brokers limit all other requests.
         RequestsInFlightMax = ushort.MaxValue,

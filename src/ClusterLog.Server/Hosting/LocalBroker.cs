@@ -30,6 +30,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
+    public TimeProvider Clock => Services.Clock;
+
     private ClientServices Services => broker.Services;
 
     private SecuritySnapshot Security => Services.Metadata.Snapshot.Security;

@@ -15,7 +15,9 @@ internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, Cancellatio
 
     public static ValueTask<ApiCall?> BindAsync(HttpContext context) => new(context.Features.Get<ApiCall>());
 
-    public StartPosition Position(string text) => StartPositionParser.TryParse(text, Time.GetUtcNow(), out var position)
+    private DateTimeOffset ClusterNow => Lease.Client.Options.TimeProvider.GetUtcNow();
+
+    public StartPosition Position(string text) => StartPositionParser.TryParse(text, ClusterNow, out var position)
         ? position
         : throw new ArgumentException($"'{text}' is not a position. Expected {StartPositionParser.Expected}.");
 }

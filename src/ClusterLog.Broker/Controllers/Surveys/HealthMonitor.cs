@@ -77,6 +77,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>Partitions whose only replica was here, and is lost.</summary>
     public Func<IReadOnlyCollection<string>> Lost { get; set; } = static () => [];
 
+    /// <summary>What is wrong with the brokers' clocks; null if nothing is.</summary>
+    public Func<string?> ClockProblem { get; set; } = static () => null;
+
     /// <summary>Completes when the replicas have been looked at again.</summary>
     public Task NextLook => _nextLook.Task;
 
@@ -116,6 +119,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             $"the disk of data directory {engine.Directory} is full: records are refused"),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was here, and is lost: the partition cannot be served"),
+        .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} groups have had no leader for {WithoutLeaderFor.TotalSeconds:F0} s"]

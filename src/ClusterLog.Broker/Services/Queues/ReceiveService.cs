@@ -31,7 +31,7 @@ internal sealed class ReceiveService(ClientServices services)
     private static readonly ReceiveResult Nothing = new(string.Empty, -1, 0, [], []);
 
     private readonly LeaseReader _reader = services.ColdFetches.Leases;
-    private readonly UndeliveredLeases _undelivered = new(services.Shards, services.Time, services.RandomOf);
+    private readonly UndeliveredLeases _undelivered = new(services.Shards, services.Clock, services.RandomOf);
 
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
     {
@@ -174,7 +174,7 @@ internal sealed class ReceiveService(ClientServices services)
                 : (Nothing, default);
         }
 
-        var due = Math.Clamp(nextDueAt - services.Time.GetUtcNow().ToUnixTimeMilliseconds(), 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
+        var due = Math.Clamp(nextDueAt - services.Clock.EarliestMs, 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
         return (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
     }
 

@@ -1,0 +1,83 @@
+using ClusterLog.Broker.Controllers.Clocks;
+using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Broker.Tests.ByHand;
+using ClusterLog.Protocol;
+using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
+
+namespace ClusterLog.Broker.Tests.State.Retention;
+
+/// <summary>A partition whose leader has no majority of clocks.</summary>
+public sealed class UnconfirmedTimeTests : IDisposable
+{
+    private readonly TimedTopic _topic = new();
+
+    private HandBroker Leader => _topic.Hand.Cluster[_topic.Hand.Leader];
+
+    [Theory]
+    [InlineData("retention.time")]
+    [InlineData("topic depth.age")]
+    [InlineData("subscription depth.age")]
+    public void AgeLimit_WithoutAMajority_WaitsForOne(string limit)
+    {
+        _topic.Limit(limit);
+        Estimate(new(ClockTrust.Agreed, 0, 0));
+        _topic.Send();
+        _topic.Pass(2 * Age);
+        Assert.Equal([0], _topic.Waiting);
+
+        Estimate(new(ClockTrust.Agreed, 0, 0) { ConfirmedUntil = long.MaxValue });
+        _topic.Pass(Second);
+        Assert.Empty(_topic.Waiting);
+    }
+
+    [Fact]
+    public void SizeLimit_WithoutAMajority_StillDeletes()
+    {
+        _topic.Limit("retention.bytes");
+        Estimate(ClockEstimate.None);
+
+        _topic.ExceedLimits();
+
+        Assert.InRange(_topic.Partition.StartOffset, 10, 20);
+    }
+
+    [Theory]
+    [InlineData((int)ClockTrust.None)]
+    [InlineData((int)ClockTrust.Local)]
+    public void Append_BeforeClocksWereCompared_AgesFromTheComparison(int trust)
+    {
+        _topic.Limit("retention.time");
+        Estimate(new((ClockTrust)trust, 0, 0));
+        Assert.Equal(ErrorCode.None, _topic.Send(skew: -Year).Code);
+        _topic.Pass(Second);
+
+        // The local clock was an hour behind.
+        Estimate(new(ClockTrust.Agreed, Hour, Hour) { ConfirmedUntil = long.MaxValue });
+        _topic.Pass(Second);
+        Assert.Equal(0, _topic.Partition.StartOffset);
+
+        _topic.Pass(2 * Age);
+        Assert.Equal(1, _topic.Partition.StartOffset);
+    }
+
+    [Fact]
+    public void Receive_BetweenTwoClocks_DeliversWhatIsDueByBoth()
+    {
+        _topic.Send(delay: Hour);
+        _topic.Send();
+
+        Estimate(new(ClockTrust.Bounded, 0, Year));
+
+        Assert.Equal([1], _topic.Receive().Select(static lease => lease.First));
+    }
+
+    public void Dispose() => _topic.Dispose();
+
+    // The manual wall clock equals the monotonic one, so the right offset is 0.
+    private void Estimate(ClockEstimate estimate)
+    {
+        Leader.ComparesClocks = true;
+        Leader.Shard.Services.Clock.Estimate = estimate;
+        new ClockChangedWork().Run(Leader.Shard);
+    }
+}
