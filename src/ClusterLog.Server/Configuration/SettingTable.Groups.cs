@@ -9,7 +9,8 @@ internal static partial class SettingTable
             "Number of group coordinators. Fixed when the first consumer group is used.",
             o => o.Groups.Coordinators, (o, v) => o.Groups.Coordinators = v),
         Setting.Number("Groups.GroupsMax", null,
-            "Maximum groups per coordinator. Further groups fail with TooManyGroups.",
+            "Maximum groups per coordinator. Idle groups without offsets are evicted first; "
+            + "further groups fail with TooManyGroups.",
             o => o.Groups.GroupsMax, (o, v) => o.Groups.GroupsMax = v),
         Setting.Number("Groups.MembersMax", null, "Maximum members per group. Further joins fail with TooManyGroups.",
             o => o.Groups.MembersMax, (o, v) => o.Groups.MembersMax = v),

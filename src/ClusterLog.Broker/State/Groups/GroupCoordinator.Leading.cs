@@ -65,6 +65,11 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
+        foreach (var empty in EmptyGroups.ToEvict(_table, command, Limits, Replica.Services.Clock.EarliestMs))
+        {
+            Propose(new ForgetCommand(empty.Name, empty.UsedAt));
+        }
+
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, payload);
     }
 

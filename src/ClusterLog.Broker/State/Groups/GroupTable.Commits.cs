@@ -123,9 +123,11 @@ internal sealed partial class GroupTable
         var (added, bytes) = Growth(command, group, outcomes);
         var count = group?.OffsetCount ?? 0;
         return group is null && _groups.Count >= command.Limits.GroupsMax
-                ? new(ErrorCode.TooManyGroups, $"The coordinator of group '{command.Group}' has {_groups.Count} groups, which is as many as it may.")
+                ? TooManyGroups(command.Group)
             : added > 0 && count + added > command.Limits.OffsetsMax
-                ? new(ErrorCode.TooManyGroups, $"Group '{command.Group}' has {count} offsets, and may have {command.Limits.OffsetsMax}.")
+                ? new(
+                    ErrorCode.TooManyGroups,
+                    $"Group '{command.Group}' has {count} offsets; Groups.OffsetsMax is {command.Limits.OffsetsMax}.")
             : bytes > 0 && SizeBytes + bytes > command.Limits.BytesMax ? TooManyBytes(command.Group)
             : null;
     }

@@ -142,14 +142,23 @@ internal sealed partial class GroupTable
 
     public GroupResult? RefuseMore(JoinCommand command, ConsumerGroup? group) =>
         group is null && _groups.Count >= command.Limits.GroupsMax
-            ? new(ErrorCode.TooManyGroups, $"The coordinator of group '{command.Group}' has {_groups.Count} groups, which is as many as it may.")
+            ? TooManyGroups(command.Group)
         : group?.Members.Count >= command.Limits.MembersMax
-            ? new(ErrorCode.TooManyGroups, $"Group '{command.Group}' has {group.Members.Count} members, which is as many as it may.")
+            ? new(
+                ErrorCode.TooManyGroups,
+                $"Group '{command.Group}' has its maximum of {group.Members.Count} members (Groups.MembersMax).")
         : SizeBytes + GroupSizes.Of(command.Member) > command.Limits.BytesMax ? TooManyBytes(command.Group)
         : null;
 
     public GroupResult TooManyBytes(string group) => new(
-        ErrorCode.TooManyGroups, $"The coordinator of group '{group}' holds some {SizeBytes} bytes, which is as many as it may.");
+        ErrorCode.TooManyGroups,
+        $"The coordinator of group '{group}' is full at {SizeBytes} bytes (half of Limits.PeerFrameBytesMax). "
+        + "Delete unused groups, or lower Groups.OffsetsRetention.");
+
+    private GroupResult TooManyGroups(string group) => new(
+        ErrorCode.TooManyGroups,
+        $"The coordinator of group '{group}' has its maximum of {_groups.Count} groups (Groups.GroupsMax). "
+        + "Delete unused groups, or lower Groups.OffsetsRetention.");
 
     public ConsumerGroup Add(string name)
     {

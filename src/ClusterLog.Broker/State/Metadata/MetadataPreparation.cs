@@ -233,7 +233,8 @@ internal static class MetadataPreparation
         }
 
         return snapshot.Topics.Count >= options.TopicsMax
-            ? (ErrorCode.TooManyTopics, $"The cluster has {snapshot.Topics.Count} topics, and may have {options.TopicsMax}.")
+            ? (ErrorCode.TooManyTopics,
+                $"The cluster has {snapshot.Topics.Count} topics; Topics.TopicsMax is {options.TopicsMax}.")
             : null;
     }
 }
