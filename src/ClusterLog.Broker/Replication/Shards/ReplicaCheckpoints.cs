@@ -5,6 +5,12 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// <summary>Decides when to checkpoint a state machine, and trims the log once a checkpoint is on disk. Runs on the replica's shard.</summary>
 internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
 {
+    /// <summary>
+    /// A larger state is not checkpointed until the log has grown by its size. This bounds write amplification.
+    /// </summary>
+    private const int LargeStateBytes = 16 << 20;
+
+    private int _stateBytes;
     private long _bytesSinceCheckpoint;
     private long _entriesSinceCheckpoint;
     private long _lastCheckpointAt;
@@ -30,8 +36,9 @@ internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
     public void SaveCheckpointIfDue()
     {
         var policy = replica.Services.Checkpoints;
-        if (_bytesSinceCheckpoint >= Math.Min(policy.BytesMax, replica.Machine.CheckpointPace.BytesMax)
-            || _entriesSinceCheckpoint >= policy.EntriesMax)
+        var isDue = _bytesSinceCheckpoint >= Math.Min(policy.BytesMax, replica.Machine.CheckpointPace.BytesMax)
+            || _entriesSinceCheckpoint >= policy.EntriesMax;
+        if (isDue && (_stateBytes <= LargeStateBytes || _bytesSinceCheckpoint >= _stateBytes))
         {
             SaveCheckpoint();
         }
@@ -50,7 +57,9 @@ internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
         (_bytesSinceCheckpoint, _entriesSinceCheckpoint) = (0, 0);
         _lastCheckpointAt = replica.NowMilliseconds;
         _savingCheckpoint = replica.Applied;
-        replica.Log.SaveCheckpoint(applier.Capture());
+        var checkpoint = applier.Capture();
+        _stateBytes = checkpoint.State.Length;
+        replica.Log.SaveCheckpoint(checkpoint);
     }
 
     /// <summary>Cuts the log where the state machine wants it, or as soon as that can be.</summary>

@@ -10,8 +10,10 @@ namespace ClusterLog.Broker.State.Tiering;
 /// <param name="Key">The data key of encrypted objects; empty before the first. Encryption at rest protects it like any other state.</param>
 internal sealed record RemoteManifest(ImmutableArray<RemoteSegment> Segments, long LocalStart, UploadId LastUpload, byte[] Key)
 {
-    /// <summary>Keeps the manifest, which is part of every checkpoint, at about 1 MiB. At the limit, uploads stop.</summary>
-    public const int SegmentsMax = 16_384;
+    /// <summary>
+    /// Keeps the manifest, which is part of every checkpoint, at about 8 MiB. At the limit, uploads stop.
+    /// </summary>
+    public const int SegmentsMax = 131_072;
 
     public static RemoteManifest Empty { get; } = new([], 0, default, []);
 
