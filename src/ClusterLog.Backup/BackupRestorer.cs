@@ -16,6 +16,9 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
 {
     private const int RequestBytes = 1 << 20;
 
+    /// <summary>Brokers refuse a request with a list of more than 10,000 entries.</summary>
+    private const int RequestBatchesMax = 8_192;
+
     private readonly CoordinatorClient _anyBroker = new(access, string.Empty);
 
     /// <summary>Makes the records age from the restore, not from when they were first appended.</summary>
@@ -79,7 +82,7 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         await SendAsync([]);
         await foreach (var batch in ReadAsync(partition, next, cancellationToken))
         {
-            if (bytes > 0 && bytes + batch.Length > RequestBytes)
+            if ((bytes > 0 && bytes + batch.Length > RequestBytes) || batches.Count == RequestBatchesMax)
             {
                 await SendAsync([]);
             }
