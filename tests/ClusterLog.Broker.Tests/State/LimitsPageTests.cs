@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Reflection;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Tiering;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Testing;
+
+namespace ClusterLog.Broker.Tests.State;
+
+public sealed class LimitsPageTests
+{
+    private const int MiB = 1 << 20;
+
+    private static readonly Dictionary<string, long> Limits = new()
+    {
+        ["Idempotent producers per partition"] = ProducerTable.ProducersMax,
+        ["Remembered batches per producer"] = ProducerState.BatchesRemembered,
+        ["Producers per partition with remembered large batches"] = ProducerTable.LargeProducersMax,
+        ["`Limits.MessageIdsInMemoryMax`"] = new LimitOptions().MessageIdsInMemoryMax,
+        ["`Limits.MessageIdsMax`"] = new LimitOptions().MessageIdsMax,
+        ["Transactional ids in use per coordinator"] = TransactionTable.IdsMax,
+        ["Archived transactional ids per coordinator"] = IdArchive.SizeFactor * TransactionTable.IdsMax,
+        ["Participants per transaction"] = TransactionTable.ParticipantsMax,
+        ["Open transactions per partition or group coordinator"] = ParticipantLedger<PendingRecords>.OpenMax,
+        ["Producers per participant whose last transaction is remembered"] =
+            Private(typeof(ParticipantLedger<PendingRecords>), "EndedMax"),
+        ["Aborted or pending offset ranges per partition"] = PartitionTransactions.RangesMax,
+        ["`Groups.GroupsMax`"] = new GroupOptions().GroupsMax,
+        ["`Groups.MembersMax`"] = new GroupOptions().MembersMax,
+        ["`Groups.OffsetsMax`"] = new GroupOptions().OffsetsMax,
+        ["`Limits.PeerFrameBytesMax`"] = new LimitOptions().PeerFrameBytesMax,
+        ["Departed members remembered per group"] = ConsumerGroup.DepartedMax,
+        ["`Limits.QueueRecordsMax`"] = new LimitOptions().QueueRecordsMax,
+        ["Sorted records waiting per subscription and partition"] = PartitionQueue.AsideMax,
+        ["Dead letters over the life of a subscription, per partition"] = PartitionQueue.LettersMax,
+        ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,
+        ["Ranges of delayed records per partition"] = DelayedRanges.RangesMax,
+        ["Append time marks per partition"] = AppendTimes.MarksMax,
+        ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,
+        ["Backups holding a partition"] = BackupHolds.CountMax,
+        ["`Topics.TopicsMax`"] = new TopicOptions().TopicsMax,
+        ["`Topics.PartitionsPerTopicMax`"] = new TopicOptions().PartitionsPerTopicMax,
+        ["Partitions per topic, whatever the setting"] = MetadataLimits.PartitionsPerTopicMax,
+        ["Replicas per partition"] = MetadataLimits.ReplicasMax,
+        ["Subscriptions per topic"] = MetadataLimits.SubscriptionsPerTopicMax,
+        ["Catalog size"] = CatalogRules.BytesMax,
+        ["Users"] = SecurityLimits.UsersMax,
+        ["Roles per user"] = SecurityLimits.RolesPerUserMax,
+        ["Access keys"] = SecurityLimits.AccessKeysMax,
+        ["ACLs"] = SecurityLimits.AclsMax,
+        ["Quotas"] = SecurityLimits.QuotasMax,
+        ["Highest broker id"] = Private(typeof(BrokerOptionsValidator), "BrokerIdMax"),
+        ["Catalog updates remembered for retries"] = Private(typeof(CatalogRules), "RecentUpdatesMax"),
+        ["Security changes remembered for retries"] = SecurityLimits.RecentChangesMax,
+        ["State of one partition, coordinator or the metadata"] = SnapshotJoiner.StateBytesMax,
+    };
+
+    [Fact]
+    public void Page_EveryRow_HasTheValueInTheCode()
+    {
+        var rows = File.ReadLines(Path.Combine(RepositoryRoot.Path, "docs", "reference", "limits.md"))
+            .Select(static line => line.Split('|', StringSplitOptions.TrimEntries))
+            .Where(static cells => cells is ["", not ("Limit" or "---"), _, _, ""]);
+
+        Assert.Equal(Limits, rows.ToDictionary(static cells => cells[1], static cells => Parse(cells[2])));
+    }
+
+    private static long Parse(string value) => value.Split(' ') is [var number, "MiB"]
+        ? Parse(number) * MiB
+        : long.Parse(value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
+
+    private static int Private(Type type, string constant) =>
+        (int)type.GetField(constant, BindingFlags.NonPublic | BindingFlags.Static)!.GetRawConstantValue()!;
+}
