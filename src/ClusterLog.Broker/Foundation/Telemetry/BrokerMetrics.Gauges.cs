@@ -75,10 +75,10 @@ internal sealed partial class BrokerMetrics
             "groups.lost", "{group}",
             "Partitions that lost their only replica on this broker.", () => gauges.Read().GroupsLost);
         Gauge(
-            "groups.catching_up", "{group}", "Replicas still catching up after the broker's start.",
+            "groups.catching_up", "{group}", "Replicas on this broker that are not in sync.",
             () => gauges.Read().GroupsCatchingUp);
         Gauge(
-            "groups.under_replicated", "{group}", "Raft groups led here with an unreachable or lagging voter.",
+            "groups.under_replicated", "{group}", "Raft groups led here with a replica that is not in sync.",
             () => gauges.Read().Lag.UnderReplicated);
         _meter.CreateObservableGauge(
             Prefix + "groups.without_leader_for",

@@ -44,7 +44,7 @@ internal sealed partial class BrokerMetrics
             Prefix + "partition.missing_replicas",
             () => gauges.Read().Lag.MissingReplicas.Select(static at => ByPartition(at, at.Value)),
             "{replica}",
-            "Unreachable or lagging voters, by under-replicated partition led here.");
+            "Replicas that are not in sync, by under-replicated partition led here.");
         _meter.CreateObservableGauge(
             Prefix + "transaction.oldest",
             () => gauges.Read().Survey.OldestTransaction.TotalSeconds,
