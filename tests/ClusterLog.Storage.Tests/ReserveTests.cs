@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Tests.Support;
+using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage.Tests;
 
@@ -101,6 +102,54 @@ public sealed class ReserveTests
         machine.Time.Advance(TimeSpan.FromSeconds(1));
         machine.RunAll();
         Assert.Equal(log.LastIndex, log.ColdView().LastIndex);
+    }
+
+    [Fact]
+    public void SegmentWriter_WithNoFreeSpace_DeletesTheSegmentsThatASnapshotReplaces()
+    {
+        var machine = Start(seed: 1, freeBytes: 2 << 20);
+        Write(machine);
+        var log = machine.Engine.FindLog(Group)!;
+        log.CommitTo(log.LastIndex);
+        Write(machine);
+        machine.Disk.Before = static (what, path) =>
+        {
+            if (what == "write" && path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                throw new Disk.DiskFullException("simulated: no space");
+            }
+        };
+        log.CommitTo(log.LastIndex);
+        machine.RunAll();
+        Assert.NotEmpty(machine.Disk.Paths(".log"));
+
+        var snapshot = new RaftSnapshot(new LogIndex(30), new Term(1), 30, null, ModelGroup.StateAt(30, new Term(1)));
+        var install = new WalSubmission(machine.Completion);
+        log.Reset(snapshot);
+        install.Add(new GroupWrite(Group, null, [], default, null, snapshot));
+        machine.Engine.Submit(install);
+        machine.RunAll();
+        Assert.Empty(machine.Disk.Paths(".log"));
+
+        machine.Time.Advance(TimeSpan.FromSeconds(2));
+        machine.RunAll();
+        machine.Restart(powerLost: true);
+        Assert.Equal(new LogIndex(31), machine.Engine.OpenLog(Group).FirstIndex);
+    }
+
+    [Fact]
+    public void IsStalled_WhileAWalWriteHangs_IsTrueUntilItReturns()
+    {
+        var machine = Start(seed: 1, freeBytes: 2 << 20);
+        Write(machine);
+        var wasStalled = false;
+        machine.Disk.Before = (_, _) =>
+        {
+            machine.Time.Advance(TimeSpan.FromSeconds(10));
+            wasStalled |= machine.Engine.IsStalled;
+        };
+        Write(machine);
+        Assert.Equal((true, false), (wasStalled, machine.Engine.IsStalled));
     }
 
     private static Machine Start(int seed, long freeBytes)

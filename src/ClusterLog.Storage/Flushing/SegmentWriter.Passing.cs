@@ -7,8 +7,8 @@ namespace ClusterLog.Storage.Flushing;
 /// <content>
 /// What frees room while the head of the queue waits for some: removals, and starts behind which segments go. They pass
 /// entries and checkpoints, of their own group too, the head's as well: those of a group that is removed are not written
-/// any more, and a start at an index that segments hold leaves nothing out of what comes behind. They do not pass what
-/// else waits of their group.
+/// any more, a start at an index that segments hold leaves nothing out of what comes behind, and an installed snapshot
+/// replaces all that waits before it. They do not pass what else waits of their group.
 /// </content>
 internal sealed partial class SegmentWriter
 {
@@ -60,5 +60,7 @@ internal sealed partial class SegmentWriter
     }
 
     private static bool Frees(in SegmentWrite write) =>
-        write.IsRemoval || (write.Start is { } start && start.Index <= write.Progress.Segments.LastIndex);
+        write.IsRemoval
+        || write.Installed is not null
+        || (write.Start is { } start && start.Index <= write.Progress.Segments.LastIndex);
 }

@@ -9,10 +9,10 @@ internal enum DiskSpace : byte
     /// <summary>All writes are accepted.</summary>
     Ok = 0,
 
-    /// <summary>Below <see cref="StorageOptions.MinFreeBytes"/>, or no next WAL file. New records are refused.</summary>
+    /// <summary>Below <see cref="StorageOptions.MinFreeBytes"/>. New records are refused.</summary>
     Full = 1,
 
-    /// <summary>Below half of <see cref="StorageOptions.MinFreeBytes"/>. Dead letters and audit events wait too.</summary>
+    /// <summary>Below half of that, or no next WAL file. Dead letters and audit events wait too.</summary>
     ReserveLow = 2,
 
     /// <summary>Half of the last WAL file is used. Leases, acknowledgements and offset commits are refused too.</summary>

@@ -20,9 +20,13 @@ internal sealed class FreeSpaceMonitor(
     private DiskSpace _polled;
     private long? _polledAt;
     private long _bytesSincePoll;
+    private long _freeBytes = long.MaxValue;
 
     /// <summary>Thread-safe.</summary>
     public DiskSpace Space => _space;
+
+    /// <summary>The disk's free bytes at the last poll. Thread-safe.</summary>
+    public long FreeBytes => Volatile.Read(ref _freeBytes);
 
     public void OnWritten(int bytes) => _bytesSincePoll += bytes;
 
@@ -34,9 +38,10 @@ internal sealed class FreeSpaceMonitor(
         }
 
         (_polledAt, _bytesSincePoll) = (time.GetTimestamp(), 0);
+        Volatile.Write(ref _freeBytes, disk.FreeBytes);
 
         // Accepted entries still have to be copied to segments, so their space is already spent.
-        var available = disk.FreeBytes - counters.SegmentQueueBytes - counters.WalQueueBytes;
+        var available = _freeBytes - counters.SegmentQueueBytes - counters.WalQueueBytes;
         _polled = available >= options.MinFreeBytes ? DiskSpace.Ok
             : available >= options.MinFreeBytes / 2 ? DiskSpace.Full
             : DiskSpace.ReserveLow;

@@ -136,7 +136,7 @@ internal sealed class WalFiles
             return true;
         }
 
-        if (!wanted && _isSpareWanted)
+        if (_isSpareWanted && (!wanted || _spares.Count == 0))
         {
             return GiveUpSpare();
         }
@@ -223,10 +223,11 @@ internal sealed class WalFiles
             WalLog.SpareReleased(_logger);
             _onlyReserved.Remove(spare);
             Deleter.Begin(spare);
+
+            // The failed write is retried after a second, and must come before a new spare takes the space.
+            Maker.Pause(seconds: 2);
         }
 
-        // The failed write is retried after a second, and must come before a new spare takes the space.
-        Maker.Pause(seconds: 2);
         _isSpareWanted = false;
         return !Deleter.IsBusy || Deleter.TryStep(isUrgent: true, filesWaiting: 0);
     }

@@ -73,6 +73,12 @@ internal sealed class WalLane : IDisposable
 
     public DiskSpace Space => _space.Space;
 
+    /// <inheritdoc cref="FreeSpaceMonitor.FreeBytes"/>
+    public long FreeBytes => _space.FreeBytes;
+
+    /// <inheritdoc cref="WalWriter.WritingFor"/>
+    public TimeSpan WritingFor => _writer.WritingFor;
+
     public Exception? Failure => _failure;
 
     /// <inheritdoc cref="WalWriter.IdleWait"/>
@@ -245,7 +251,7 @@ internal sealed class WalLane : IDisposable
     private DiskSpace WalSpace() =>
         _isBlocked ? DiskSpace.Exhausted
         : !_files.IsOutOfFiles ? DiskSpace.Ok
-        : _writer.Current is { } file && file.Position <= file.FileBytes / 2 ? DiskSpace.Full
+        : _writer.Current is { } file && file.Position <= file.FileBytes / 2 ? DiskSpace.ReserveLow
         : DiskSpace.Exhausted;
 
     private void CloseCleanly()

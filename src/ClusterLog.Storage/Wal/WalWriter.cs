@@ -35,6 +35,7 @@ internal sealed class WalWriter(
     private long _afterHead;
     private bool _isSealed = true;
     private long _writtenAt;
+    private long _writingSince = long.MaxValue;
 
     /// <summary>The block being built.</summary>
     public WalBlock Block { get; } = new(256 << 10, disk.Cipher);
@@ -55,6 +56,10 @@ internal sealed class WalWriter(
                 : TimeSpan.FromMilliseconds(1);
         }
     }
+
+    /// <summary>How long the write or fsync in progress has taken so far; zero if there is none. Thread-safe.</summary>
+    public TimeSpan WritingFor =>
+        Volatile.Read(ref _writingSince) is var since and < long.MaxValue ? time.GetElapsedTime(since) : TimeSpan.Zero;
 
     /// <summary>Switches to a new file and begins its first block.</summary>
     public void BeginHead(WalFile next)
@@ -117,6 +122,7 @@ internal sealed class WalWriter(
         }
 
         var started = Stopwatch.GetTimestamp();
+        Volatile.Write(ref _writingSince, time.GetTimestamp());
         if (_mustSync)
         {
             file.Reserved?.Prepare(file.File!, file.Position, bytes.Length);
@@ -131,6 +137,7 @@ internal sealed class WalWriter(
             _unsyncedBytes += bytes.Length;
         }
 
+        Volatile.Write(ref _writingSince, long.MaxValue);
         counters.WalWritten(bytes.Length, Block.RecordCount, isSynced: _mustSync, Stopwatch.GetElapsedTime(started));
         counters.SetWalUnsyncedBytes(_unsyncedBytes);
         runs.OnWritten(file, isSynced: _mustSync);
@@ -158,7 +165,9 @@ internal sealed class WalWriter(
         }
 
         var started = Stopwatch.GetTimestamp();
+        Volatile.Write(ref _writingSince, time.GetTimestamp());
         Current!.Buffered(disk).Sync();
+        Volatile.Write(ref _writingSince, long.MaxValue);
         counters.WalSynced(Stopwatch.GetElapsedTime(started));
         _unsyncedBytes = 0;
         runs.OnSynced(Current);
