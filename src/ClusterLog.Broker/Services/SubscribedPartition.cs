@@ -29,10 +29,15 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>
     /// Null where they are found; else why nothing can be done here: one of them does not exist, this broker has no replica, or its
-    /// disk takes nothing more.
+    /// disk takes nothing more and the request writes.
     /// </returns>
     public static BrokerException? TryFind(
-        ClientServices services, string subscription, string topic, int partition, out SubscribedPartition found)
+        ClientServices services,
+        string subscription,
+        string topic,
+        int partition,
+        out SubscribedPartition found,
+        bool writes = true)
     {
         found = default;
         var snapshot = services.Metadata.Snapshot;
@@ -45,7 +50,7 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         if (info.FindServed(subscription) is { } known)
         {
             found = new SubscribedPartition(info, known) { TopicId = snapshot.Topics[topic].Id };
-            return Refuse(services, info);
+            return Refuse(services, info, writes);
         }
 
         return RefuseUntilCaughtUp(services) ?? new BrokerException(
@@ -59,8 +64,9 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
 
     /// <summary>As <see cref="TryFind"/>.</summary>
     /// <exception cref="BrokerException">Why nothing can be done here.</exception>
-    public static SubscribedPartition Find(ClientServices services, string subscription, string topic, int partition) =>
-        TryFind(services, subscription, topic, partition, out var found) is { } refusal ? throw refusal : found;
+    public static SubscribedPartition Find(
+        ClientServices services, string subscription, string topic, int partition, bool writes = true) =>
+        TryFind(services, subscription, topic, partition, out var found, writes) is { } refusal ? throw refusal : found;
 
     /// <summary>A lease as clients are told of it.</summary>
     public LeasedRecords ToClient(QueueLease lease, bool marksSuspects) =>
@@ -84,7 +90,7 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         }
     }
 
-    private static BrokerException? Refuse(ClientServices services, PartitionInfo partition)
+    private static BrokerException? Refuse(ClientServices services, PartitionInfo partition, bool writes)
     {
         var broker = services.Options.BrokerId;
         return partition.RunningOn(broker).IsNone
@@ -92,6 +98,6 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
             {
                 Leader = services.Leaders.LeaderOf(partition.Group),
             }
-            : WriteCheck.Refuse(services.Storage, partition.Group, broker);
+            : writes ? WriteCheck.RefuseProgress(services.Shards.Services, partition, broker) : null;
     }
 }

@@ -2,8 +2,6 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
-using ClusterLog.Raft;
-using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Services;
@@ -31,14 +29,6 @@ internal static class WriteCheck
     /// <summary>For leases, acknowledgements and offset commits.</summary>
     public static BrokerException? RefuseProgress(ShardServices services, PartitionInfo partition, int broker) =>
         Refuse(services, partition, broker, DiskSpace.ReserveLow);
-
-    /// <summary>For leases and acknowledgements, by this broker's disk alone.</summary>
-    public static BrokerException? Refuse(StorageSet storage, GroupId group, int broker) => storage.HomeOf(group) switch
-    {
-        { State: StorageState.Failed } => new(ErrorCode.StorageFailed, $"The disk of broker {broker} has failed."),
-        { Space: DiskSpace.Exhausted } => new(ErrorCode.StorageFull, $"The disk of broker {broker} is full.", FullRetryMs),
-        _ => null,
-    };
 
     private static BrokerException? Refuse(ShardServices services, PartitionInfo partition, int broker, DiskSpace atMost)
     {

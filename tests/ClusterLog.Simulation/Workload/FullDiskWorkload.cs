@@ -77,7 +77,9 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
         if (full is [var only])
         {
             // The full broker falls behind, so it never gets to a trim in the log.
-            await UntilAsync($"{only} hands over", () => !only.Replicas.Any(static replica => replica.Leads));
+            await UntilAsync(
+                $"{only} hands over",
+                () => StateOf(only) == StorageState.Ok || !only.Replicas.Any(static replica => replica.Leads));
             await WriteAsync(Small);
             await WriteAsync(Big);
         }

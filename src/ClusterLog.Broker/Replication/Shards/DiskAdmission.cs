@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Raft.Quorum;
+using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Shards;
@@ -11,8 +12,30 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// </summary>
 internal static class DiskAdmission
 {
-    /// <summary>False if the append is to be dropped. The leader repeats it.</summary>
-    public static bool Accepts(Replica follower, AppendRequest append)
+    /// <summary>What a checkpoint file may take beyond its state: its header, a folder and rounding to blocks.</summary>
+    private const int CheckpointOverheadBytes = 16 << 10;
+
+    /// <summary>False if the message is to be dropped. The leader repeats it.</summary>
+    public static bool Accepts(Replica follower, RaftMessage message) => message switch
+    {
+        AppendRequest { Entries.Count: > 0 } append => AcceptsEntries(follower, append),
+        InstallSnapshotRequest install => AcceptsSnapshot(follower.Log.Storage, install.Snapshot),
+        _ => true,
+    };
+
+    // A snapshot that cannot be saved would block the WAL, and the log that it replaces could not be cut any more.
+    private static bool AcceptsSnapshot(StorageEngine storage, RaftSnapshot snapshot)
+    {
+        if (storage.Lane.FreeBytes >= snapshot.State.Length + CheckpointOverheadBytes)
+        {
+            return true;
+        }
+
+        storage.Files.ReleaseSpare();
+        return false;
+    }
+
+    private static bool AcceptsEntries(Replica follower, AppendRequest append)
     {
         var storage = follower.Log.Storage;
         var space = storage.Space;

@@ -24,9 +24,7 @@ internal readonly struct MessageWork(GroupId group, RaftMessage message) : IShar
     private void Deliver(Shard shard)
     {
         var replica = shard.Find(group);
-        if (message is AppendRequest { Entries.Count: > 0 } append
-            && replica is not null
-            && !DiskAdmission.Accepts(replica, append))
+        if (replica is not null && !DiskAdmission.Accepts(replica, message))
         {
             return;
         }

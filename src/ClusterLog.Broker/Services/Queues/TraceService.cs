@@ -26,7 +26,7 @@ internal sealed class TraceService(ClientServices services)
         request.Access.Queue(subscription, target.Topic);
         services.RequireCaughtUp();
         FeatureGate.Require(FeatureLevel.QueueControl, "tracing a record", services.Metadata);
-        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition, writes: false);
         var notes = new NotesWork(found.Partition)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
@@ -58,7 +59,7 @@ public sealed class FullDiskTests
         await using var client = await RawClient.OpenAsync(leader.ClientEndPoint, Cancelled);
         await client.ProduceAsync("t", partition, RawFrames.Batch("before"));
         disk.Fill(64 << 20);
-        await WaitUntilFullAsync(cluster, partition);
+        await WaitUntilFullAsync(cluster[3]);
         string[] sent = ["before", .. Enumerable.Range(0, 50).Select(i => $"{i}")];
         foreach (var value in sent[1..])
         {
@@ -68,6 +69,32 @@ public sealed class FullDiskTests
         Assert.Equal(sent, await client.ReadAllAsync("t", partition));
         disk.MakeRoom();
         await WaitUntilCaughtUpAsync(cluster, partition, sent.Length);
+    }
+
+    [Fact]
+    public async Task Workers_OnADiskWithNoFreeByte_DrainTheQueueAfterARestart()
+    {
+        await using var disk = await SmallDisk.MountAsync(megabytes: 32);
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled, options => Configure(options, disk));
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
+        await using (var raw = await cluster.OpenRawAsync(1, Cancelled))
+        {
+            await raw.ProduceAsync("t", 0, RawFrames.Batch("work"));
+        }
+
+        disk.Fill(32 << 20);
+        await cluster.StopBrokerAsync(1, abruptly: true);
+        disk.Fill(32 << 20);
+        await cluster.StartBrokerAsync(1, Cancelled);
+        await cluster.WaitUntilReadyAsync(Cancelled);
+        await WaitUntilFullAsync(cluster[1]);
+
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateSubscriptionAsync("s", "t", cancellationToken: Cancelled);
+        await using var worker = client.OpenWorker("s");
+        var records = await worker.ReceiveAsync(1, TimeSpan.FromMinutes(1), Cancelled);
+        await worker.AckAsync([Assert.Single(records)], Cancelled);
+        await client.Admin.DeleteTopicAsync("t", Cancelled);
     }
 
     private static void Configure(BrokerOptions options, SmallDisk? disk)
@@ -116,16 +143,12 @@ public sealed class FullDiskTests
         }
     }
 
-    private static async Task WaitUntilFullAsync(TestCluster cluster, int partition)
+    private static async Task WaitUntilFullAsync(BrokerHost broker)
     {
-        await using var client = await cluster.OpenRawAsync(3, Cancelled);
-        ErrorCode error;
-        do
+        while (!broker.Health.Warnings.Any(static warning => warning.Contains("is full", StringComparison.Ordinal)))
         {
-            // Of a partition that another leads, it says so only where it could write.
-            error = (await client.TryAskAsync(RawFrames.Produce("t", partition, RawFrames.Batch("?")))).Error;
+            await broker.Health.NextLook.WaitAsync(Cancelled);
         }
-        while (error != ErrorCode.StorageFull);
     }
 
     private static async Task WaitUntilCaughtUpAsync(TestCluster cluster, int partition, long nextOffset)
