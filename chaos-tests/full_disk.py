@@ -121,9 +121,9 @@ def fill_one(cluster, interop):
     partition = next(number for number, leader in leaders(cluster, "full-disk-probe").items() if leader == victim)
     cluster.fill(victim)
     wait_for(f"broker {victim} calling its disk full", lambda: cluster.is_full(victim), 60)
-    if leaders(cluster, "full-disk-probe")[partition] == victim:
-        wait_for("a refusal with StorageFull", lambda: refuses_as_full(cluster, interop, partition), 60)
-        say(f"the disk of broker {victim} is full: it refuses records with StorageFull")
+    wait_for(f"broker {victim} handing over", lambda: victim not in leaders(cluster, "full-disk-probe").values(), 60)
+    wait_for("the others taking a record", lambda: refusal(cluster, interop, partition) is None, 60)
+    say(f"the disk of broker {victim} is full: the others have taken over")
     count = read_count(cluster)
     assert count >= before, f"{before} acknowledged before, {count} read"
     say(f"{count:,} lines read meanwhile")
