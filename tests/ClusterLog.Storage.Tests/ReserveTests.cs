@@ -98,6 +98,7 @@ public sealed class ReserveTests
         var log = machine.Engine.FindLog(Group)!;
         log.CommitTo(log.LastIndex);
         machine.RunAll();
+        Assert.True(machine.Engine.Files.RunOnce());
         Assert.Empty(machine.Disk.Paths(".free"));
         machine.Time.Advance(TimeSpan.FromSeconds(1));
         machine.RunAll();
