@@ -22,7 +22,7 @@ internal sealed partial class BrokerLife
         this,
         _clean,
         _horizons,
-        Time,
+        Clock,
         loggers.CreateLogger<Compactor>());
 
     private HorizonKeeper NewHorizonKeeper(SimulatedLoggers loggers) => new(
@@ -32,7 +32,7 @@ internal sealed partial class BrokerLife
         this,
         Mesh,
         _clean,
-        Time,
+        Clock,
         loggers.CreateLogger<HorizonKeeper>());
 
     private Rounds[] NewTiering(RemoteStore store) =>

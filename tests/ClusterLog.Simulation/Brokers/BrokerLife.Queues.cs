@@ -39,7 +39,7 @@ internal sealed partial class BrokerLife
         new(this, () => Metadata.Snapshot, RefuseWrite, ClusterWorkload.RecordBytesMax, Time);
 
     private DeadLetterCourier NewCourier(LetterBox box, SimulatedLoggers loggers) =>
-        new(_broker.Id, this, Leases, box, Mesh, Leaders, () => Metadata.Snapshot, Time, loggers.Logger);
+        new(_broker.Id, this, Leases, box, Mesh, Leaders, () => Metadata.Snapshot, Clock, loggers.Logger);
 
     /// <summary>Timetables last no longer than a life, and so have a disk of its own. They fail with the broker's.</summary>
     private QueueSorter NewSorter(SimulatedLoggers loggers)

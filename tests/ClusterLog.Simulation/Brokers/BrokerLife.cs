@@ -49,6 +49,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         _diskDelays = broker.RandomFor(BrokerStream.DiskDelays, broker.Starts);
         _pauses = broker.RandomFor(BrokerStream.Pauses, broker.Starts);
         Time = new SimulatedTimeProvider(broker);
+        Clock = new(Time, static () => false);
         var loggers = new SimulatedLoggers(this, broker);
         Storage = StorageEngine.OpenByHand(
             _world.Settings.ToStorageOptions(),
@@ -70,6 +71,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         }
 
         Mesh = new SimulatedMesh(broker, this);
+        _clocks = NewClockMonitor(loggers);
         Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger<MetadataState>()), Time);
         MetadataService = new MetadataService(
             new MetadataOptions { BrokerCount = _world.Settings.Brokers },
@@ -94,11 +96,11 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         var keeper = NewHorizonKeeper(loggers);
         var store = _world.Tiered?.Connect(Time, loggers.Logger);
         Leases = new LeaseReader(this, new(), ReadColdAsync) { Remote = store is null ? null : new(store, cacheBytes: 64 << 10) };
-        (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Time));
+        (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Clock));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
-        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link);
+        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link) { Clocks = _clocks };
         _rounds =
         [
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
@@ -175,6 +177,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         }
 
         Mesh.Start();
+        _clocks.Start();
         _world.After(_turns.Between(0, _world.Settings.Tick), new BrokerTick(this));
         Registering = JoinAsync();
     }
@@ -199,6 +202,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
 
     public void OnPeerUp(ReplicaId peer)
     {
+        _clocks.OnPeerUp();
         Post(GroupId.Metadata, new PeerWork(peer, isUp: true));
         TellLeaders(peer.Value);
     }
@@ -242,7 +246,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Leaders = Leaders,
         ColdReads = this,
         Metrics = SharedMetrics.Instance,
-        Time = Time,
+        Time = Clock,
         Raft = _world.Settings.ToRaftOptions(),
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel >= FeatureLevel.Gateways ? FeatureLevel.Gateways : FeatureLevel.Safeguards,

@@ -29,8 +29,11 @@ internal sealed class SimulatedClock
     /// <summary>The time of day, as microseconds after 2030 began.</summary>
     public long TimeOfDay => Monotonic + _timeOfDayOffset;
 
-    /// <summary>The same as a date.</summary>
-    public DateTimeOffset UtcNow => Epoch.AddTicks(TimeOfDay * TimeSpan.TicksPerMicrosecond);
+    /// <summary>An error on top of <see cref="TimeOfDay"/>, which healing does not correct.</summary>
+    public long Skew { get; set; }
+
+    /// <summary>What the wall clock shows.</summary>
+    public DateTimeOffset UtcNow => Epoch.AddTicks((TimeOfDay + Skew) * TimeSpan.TicksPerMicrosecond);
 
     /// <summary>The latest time of day that it has ever shown.</summary>
     public long LatestTimeOfDay => Math.Max(_latestTimeOfDay, TimeOfDay);

@@ -1,3 +1,4 @@
+using ClusterLog.Simulation.Clocks;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Tiering;
@@ -10,26 +11,22 @@ namespace ClusterLog.Simulation.CommandLine;
 /// <summary>Every simulation that this program runs: its faults, its clients, and those who watch.</summary>
 internal static class Cluster
 {
-    /// <summary>Runs a seed's main world and, as long as they pass, its transaction and full disk worlds.</summary>
+    private static readonly Func<ulong, TextWriter?, SimulationResult>[] ShortWorlds =
+        [TransactionWorkload.Run, FullDiskWorkload.Run, ClockWorkload.Run];
+
+    /// <summary>Runs a seed's main world and, as long as they pass, its short worlds.</summary>
     public static SimulationResult Run(ulong seed, TextWriter? text)
     {
         var scenario = Scenario.Of(seed);
-        var main = Run(scenario, scenario.All, text);
-        if (main.Violation is not null)
+        var result = Run(scenario, scenario.All, text);
+        foreach (var run in ShortWorlds.TakeWhile(_ => result.Violation is null))
         {
-            return main;
+            var next = run(seed, text);
+            next.Statistics.Add(result.Statistics);
+            result = next with { Hash = result.Hash ^ next.Hash };
         }
 
-        var second = TransactionWorkload.Run(seed, text);
-        second.Statistics.Add(main.Statistics);
-        if (second.Violation is not null)
-        {
-            return second with { Hash = main.Hash ^ second.Hash };
-        }
-
-        var third = FullDiskWorkload.Run(seed, text);
-        third.Statistics.Add(second.Statistics);
-        return third with { Hash = main.Hash ^ second.Hash ^ third.Hash };
+        return result;
     }
 
     /// <summary>The single world that <c>--world</c> selects; null without the option.</summary>
@@ -39,10 +36,11 @@ internal static class Cluster
         ExpiryWorkload.Name => ExpiryWorkload.Run,
         TransactionWorkload.Name => TransactionWorkload.Run,
         FullDiskWorkload.Name => FullDiskWorkload.Run,
+        ClockWorkload.Name => ClockWorkload.Run,
         TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
-            + $"or {FullDiskWorkload.Name}, found {other}."),
+            + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name}, found {other}."),
     };
 
     /// <summary>Runs a part of what a seed draws.</summary>

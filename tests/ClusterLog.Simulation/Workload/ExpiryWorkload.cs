@@ -79,7 +79,7 @@ internal sealed class ExpiryWorkload : IWorkload
 
     public void OnStep(SimulatedBroker broker)
     {
-        _latestTime = Math.Max(_latestTime, broker.Clock.UtcNow.ToUnixTimeMilliseconds());
+        _latestTime = Math.Max(_latestTime, broker.Life?.Clock.ConfirmedMs ?? 0);
         _catalog.Check(broker);
     }
 
@@ -93,7 +93,7 @@ internal sealed class ExpiryWorkload : IWorkload
         ? Leaders.Find(_world, found.Group)?.Machine as Partition
         : null;
 
-    // Clocks jump, and the fastest one may have led. A TTL compares two clocks, so it has no such bound.
+    // Most clocks may jump, and the cluster time with them. A TTL compares two clocks, so it has no such bound.
     private bool MayHaveExpired(long number) => HasTtl || _expiries[(int)number] <= _latestTime;
 
     private async void Create(BrokerLife life)
@@ -147,12 +147,12 @@ internal sealed class ExpiryWorkload : IWorkload
         var (received, records) = (await work.Answer, new Dictionary<long, WorkloadRecord>());
         using var memory = life.Leases.NewBuffers();
         var read = await life.Leases.ReadAsync(partition, received.Leases, 4 << 10, memory);
-        read = new UndeliveredLeases(life, life.Time, _ => _random).RemoveExpired(new(partition, subscription), read, received.Expiry);
+        read = new UndeliveredLeases(life, life.Clock, _ => _random).RemoveExpired(new(partition, subscription), read, received.Expiry);
         read.Batches.ToList().ForEach(batch => WorkloadRecord.Read(batch.First, records));
         foreach (var (offset, token) in read.Leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token))))
         {
             var (number, verb) = (records[offset].Number, _random.Chance(600) ? SettleVerb.Ack : _random.Chance(500) ? SettleVerb.Release : SettleVerb.Extend);
-            Require(_expiries[(int)number] > Now(life), $"record {number} is delivered after its expiry");
+            Require(_expiries[(int)number] > life.Clock.ConfirmedMs, $"record {number} is delivered after its expiry");
             _acked.UnionWith(verb == SettleVerb.Ack ? [number] : []);
             life.Post(partition.Group, life.NewSettle(partition, subscription, [new SettledItem(offset, 1, token, verb, 500 * _random.Next(3), "")]));
         }

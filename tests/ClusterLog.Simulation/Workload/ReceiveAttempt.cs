@@ -104,7 +104,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
 
     private static async Task<GroupId?> WaitAsync(BrokerLife life, ReceiveWaiter waiter, long dueAt)
     {
-        var left = Math.Max(0, dueAt - life.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var left = Math.Max(0, dueAt - life.Clock.EarliestMs);
         var due = dueAt == long.MaxValue ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(left);
         using var timer = life.Time.CreateTimer(_ => waiter.Wake(), null, due, Timeout.InfiniteTimeSpan);
         return await waiter.Woken;
