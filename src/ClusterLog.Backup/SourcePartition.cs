@@ -40,6 +40,9 @@ internal sealed class SourcePartition(ClusterAccess access, ExportedTopic topic,
         return response.Position;
     }
 
+    /// <summary>Forgets the queue state, so that a restore delivers all records of this partition again.</summary>
+    public void DiscardQueueState() => Progress = Progress with { State = ReadOnlySequence<byte>.Empty };
+
     /// <summary>Reads at least the batch that has an offset.</summary>
     public Task<IReadOnlyList<ReadOnlySequence<byte>>> ReadAsync(long offset, int bytesMax, CancellationToken cancellationToken) => access.RetryAsync(
         async token =>
@@ -53,9 +56,12 @@ internal sealed class SourcePartition(ClusterAccess access, ExportedTopic topic,
             // This finds the new leader, or that the topic or the hold is gone.
             await CallAsync(ExportStep.Renew, token);
             var code = read.Error == ErrorCode.None ? ErrorCode.LeaderNotAvailable : read.Error;
+
+            // If the topic still exists, the read went to a broker that does not know it yet.
+            var isUnknown = code is ErrorCode.UnknownTopic or ErrorCode.UnknownPartition or ErrorCode.TopicIdMismatch;
             throw new ClusterLogException(code, $"Offset {offset} of {Topic.Name}/{number} cannot be read: {ErrorCodes.Describe(code)}.")
             {
-                IsTransient = !IsDeleted && ErrorCodes.IsTransient(code),
+                IsTransient = !IsDeleted && (isUnknown || ErrorCodes.IsTransient(code)),
             };
         },
         cancellationToken);

@@ -35,7 +35,9 @@ internal static class BackupCalls
         }
 
         var (code, message) = metadata.UnknownPartition(key.Topic, key.Partition, key.TopicId);
-        throw new BrokerException(code, message);
+
+        // Clients retry a mismatch, in case the broker lags. This one has the latest metadata, so the topic is gone.
+        throw new BrokerException(code == ErrorCode.TopicIdMismatch ? ErrorCode.UnknownTopic : code, message);
 
         PartitionInfo? Find(MetadataSnapshot snapshot) => snapshot.FindPlaced(key.Topic, key.Partition, key.TopicId);
     }
