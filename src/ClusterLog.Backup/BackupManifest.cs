@@ -22,7 +22,19 @@ internal sealed record BackupSegment(string Key, long First, long End, long Size
 /// <summary>The first line of a manifest. Never encrypted, so that listing needs no key.</summary>
 /// <param name="KeyId">Identifies the encryption key; null if there is none.</param>
 /// <param name="NewBytes">What this run uploaded.</param>
-internal sealed record BackupSummary(int Format, string Id, string? KeyId, int Topics, int Partitions, long SizeBytes, long NewBytes);
+/// <param name="ClusterId">Null in backups of release 0.2.0, as is <paramref name="ClusterName"/>.</param>
+/// <param name="ScheduledAt">The cluster's time when a broker began this backup; null if it was not scheduled.</param>
+internal sealed record BackupSummary(
+    int Format,
+    string Id,
+    string? KeyId,
+    int Topics,
+    int Partitions,
+    long SizeBytes,
+    long NewBytes,
+    string? ClusterId = null,
+    string? ClusterName = null,
+    DateTimeOffset? ScheduledAt = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(BackupManifest))]

@@ -2,44 +2,150 @@ using ClusterLog.Storage.Objects;
 
 namespace ClusterLog.Backup;
 
-/// <summary>Deletes old backups, and the segments that no remaining one needs.</summary>
-internal sealed class BackupPruner(BackupRepository repository)
+/// <summary>
+/// Deletes old backups, and the segments that no remaining one needs. It counts each cluster's backups separately, and
+/// never uses a clock.
+/// </summary>
+internal sealed class BackupPruner(BackupRepository repository, Action<string> warn)
 {
-    public async Task<(string[] Deleted, long FreedBytes)> PruneAsync(int keep, CancellationToken cancellationToken)
+    private readonly HashSet<string> _needed = [];
+
+    // The keys of remaining backups that cannot be decrypted. Any segment with such a key may be needed.
+    private readonly HashSet<string?> _otherKeys = [];
+
+    /// <param name="keep">Backups per cluster. 0 also removes incomplete ones, and needs a cluster id.</param>
+    /// <param name="clusterId">The cluster to prune; null for all.</param>
+    public async Task<(string[] Deleted, long FreedBytes)> PruneAsync(
+        int keep, string? clusterId, CancellationToken cancellationToken)
     {
-        var all = await repository.ListAsync(cancellationToken);
-        if (all.Find(static one => one.ManifestBytes is null).Id is { } incomplete)
+        ArgumentOutOfRangeException.ThrowIfLessThan(keep, clusterId is null ? 1 : 0);
+        var all = await repository.ListWithClustersAsync(cancellationToken);
+        var selected = Select(all, keep, clusterId);
+        var clusters = selected.Select(static one => one.ClusterId).ToHashSet();
+        var files = await repository.Store.ListAsync(SegmentCatalog.Folder, cancellationToken)
+            .ToHashSetAsync(null, cancellationToken);
+        var expired = selected.Where(static one => one.ClusterId is not null).GroupBy(static one => one.ClusterId)
+            .SelectMany(cluster => cluster.SkipLast(keep)).ToHashSet();
+        await (keep > 0 ? RequireKeyAsync(selected, cancellationToken) : Task.CompletedTask);
+        var hasShared = files.Any(static file => SegmentCatalog.SegmentOf(file.Key) is not null && IsShared(file));
+        var remaining = all.FindAll(one => !expired.Contains(one));
+        foreach (var kept in remaining.Where(one => one.IsComplete && (hasShared || clusters.Contains(one.ClusterId))))
         {
-            throw new InvalidDataException($"Backup {incomplete} is running or was interrupted. Prune after the next complete backup.");
+            var isChecked = kept.ClusterId is not null && clusters.Contains(kept.ClusterId);
+            await ProtectAsync(kept, isChecked ? files : null, cancellationToken);
         }
 
-        var files = await repository.Store.ListAsync(SegmentCatalog.Folder, cancellationToken).ToHashSetAsync(null, cancellationToken);
-        HashSet<string> needed = all.Count > 0 ? [] : throw new InvalidDataException($"There is no backup in {repository.Store}.");
-        foreach (var (id, bytes) in all.TakeLast(keep))
-        {
-            foreach (var segment in (await repository.LoadAsync(id, bytes!.Value, cancellationToken)).ReadManifest(repository.Cipher).Segments())
-            {
-                needed.Add(files.Contains(new(segment.Key, segment.SizeBytes))
-                    ? segment.Key
-                    : throw new InvalidDataException($"Nothing is deleted, because backup {id} is incomplete: {segment.Key} is missing or truncated."));
-            }
-        }
-
-        string[] deleted = [.. all.SkipLast(keep).Select(static one => one.Id)];
-        await BackupRun.CallEachAsync(deleted, (id, token) => new(repository.DeleteAsync(id, token)), cancellationToken);
-        var isSegment = files.Where(file => SegmentCatalog.SegmentOf(file.Key) is { } key && !needed.Contains(key))
+        await BackupRun.CallEachAsync(expired, (one, token) => new(DeleteAsync(one, token)), cancellationToken);
+        var mayDeleteShared = remaining.TrueForAll(static one => one.IsComplete);
+        var isSegment = files.Where(IsUnused)
+            .Where(file => ClusterOf(file) is { } owner ? clusters.Contains(owner) : mayDeleteShared)
             .ToLookup(static file => file.Key.EndsWith(SegmentCatalog.Extension, StringComparison.Ordinal));
 
         // A backup announces itself before it lists receipts. So it is either seen here, or cannot reuse these segments.
         await DeleteAsync(isSegment[false], cancellationToken);
-        if ((await repository.ListAsync(cancellationToken)).Except(all).Any())
+        var started = (await repository.ListWithClustersAsync(cancellationToken))
+            .ExceptBy(all.Select(static one => one.Id), static one => one.Id).ToList();
+        if (started.Exists(one => clusters.Contains(one.ClusterId)))
         {
             throw new InvalidDataException("A backup has started meanwhile. Prune again after it to free the space.");
         }
 
-        await DeleteAsync(isSegment[true], cancellationToken);
-        return (deleted, isSegment[true].Sum(static file => file.SizeBytes));
+        var segments = isSegment[true].Where(file => started.Count == 0 || !IsShared(file)).ToList();
+        await DeleteAsync(segments, cancellationToken);
+        string[] deleted = [.. all.Where(expired.Contains).Select(static one => one.Id)];
+        return (deleted, segments.Sum(static file => file.SizeBytes));
     }
+
+    // The segments of release 0.2.0 name no cluster, so a backup of any cluster may use them.
+    private static bool IsShared(StoredObject file) => ClusterOf(file) is null;
+
+    private static string? ClusterOf(StoredObject file) => SegmentCatalog.OwnerOf(file.Key).ClusterId;
+
+    private bool IsUnused(StoredObject file) => SegmentCatalog.SegmentOf(file.Key) is { } key
+        && !_needed.Contains(key)
+        && !_otherKeys.Contains(SegmentCatalog.OwnerOf(key).KeyId);
+
+    // The backups of the clusters to prune. One that was lost during a backup must not block the others for good.
+    private List<StoredBackup> Select(List<StoredBackup> all, int keep, string? clusterId)
+    {
+        var selected = all.FindAll(one => clusterId is null || one.ClusterId == clusterId);
+        if (selected.Count == 0)
+        {
+            throw repository.NoBackup(clusterId);
+        }
+
+        var blocking = selected.FindAll(one => !one.IsComplete && keep > 0);
+        foreach (var incomplete in blocking.DistinctBy(static one => one.ClusterId))
+        {
+            var problem = $"Backup {incomplete.Id} is running or was interrupted.";
+            selected.RemoveAll(one => one.ClusterId == incomplete.ClusterId);
+            if (incomplete.ClusterId is null || selected.Count == 0)
+            {
+                throw new InvalidDataException($"{problem} Prune after the next complete backup.");
+            }
+
+            warn($"{problem} The backups of its cluster {incomplete.ClusterId} are not pruned.");
+        }
+
+        return selected;
+    }
+
+    // A key that fits no backup is a mistake, and would leave every remaining backup unchecked.
+    private async Task RequireKeyAsync(List<StoredBackup> selected, CancellationToken cancellationToken)
+    {
+        InvalidDataException? first = null;
+        foreach (var backup in Enumerable.Reverse(selected))
+        {
+            try
+            {
+                var file = await repository.LoadAsync(backup.Id, backup.ManifestBytes!.Value, cancellationToken);
+                file.ReadManifest(repository.Cipher);
+                return;
+            }
+            catch (InvalidDataException error)
+            {
+                first ??= error;
+            }
+        }
+
+        throw first!;
+    }
+
+    /// <param name="files">If given, the backup must be intact and have all of its segments among them.</param>
+    private async Task ProtectAsync(
+        StoredBackup backup, HashSet<StoredObject>? files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var file = await repository.LoadAsync(backup.Id, backup.ManifestBytes!.Value, cancellationToken);
+            if (file.ReadSummary().KeyId is var keyId && keyId != ManifestFile.KeyIdOf(repository.Cipher))
+            {
+                if (_otherKeys.Add(keyId))
+                {
+                    var key = keyId is null ? "no key" : $"key {keyId}";
+                    warn($"Backup {backup.Id} has {key}, so it is not checked and all segments with {key} are kept.");
+                }
+
+                return;
+            }
+
+            foreach (var segment in file.ReadManifest(repository.Cipher).Segments())
+            {
+                _needed.Add(files?.Contains(new(segment.Key, segment.SizeBytes)) != false
+                    ? segment.Key
+                    : throw new InvalidDataException($"Nothing is deleted, because backup {backup.Id} is incomplete: "
+                        + $"{segment.Key} is missing or truncated."));
+            }
+        }
+        catch (Exception error) when (files is null && error is InvalidDataException or FileNotFoundException)
+        {
+            warn($"Backup {backup.Id} cannot be restored and is ignored. {error.Message}");
+        }
+    }
+
+    private Task DeleteAsync(StoredBackup backup, CancellationToken cancellationToken) => backup.IsComplete
+        ? repository.DeleteAsync(backup.Id, cancellationToken)
+        : repository.AbandonAsync(backup.Id, cancellationToken);
 
     private Task DeleteAsync(IEnumerable<StoredObject> files, CancellationToken cancellationToken) =>
         BackupRun.CallEachAsync(files, (file, token) => new(repository.Store.DeleteAsync(file.Key, token)), cancellationToken);

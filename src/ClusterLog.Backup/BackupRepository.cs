@@ -1,10 +1,14 @@
 using System.Globalization;
+using System.Text;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Objects;
 
 namespace ClusterLog.Backup;
 
-/// <summary>The backups in one location. Each writes <c>backups/ID.started</c> first and <c>backups/ID.manifest</c> last.</summary>
+/// <summary>
+/// The backups in one location, which clusters may share. Each backup writes its cluster's id to
+/// <c>backups/ID.started</c> first, and <c>backups/ID.manifest</c> last.
+/// </summary>
 internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) : IDisposable
 {
     private const string Folder = "backups/";
@@ -28,51 +32,108 @@ internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) :
             .Select(static files => (files.Key, files.Where(file => file.Key == ManifestKey(files.Key)).Max(static file => (long?)file.SizeBytes))),
     ];
 
+    /// <summary>As <see cref="ListAsync"/>, and reads which cluster each backup belongs to.</summary>
+    public async Task<List<StoredBackup>> ListWithClustersAsync(CancellationToken cancellationToken)
+    {
+        List<StoredBackup> all = [];
+        foreach (var (id, bytes) in await ListAsync(cancellationToken))
+        {
+            var clusterId = await ReadClusterIdAsync(id, cancellationToken)
+                ?? (bytes is null ? null : await FindClusterIdAsync(id, bytes.Value, cancellationToken));
+            all.Add(new(id, bytes, clusterId));
+        }
+
+        return all;
+    }
+
     /// <summary>Returns the id of a new backup. Ids ascend even if the clock does not.</summary>
-    public async Task<string> BeginAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    public async Task<string> BeginAsync(string clusterId, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var earliest = (await ListAsync(cancellationToken)).Select(static one => TimeOf(one.Id)!.Value.AddMilliseconds(1)).Append(now).Max();
         var id = earliest.UtcDateTime.ToString(IdFormat, CultureInfo.InvariantCulture);
-        await PutAsync($"{Folder}{id}.started", [], cancellationToken);
+        await PutAsync(MarkerKey(id), Encoding.ASCII.GetBytes(clusterId), cancellationToken);
         return id;
     }
 
-    /// <summary>Completes a backup, which replaces the incomplete ones before it.</summary>
+    /// <summary>
+    /// Fails if a backup's marker is gone. A prune may then have deleted its segments, or further writes would fill the
+    /// disk below a mount point.
+    /// </summary>
+    public async Task RequireStartedAsync(string id, string clusterId, CancellationToken cancellationToken)
+    {
+        if (await ReadClusterIdAsync(id, cancellationToken) != clusterId)
+        {
+            throw new IOException($"Backup {id} is discarded, because {MarkerKey(id)} is no longer in {store}. "
+                + "Either a later backup finished first, or the location was unmounted or deleted.");
+        }
+    }
+
+    /// <summary>Completes a backup, which replaces the incomplete ones of its cluster before it.</summary>
     public async Task CommitAsync(BackupSummary summary, BackupManifest manifest, CancellationToken cancellationToken)
     {
-        // Without its marker, a prune may have deleted its segments.
-        if (!(await ListAsync(cancellationToken)).Exists(one => one.Id == summary.Id))
+        var missing = manifest.Segments().Select(static one => new StoredObject(one.Key, one.SizeBytes)).ToHashSet();
+        await foreach (var file in store.ListAsync(SegmentCatalog.Folder, cancellationToken))
         {
-            throw new IOException($"Backup {summary.Id} is discarded, because a later one to the same location finished first.");
+            missing.Remove(file);
+        }
+
+        await RequireStartedAsync(summary.Id, summary.ClusterId!, cancellationToken);
+        if (missing.Count > 0)
+        {
+            throw new IOException(
+                $"Backup {summary.Id} is discarded, because {missing.First().Key} is no longer in {store}.");
         }
 
         await PutAsync(ManifestKey(summary.Id), ManifestFile.Encode(summary, manifest, cipher), cancellationToken);
-        foreach (var (id, _) in (await ListAsync(cancellationToken)).TakeWhile(one => one.Id != summary.Id).Where(static one => one.ManifestBytes is null))
+        var earlier = (await ListAsync(cancellationToken)).Where(one => string.CompareOrdinal(one.Id, summary.Id) < 0);
+        foreach (var (id, _) in earlier.Where(static one => one.ManifestBytes is null))
         {
-            await store.AbortPutsAsync(SegmentCatalog.Folder, key => key.EndsWith(id + SegmentCatalog.Extension, StringComparison.Ordinal), cancellationToken);
-            await store.DeleteAsync($"{Folder}{id}.started", cancellationToken);
+            if (await ReadClusterIdAsync(id, cancellationToken) is not { } clusterId || clusterId == summary.ClusterId)
+            {
+                await AbandonAsync(id, cancellationToken);
+            }
         }
+    }
+
+    /// <summary>Removes an incomplete backup, which fails if it is still running. Its segments stay reusable.</summary>
+    public async Task AbandonAsync(string id, CancellationToken cancellationToken)
+    {
+        var suffix = id + SegmentCatalog.Extension;
+        await store.AbortPutsAsync(
+            SegmentCatalog.Folder, key => key.EndsWith(suffix, StringComparison.Ordinal), cancellationToken);
+        await store.DeleteAsync(MarkerKey(id), cancellationToken);
     }
 
     public async Task DeleteAsync(string id, CancellationToken cancellationToken)
     {
-        await store.DeleteAsync($"{Folder}{id}.started", cancellationToken);
+        await store.DeleteAsync(MarkerKey(id), cancellationToken);
         await store.DeleteAsync(ManifestKey(id), cancellationToken);
     }
 
     /// <summary>Loads a backup, by default the newest. It never falls back to an older one unasked.</summary>
-    public async Task<ManifestFile> FindAsync(string? id, CancellationToken cancellationToken)
+    public Task<ManifestFile> FindAsync(string? id, CancellationToken cancellationToken) =>
+        FindAsync(id, clusterId: null, cancellationToken);
+
+    /// <summary>The same among the backups of one cluster, or of all if <paramref name="clusterId"/> is null.</summary>
+    public async Task<ManifestFile> FindAsync(string? id, string? clusterId, CancellationToken cancellationToken)
     {
-        var all = await ListAsync(cancellationToken);
-        var complete = all.FindLast(static one => one.ManifestBytes is not null).Id;
-        return all.FindLast(one => id is null || one.Id == id) switch
+        var all = (await ListWithClustersAsync(cancellationToken))
+            .FindAll(one => clusterId is null || one.ClusterId == clusterId);
+        var found = all.FindLast(one => id is null || one.Id == id) ?? throw NoBackup(clusterId, id);
+        if (found.ManifestBytes is { } bytes)
         {
-            (null, _) => throw new InvalidDataException(id is null ? $"There is no backup in {store}." : $"There is no backup '{id}' in {store}."),
-            (var found, { } bytes) => await LoadAsync(found, bytes, cancellationToken),
-            var (found, _) => throw new InvalidDataException(
-                $"Backup {found} is incomplete: {ManifestKey(found)} is missing.{(complete is null ? "" : $" The newest complete one is --id {complete}.")}"),
-        };
+            return await LoadAsync(found.Id, bytes, cancellationToken);
+        }
+
+        var complete = all.FindLast(
+            one => one.IsComplete && (found.ClusterId is null || one.ClusterId == found.ClusterId));
+        var hint = complete is null ? "" : $" The newest complete one is --id {complete.Id}.";
+        throw new InvalidDataException($"Backup {found.Id} is incomplete: {ManifestKey(found.Id)} is missing.{hint}");
     }
+
+    public InvalidDataException NoBackup(string? clusterId, string? id = null) => new(
+        $"There is no backup{(id is null ? "" : $" '{id}'")}"
+        + $"{(clusterId is null ? "" : $" of cluster {clusterId}")} in {store}.");
 
     public async Task<ManifestFile> LoadAsync(string id, long sizeBytes, CancellationToken cancellationToken)
     {
@@ -121,7 +182,42 @@ internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) :
     public Task PutAsync(string key, byte[] bytes, CancellationToken cancellationToken) =>
         store.PutAsync(key, AsyncEnumerable.Repeat<ReadOnlyMemory<byte>>(bytes, 1), cancellationToken);
 
+    /// <summary>Reads a file that holds an id of 16 hexadecimal digits. Null if it is missing or holds none.</summary>
+    public async Task<string?> ReadIdAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var bytes = new byte[ClusterIdentity.IdLength];
+            var text = Encoding.ASCII.GetString(bytes, 0, await store.ReadAsync(key, 0, bytes, cancellationToken));
+            return ClusterIdentity.IsId(text) ? text : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
     public void Dispose() => store.Dispose();
+
+    private Task<string?> ReadClusterIdAsync(string id, CancellationToken cancellationToken) =>
+        ReadIdAsync(MarkerKey(id), cancellationToken);
+
+    // The markers of release 0.2.0 are empty, and an interrupted prune leaves a manifest without one.
+    private async Task<string?> FindClusterIdAsync(string id, long manifestBytes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var file = await LoadAsync(id, manifestBytes, cancellationToken);
+            return file.ReadSummary().ClusterId ?? ClusterIdentity.FindId(new(file.ReadManifest(cipher).Metadata));
+        }
+        catch (Exception error) when (error is InvalidDataException or FileNotFoundException)
+        {
+            // It is corrupt or has another key. Whoever uses it gets that error.
+            return null;
+        }
+    }
+
+    private static string MarkerKey(string id) => $"{Folder}{id}.started";
 
     private static string ManifestKey(string id) => $"{Folder}{id}.manifest";
 }

@@ -3,6 +3,9 @@ namespace ClusterLog.Backup;
 /// <summary>The parallelism, progress and warnings of one backup command. Thread safe.</summary>
 internal sealed class BackupRun(int transfers, Action<string> warn)
 {
+    /// <summary>For the client's frames. State is sent whole, and can exceed the default.</summary>
+    public const int FrameBytesMax = 64 << 20;
+
     private const int CallsMax = 64;
 
     private readonly Lock _gate = new();

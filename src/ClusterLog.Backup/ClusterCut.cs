@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using ClusterLog.Client;
-using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -14,6 +13,7 @@ namespace ClusterLog.Backup;
 internal sealed class ClusterCut : IAsyncDisposable
 {
     private const int AttemptsMax = 10;
+    private const int LateRoundsMax = 3;
     private const string Groups = "__groups";
     private const string Transactions = "__transactions";
 
@@ -21,16 +21,16 @@ internal sealed class ClusterCut : IAsyncDisposable
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ClusterAccess _access;
-    private readonly CoordinatorClient _anyBroker;
+    private readonly Func<CancellationToken, Task<ExportClusterResponse>> _readCluster;
     private readonly long _holdId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
     private readonly ConcurrentDictionary<(string, Guid, int), SourcePartition> _known = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _renewing;
     private List<SourcePartition> _paused = [];
 
-    public ClusterCut(ClusterAccess access)
+    public ClusterCut(ClusterAccess access, Func<CancellationToken, Task<ExportClusterResponse>> readCluster)
     {
-        (_access, _anyBroker) = (access, new(access, string.Empty));
+        (_access, _readCluster) = (access, readCluster);
         _renewing = RenewAsync(_stopping.Token);
     }
 
@@ -38,10 +38,13 @@ internal sealed class ClusterCut : IAsyncDisposable
 
     public IEnumerable<SourcePartition> Partitions => Cluster.Topics.SelectMany(PartitionsOf);
 
-    public IEnumerable<SourcePartition> GroupCoordinators => PartitionsOf(new(Groups, Guid.Empty, 0, Cluster.GroupCoordinators, 0));
+    public IReadOnlyList<SourcePartition> GroupCoordinators { get; private set; } = [];
 
-    public Task<ExportClusterResponse> ReadClusterAsync(CancellationToken cancellationToken) =>
-        _anyBroker.CallAsync<ExportClusterRequest, ExportClusterResponse>(new(), cancellationToken);
+    /// <summary>
+    /// Partitions that were created during the cut and had deleted records by its last round. What consumers made of
+    /// those records may be in topics that are too new for the cut.
+    /// </summary>
+    public IReadOnlyList<SourcePartition> Unsettled { get; private set; } = [];
 
     public async Task TakeAsync(CancellationToken cancellationToken)
     {
@@ -50,7 +53,8 @@ internal sealed class ClusterCut : IAsyncDisposable
             if (attempt == AttemptsMax)
             {
                 throw new ClusterLogException(
-                    ErrorCode.RequestTimedOut, $"Transactions committed or topics kept changing during {AttemptsMax} attempts to read the cluster's state.");
+                    ErrorCode.RequestTimedOut,
+                    $"Transactions committed during each of {AttemptsMax} attempts to read the cluster's state.");
             }
 
             await _access.Backoff.DelayAsync(attempt, TimeSpan.Zero, cancellationToken);
@@ -70,45 +74,59 @@ internal sealed class ClusterCut : IAsyncDisposable
     private async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
     {
         // Holds are writes, so they are taken before the pause.
-        Cluster = await ReadClusterAsync(cancellationToken);
+        Cluster = await _readCluster(cancellationToken);
         await RunAsync(Partitions, ExportStep.Hold, cancellationToken);
         var coordinators = _paused = PartitionsOf(new(Transactions, Guid.Empty, 0, Cluster.TransactionCoordinators, 0)).ToList();
         var pausedAt = await Task.WhenAll(coordinators.Select(one => one.RunAsync(ExportStep.PauseCommits, cancellationToken)));
-        var isRead = await TryReadProgressAsync(cancellationToken);
+        await ReadProgressAsync(cancellationToken);
+        await AddLatePartitionsAsync(cancellationToken);
         await RunAsync(Partitions, ExportStep.End, cancellationToken);
 
         // The pause only makes success likely: it ends with a timeout or a failover. This comparison decides.
         var lastCommits = await Task.WhenAll(coordinators.Select(one => one.RunAsync(ExportStep.ResumeCommits, cancellationToken)));
         _paused = [];
-        return isRead
-            && lastCommits.Zip(pausedAt).All(static pair => pair.First <= pair.Second)
-            && (coordinators.Count > 0 || (await ReadClusterAsync(cancellationToken)).TransactionCoordinators == 0);
+        return lastCommits.Zip(pausedAt).All(static pair => pair.First <= pair.Second)
+            && (coordinators.Count > 0 || (await _readCluster(cancellationToken)).TransactionCoordinators == 0);
     }
 
-    // Finished work may have written to a new partition, so this repeats until the metadata shows none.
-    private async Task<bool> TryReadProgressAsync(CancellationToken cancellationToken)
+    // This metadata is read during the pause, so no transaction has acks or offsets in a partition that it lacks.
+    private async Task ReadProgressAsync(CancellationToken cancellationToken)
     {
-        HashSet<SourcePartition> read = [];
-        for (var round = 0; round < AttemptsMax; round++)
+        Cluster = await _readCluster(cancellationToken);
+        GroupCoordinators = [.. PartitionsOf(new(Groups, Guid.Empty, 0, Cluster.GroupCoordinators, 0))];
+        await ReadProgressAsync([.. Partitions, .. GroupCoordinators], cancellationToken);
+    }
+
+    // Finished work may have written to partitions that were created meanwhile. They join the cut without their queue
+    // state, so that they add no finished work, whose output could be in yet newer partitions. That ends the search
+    // however fast topics are created. Only records that are already deleted cannot be delivered again.
+    private async Task AddLatePartitionsAsync(CancellationToken cancellationToken)
+    {
+        var read = Partitions.ToHashSet();
+        var rounds = 0;
+        do
         {
-            var unread = Partitions.Concat(GroupCoordinators).Where(read.Add).ToList();
-            if (unread.Count == 0)
-            {
-                return true;
-            }
-
-            await RunAsync(Partitions.Where(static one => !one.IsHeld), ExportStep.Hold, cancellationToken);
-
-            // A redrive revives the original and then acks its dead letter, so dead-letter topics go first.
-            foreach (var stage in unread.GroupBy(static one => one.Topic.Depth).OrderByDescending(static stage => stage.Key))
-            {
-                await RunAsync(stage, ExportStep.Progress, cancellationToken);
-            }
-
-            Cluster = await ReadClusterAsync(cancellationToken);
+            Cluster = await _readCluster(cancellationToken);
+            var late = Partitions.Where(read.Add).ToList();
+            await ReadProgressAsync(late, cancellationToken);
+            var isWhole = late.Where(static one => !one.IsDeleted).ToLookup(static one => one.Progress.Position == 0);
+            isWhole[true].ToList().ForEach(static one => one.DiscardQueueState());
+            Unsettled = [.. isWhole[false]];
         }
+        while (Unsettled.Count > 0 && ++rounds < LateRoundsMax);
+    }
 
-        return false;
+    private static async Task ReadProgressAsync(List<SourcePartition> partitions, CancellationToken cancellationToken)
+    {
+        var unheld = partitions.Where(static one => !one.IsHeld && one.Topic.Id != Guid.Empty);
+        await RunAsync(unheld, ExportStep.Hold, cancellationToken);
+
+        // A redrive revives the original and then acks its dead letter, so dead-letter topics go first.
+        var stages = partitions.GroupBy(static one => one.Topic.Depth).OrderByDescending(static stage => stage.Key);
+        foreach (var stage in stages)
+        {
+            await RunAsync(stage, ExportStep.Progress, cancellationToken);
+        }
     }
 
     private IEnumerable<SourcePartition> PartitionsOf(ExportedTopic topic) => Enumerable.Range(0, topic.Partitions).Select(number =>

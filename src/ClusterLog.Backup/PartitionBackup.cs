@@ -11,7 +11,8 @@ using ClusterLog.Storage.Objects;
 namespace ClusterLog.Backup;
 
 /// <summary>Copies the records of one partition that the repository lacks.</summary>
-internal sealed class PartitionBackup(SourcePartition source, BackupRepository repository, string backupId, BackupRun run)
+internal sealed class PartitionBackup(
+    SourcePartition source, BackupRepository repository, string clusterId, string backupId, BackupRun run)
 {
     /// <summary>The most that an interruption loses of a partition.</summary>
     private const int SegmentBytes = 64 << 20;
@@ -28,7 +29,8 @@ internal sealed class PartitionBackup(SourcePartition source, BackupRepository r
     {
         var (start, end) = (_next, source.End.Position);
         var stable = _open.FirstOrDefault(end);
-        var folder = SegmentCatalog.FolderOf(source.Topic.Id, source.Number, ManifestFile.KeyIdOf(repository.Cipher));
+        var keyId = ManifestFile.KeyIdOf(repository.Cipher);
+        var folder = SegmentCatalog.FolderOf(source.Topic.Id, source.Number, keyId, clusterId);
         var (series, segments) = catalog.Find(folder, start, stable);
         if (segments is [.., var last] && await ContinuesAsync(last, cancellationToken))
         {
@@ -43,6 +45,7 @@ internal sealed class PartitionBackup(SourcePartition source, BackupRepository r
         {
             var (first, key) = (_next, SegmentCatalog.KeyOf(folder, series!, _next, backupId));
             var entries = ReadAsync(first < stable ? stable : end, cancellationToken);
+            await repository.RequireStartedAsync(backupId, clusterId, cancellationToken);
             var written = await SegmentObjectWriter.WriteAsync(repository.Store, key, entries, repository.Cipher, cancellationToken);
             segments.Add(new(key, first, _next, written.SizeBytes, written.Checksum, _fingerprint));
 
@@ -52,6 +55,7 @@ internal sealed class PartitionBackup(SourcePartition source, BackupRepository r
             // A segment that omits an open transaction is wrong for later backups.
             if (first < stable)
             {
+                await repository.RequireStartedAsync(backupId, clusterId, cancellationToken);
                 await repository.PutAsync(SegmentCatalog.ReceiptOf(segments[^1]), [], cancellationToken);
             }
         }

@@ -7,12 +7,17 @@ namespace ClusterLog.Backup;
 /// <summary>
 /// The segments that a backup can reuse, from complete and interrupted backups alike. An empty receipt beside each segment describes it in
 /// its name, so one listing finds them all. A series is a partition's segments since its last full copy.
-/// <code>data/TOPIC_ID/PARTITION-KEY_ID/SERIES/FIRST-BACKUP_ID.segment[.END-SIZE-CHECKSUM-FINGERPRINT]</code>
+/// <code>
+/// data/TOPIC_ID/PARTITION-KEY_ID-CLUSTER_ID/SERIES/FIRST-BACKUP_ID.segment[.END-SIZE-CHECKSUM-FINGERPRINT]
+/// </code>
+/// Clusters that were restored from one backup can have equal topic ids. Release 0.2.0 wrote no cluster id.
 /// </summary>
 internal sealed partial class SegmentCatalog
 {
     public const string Folder = "data/";
     public const string Extension = ".segment";
+
+    private const string NoKey = "plain";
 
     private readonly ILookup<string, (string Series, BackupSegment Segment)> _byPartition;
 
@@ -25,7 +30,15 @@ internal sealed partial class SegmentCatalog
         select (Partition: parts[2].Value, Series: parts[3].Value, Segment: segment))
         .ToLookup(static found => found.Partition, static found => (found.Series, found.Segment));
 
-    public static string FolderOf(Guid topicId, int partition, string? keyId) => $"{Folder}{topicId:N}/{partition}-{keyId ?? "plain"}";
+    public static string FolderOf(Guid topicId, int partition, string? keyId, string clusterId) =>
+        $"{Folder}{topicId:N}/{partition}-{keyId ?? NoKey}-{clusterId}";
+
+    /// <summary>The encryption key and the cluster that a segment or receipt names; null for none.</summary>
+    public static (string? KeyId, string? ClusterId) OwnerOf(string key)
+    {
+        var parts = key.Split('/')[2].Split('-');
+        return (parts.ElementAtOrDefault(1) is { } keyId and not NoKey ? keyId : null, parts.ElementAtOrDefault(2));
+    }
 
     public static string KeyOf(string folder, string series, long first, string backupId) => $"{folder}/{series}/{first}-{backupId}{Extension}";
 
@@ -37,9 +50,11 @@ internal sealed partial class SegmentCatalog
     /// <summary>Segments of the newest series that follow each other from <paramref name="start"/>, up to <paramref name="end"/> at most.</summary>
     public (string? Series, List<BackupSegment> Segments) Find(string folder, long start, long end)
     {
-        var series = _byPartition[folder].Select(static found => found.Series).Max(StringComparer.Ordinal);
+        // A series that release 0.2.0 began continues in the cluster's folder.
+        var known = _byPartition[folder].Concat(_byPartition[folder[..folder.LastIndexOf('-')]]).ToList();
+        var series = known.Select(static found => found.Series).Max(StringComparer.Ordinal);
         List<BackupSegment> chain = [];
-        foreach (var (_, segment) in _byPartition[folder].Where(found => found.Series == series && found.Segment.End <= end)
+        foreach (var (_, segment) in known.Where(found => found.Series == series && found.Segment.End <= end)
             .OrderBy(static found => found.Segment.First).ThenByDescending(static found => found.Segment.Key, StringComparer.Ordinal))
         {
             if (chain is [.., var last] ? segment.First == last.End : segment.First <= start && start < segment.End)

@@ -12,9 +12,6 @@ namespace ClusterLog.Cli.Commands;
 /// <summary>`clusterlog backup create|list|verify|restore|prune`.</summary>
 internal sealed class BackupCommand(CommandContext context, BackupFlags flags, ParseResult parse)
 {
-    // State is sent whole, and can exceed the default frame.
-    private const int FrameBytesMax = 64 << 20;
-
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private readonly BackupRun _run = new(parse.GetValue(flags.Parallel) ?? BackupFlags.ParallelDefault, context.Warn);
@@ -54,6 +51,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         }
 
         restore.Add(flags.ResetAges);
+        Array.ForEach([list, verify, restore, prune], command => command.Add(flags.ClusterId));
         create.Details = "Copies only the records that the location lacks. To resume an interrupted backup, run it again.";
         restore.Details = "Verifies the backup first. The topics become available together at the end. To resume an interrupted restore, run it again.";
         list.Aliases.Add("ls");
@@ -66,7 +64,10 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             "backup",
             "Create, verify and restore backups",
             new("Back up", "clusterlog backup create --to /mnt/backups"),
-            new("Restore", "clusterlog backup restore --from /mnt/backups")) { create, list, verify, restore, prune };
+            new("Restore", "clusterlog backup restore --from /mnt/backups"))
+        {
+            create, list, verify, restore, prune,
+        };
 
         BackupCommand Of(ParseResult parse) => new(new(host, parse), flags, parse);
     }
@@ -113,7 +114,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
 
     private async Task<BackupSummary> VerifyAsync(BackupRepository repository, CancellationToken cancellationToken)
     {
-        var file = await repository.FindAsync(parse.GetValue(flags.Id), cancellationToken);
+        var file = await Select(repository).ForVerifyAsync(context.Warn, cancellationToken);
         await repository.VerifyAsync(file.ReadManifest(repository.Cipher), _run, cancellationToken);
         return file.ReadSummary();
     }
@@ -126,7 +127,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             throw new UsageException(topic is null ? "--as needs --topic." : $"--as must be a valid topic name; found '{newName}'.");
         }
 
-        var file = await repository.FindAsync(parse.GetValue(flags.Id), cancellationToken);
+        var file = await Select(repository).ForRestoreAsync(topic is null ? null : Connect, cancellationToken);
         var (summary, manifest) = (file.ReadSummary(), file.ReadManifest(repository.Cipher));
         if (topic is not null)
         {
@@ -147,21 +148,33 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     {
         using var repository = flags.Open(parse);
         List<BackupJson> all = [];
-        foreach (var (id, bytes) in await repository.ListAsync(cancellationToken))
+        var only = flags.ClusterIdOf(parse);
+        var stored = await repository.ListWithClustersAsync(cancellationToken);
+        foreach (var (id, bytes, clusterId) in stored.Where(one => only is null || one.ClusterId == only))
         {
             try
             {
-                all.Add(bytes is null ? ToJson(id, "incomplete") : ToJson(id, "complete", (await repository.LoadAsync(id, bytes.Value, cancellationToken)).ReadSummary()));
+                var file = bytes is null ? null : await repository.LoadAsync(id, bytes.Value, cancellationToken);
+                var state = file is null ? "incomplete" : "complete";
+                all.Add(ToJson(id, state, file?.ReadSummary()) with { ClusterId = clusterId });
             }
             catch (InvalidDataException error)
             {
                 context.Warn(error.Message);
-                all.Add(ToJson(id, "corrupt"));
+                all.Add(ToJson(id, "corrupt") with { ClusterId = clusterId });
             }
         }
 
-        var (table, text) = (new TextTable("ID", "STATE", "TOPICS", "SIZE", "NEW", "KEY"), new StringBuilder());
-        all.ForEach(one => table.Add(one.Id, one.State, one.Topics is { } count ? $"{count}" : "-", Size(one.SizeBytes), Size(one.NewBytes), one.KeyId ?? "-"));
+        var table = new TextTable("ID", "STATE", "TOPICS", "SIZE", "NEW", "KEY", "CLUSTER");
+        var text = new StringBuilder();
+        all.ForEach(one => table.Add(
+            one.Id,
+            one.State,
+            one.Topics is { } count ? $"{count}" : "-",
+            Size(one.SizeBytes),
+            Size(one.NewBytes),
+            one.KeyId ?? "-",
+            PrintableText.Escape($"{one.ClusterId ?? "-"} {one.ClusterName}".TrimEnd())));
         table.AppendTo(text, context.Console.Palette);
         await context.Console.WriteAsync(
             context.Format == OutputFormat.Json ? CliJson.Write(new BackupListJson(all)) : all.Count == 0 ? "No backups.\n" : text.ToString(), cancellationToken);
@@ -173,7 +186,14 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     private async Task<int> PruneAsync(CancellationToken cancellationToken)
     {
         using var repository = flags.Open(parse);
-        var (deleted, bytes) = await new BackupPruner(repository).PruneAsync(parse.GetValue(flags.Keep)!.Value, cancellationToken);
+        var (keep, clusterId) = (parse.GetValue(flags.Keep)!.Value, flags.ClusterIdOf(parse));
+        if (keep == 0 && clusterId is null)
+        {
+            throw new UsageException("--keep 0 deletes every backup of a cluster, so it needs --cluster-id.");
+        }
+
+        var pruner = new BackupPruner(repository, context.Warn);
+        var (deleted, bytes) = await pruner.PruneAsync(keep, clusterId, cancellationToken);
         await context.Console.WriteAsync(
             context.Format == OutputFormat.Json
                 ? CliJson.Write(new BackupsPrunedJson(deleted, bytes))
@@ -182,12 +202,19 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         return ExitCode.Success;
     }
 
+    private BackupSelection Select(BackupRepository repository) =>
+        new(repository, parse.GetValue(flags.Id), flags.ClusterIdOf(parse));
+
     private ClusterLogClient Connect()
     {
-        context.ClientOptions.FrameBytesMax = FrameBytesMax;
+        context.ClientOptions.FrameBytesMax = BackupRun.FrameBytesMax;
         return context.CreateClient();
     }
 
     private static BackupJson ToJson(string id, string state, BackupSummary? summary = null) =>
-        new(id, BackupRepository.TimeOf(id), state, summary?.KeyId, summary?.Topics, summary?.Partitions, summary?.SizeBytes, summary?.NewBytes);
+        new(id, BackupRepository.TimeOf(id), state, summary?.KeyId, summary?.Topics, summary?.Partitions, summary?.SizeBytes, summary?.NewBytes)
+        {
+            ClusterId = summary?.ClusterId,
+            ClusterName = summary?.ClusterName,
+        };
 }

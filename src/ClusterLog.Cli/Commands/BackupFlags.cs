@@ -27,6 +27,9 @@ internal sealed class BackupFlags
 
     public Option<string?> Id { get; } = Options.Text("--id", "ID", "The backup. Default: the newest");
 
+    public Option<string?> ClusterId { get; } =
+        Options.Text("--cluster-id", "ID", "Consider only the backups of this cluster, as shown by backup list");
+
     public Option<string?> Topic { get; } = Options.Text("--topic", "TOPIC", "Restore only this topic");
 
     public Option<string?> As { get; } = Options.Text("--as", "NAME", "A new name for that topic");
@@ -38,7 +41,15 @@ internal sealed class BackupFlags
         Description = "Count retention from now, to keep records that have expired since the backup",
     };
 
-    public Option<int?> Keep { get; } = Options.Integer("--keep", "How many of the newest backups to keep", 1);
+    public Option<int?> Keep { get; } =
+        Options.Integer("--keep", "How many of each cluster's newest backups to keep. 0 needs --cluster-id", 0);
+
+    public string? ClusterIdOf(ParseResult parse) => parse.GetValue(ClusterId) switch
+    {
+        null => null,
+        var id when ClusterIdentity.IsId(id.ToLowerInvariant()) => id.ToLowerInvariant(),
+        var id => throw new UsageException($"--cluster-id must be 16 hexadecimal digits; found '{id}'."),
+    };
 
     public BackupRepository Open(ParseResult parse)
     {

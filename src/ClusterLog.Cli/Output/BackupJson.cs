@@ -8,7 +8,26 @@ internal sealed record BackupJson(string Id, DateTimeOffset? StartedAt, string S
     /// <summary>Only for `backup restore`: what it left out, as sentences.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NotRestored { get; init; }
+
+    /// <summary>The cluster that was backed up; null if unknown.</summary>
+    public string? ClusterId { get; init; }
+
+    public string? ClusterName { get; init; }
 }
+
+/// <summary>`backup status`. The fields about the last good scheduled backup are null if there is none.</summary>
+internal sealed record BackupStatusJson(
+    bool IsHealthy,
+    string ClusterId,
+    string? Location,
+    double? IntervalSeconds,
+    string? LastGoodId,
+    DateTimeOffset? LastGoodStartedAt,
+    double? AgeSeconds,
+    long? SizeBytes,
+    int? RunningOnBroker,
+    int Failures,
+    string? Error);
 
 /// <summary>`backup list`.</summary>
 internal sealed record BackupListJson(IReadOnlyList<BackupJson> Backups);

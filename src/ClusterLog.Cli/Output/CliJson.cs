@@ -59,6 +59,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(TransactionListJson))]
 [JsonSerializable(typeof(BackupListJson))]
 [JsonSerializable(typeof(BackupsPrunedJson))]
+[JsonSerializable(typeof(BackupStatusJson))]
 [JsonSerializable(typeof(QuotaListJson))]
 [JsonSerializable(typeof(ProfileListJson))]
 [JsonSerializable(typeof(ProfileFileJson))]
