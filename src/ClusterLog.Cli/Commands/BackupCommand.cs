@@ -66,7 +66,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             new("Back up", "clusterlog backup create --to /mnt/backups"),
             new("Restore", "clusterlog backup restore --from /mnt/backups"))
         {
-            create, list, verify, restore, prune,
+            create, list, verify, restore, prune, BackupStatusCommand.Create(host),
         };
 
         BackupCommand Of(ParseResult parse) => new(new(host, parse), flags, parse);

@@ -97,6 +97,7 @@ internal sealed class BrokerRunner
         options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
         WebHosting.AddTo(options);
         GatewayHosting.AddTo(options);
+        BackupHosting.AddTo(options);
         return RestartingBroker.StartAsync(options, loggers, Logger, _time, _console.DiskLayer);
     }
 
