@@ -64,6 +64,17 @@ objectStorage:
   # Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
 
+# Scheduled backups. They use the endpoint, region and credentials of objectStorage.
+backup:
+  # s3://bucket/prefix. Empty turns them off.
+  location: ""
+  interval: 24h
+  # Daily backups start this long after midnight UTC.
+  offset: 0h
+  keep: 7
+  # The key in security.secret that encrypts them, from clusterlog-server keygen.
+  key: backup.key
+
 monitoring:
   # Such as http://collector.monitoring:4317.
   otlpEndpoint: ""

@@ -51,6 +51,18 @@ TieredStorage.Location: {{ quote .location }}
 TieredStorage.Endpoint: {{ quote .endpoint }}
 TieredStorage.Region: {{ quote .region }}
 {{- end }}
+
+{{- if .Values.backup.location }}
+Backup.Location: {{ quote .Values.backup.location }}
+Backup.Endpoint: {{ quote .Values.objectStorage.endpoint }}
+Backup.Region: {{ quote .Values.objectStorage.region }}
+Backup.Interval: {{ quote .Values.backup.interval }}
+Backup.Offset: {{ quote .Values.backup.offset }}
+Backup.Keep: {{ quote .Values.backup.keep }}
+{{- if .Values.security.enabled }}
+Backup.KeyFile: /etc/clusterlog/secrets/{{ .Values.backup.key }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Flattens nested settings, as --set settings.Log.Level=debug creates them. Takes a prefix and a map. */}}

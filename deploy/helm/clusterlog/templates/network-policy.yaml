@@ -42,7 +42,8 @@ spec:
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
         {{- $store := and (get $settings "TieredStorage.Location") (get $settings "TieredStorage.Endpoint" | default "https://s3.amazonaws.com") }}
-        {{- range list $store (get $settings "Otlp.Endpoint") (get $settings "Authentication.Oidc.Issuer") | compact }}
+        {{- $backups := and (get $settings "Backup.Location") (get $settings "Backup.Endpoint" | default "https://s3.amazonaws.com") }}
+        {{- range list $store $backups (get $settings "Otlp.Endpoint") (get $settings "Authentication.Oidc.Issuer") | compact | uniq }}
         - port: {{ regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" | default (hasPrefix "https:" . | ternary 443 80) }}
         {{- end }}
     {{- range .Values.networkPolicy.extraEgress }}
