@@ -7,6 +7,9 @@ namespace ClusterLog.Web.Api;
 /// <summary>What every route handler gets: the caller's client, and a token that ends with the request or the session.</summary>
 internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, CancellationToken Aborted)
 {
+    /// <inheritdoc cref="ILocalBroker.WasRecovered"/>
+    public bool WasRecovered { get; init; }
+
     public ClusterLogClient Client => Lease.Client;
 
     public Admin Admin => Client.Admin;

@@ -10,7 +10,8 @@ using Microsoft.AspNetCore.Routing.Patterns;
 namespace ClusterLog.Web.Api;
 
 /// <summary>Middleware that prepares an API request for its handler: names, query, body and the caller's client.</summary>
-internal sealed class ApiRequests(RequestDelegate next, ClientPool pool, JsonBodies bodies, TimeProvider time)
+internal sealed class ApiRequests(
+    RequestDelegate next, ClientPool pool, JsonBodies bodies, ILocalBroker broker, TimeProvider time)
 {
     public Task InvokeAsync(HttpContext context) =>
         context.Request.Path.StartsWithSegments(ApiSetup.Root) && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);
@@ -55,7 +56,7 @@ internal sealed class ApiRequests(RequestDelegate next, ClientPool pool, JsonBod
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(CallerIdentity.Of(context.User), context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
-        context.Features.Set(new ApiCall(lease, time, aborted.Token));
+        context.Features.Set(new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered });
         try
         {
             await next(context);

@@ -8,11 +8,15 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Web.Api;
 
 /// <summary>Where a fetch or tail continues, on any broker. Its text is <c>topicId.partition.offset</c> or <c>topicId.all.offset0.offset1...</c>.</summary>
+/// <remarks>In a recovered cluster, <c>-clusterId</c> follows the topic id, because a recovery can reuse offsets.</remarks>
 internal sealed class RecordCursor(string topic, Guid topicId, int? partition, List<long> offsets)
 {
     /// <summary>Keeps a cursor within the limit of a request line. Larger topics are read by partition.</summary>
     private const int PartitionsMax = 256;
     private const string All = "all";
+
+    /// <summary>The cluster's id if it was ever recovered; otherwise 0.</summary>
+    public long RecoveredAs { get; init; }
 
     private Guid TopicId => topicId;
 
@@ -23,6 +27,8 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
         var resumed = string.IsNullOrEmpty(text) ? null : Parse(topic, text, ref partition);
         var found = await access.Metadata.GetCurrentTopicAsync(topic, call.Aborted);
         TopicIds.RequireSame(topic, resumed?.TopicId ?? default, found.TopicId);
+        var recoveredAs = call.WasRecovered ? access.Metadata.ClusterUniqueId : 0;
+        resumed?.RequireNoRecoverySince(recoveredAs);
         if (partition is null && found.Partitions.Count > PartitionsMax)
         {
             throw new ArgumentException($"Topic '{topic}' has more than {PartitionsMax} partitions. Read one at a time with ?partition=.");
@@ -30,7 +36,22 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
 
         await CheckAccessAsync(access, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
         int[] numbers = partition is { } only ? [only] : [.. Enumerable.Range(0, found.Partitions.Count)];
-        return resumed ?? new(topic, found.TopicId, partition, await ResolveAsync(call, topic, numbers, from));
+        return resumed ?? new(topic, found.TopicId, partition, await ResolveAsync(call, topic, numbers, from))
+        {
+            RecoveredAs = recoveredAs,
+        };
+    }
+
+    /// <param name="recoveredAs">What <see cref="RecoveredAs"/> is for new cursors.</param>
+    public void RequireNoRecoverySince(long recoveredAs)
+    {
+        if (RecoveredAs != recoveredAs)
+        {
+            throw new ClusterLogException(
+                ErrorCode.TopicRecreated,
+                $"The cluster was recovered after this cursor was issued, so its offsets in '{topic}' may hold other "
+                + "records. Start again with ?from=.");
+        }
     }
 
     /// <summary>Partitions that were added since start at their first record.</summary>
@@ -51,11 +72,19 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
         offsets[index] = record.Offset + 1;
     }
 
-    public override string ToString() => $"{topicId:N}.{(object?)partition ?? All}.{string.Join('.', offsets)}";
+    public override string ToString()
+    {
+        var id = RecoveredAs == 0 ? $"{topicId:N}" : $"{topicId:N}-{RecoveredAs:x16}";
+        return $"{id}.{(object?)partition ?? All}.{string.Join('.', offsets)}";
+    }
 
     public static RecordCursor Parse(string topic, string text, ref int? partition)
     {
-        if (text.Split('.') is not [var id, var scope, _, ..] parts || !Guid.TryParseExact(id, "N", out var topicId)
+        if (text.Split('.') is not [var id, var scope, _, ..] parts
+            || id.Split('-', 2) is not [var topicText, .. var cluster]
+            || !Guid.TryParseExact(topicText, "N", out var topicId)
+            || !long.TryParse(
+                cluster is [var hex] ? hex : "0", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var recoveredAs)
             || (scope != All && (parts.Length != 3 || Number(scope) > int.MaxValue)))
         {
             throw Invalid();
@@ -63,7 +92,7 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
 
         int? own = scope == All ? null : (int)Number(scope);
         partition = (partition ?? own) == own ? own : throw new ArgumentException($"The cursor is for partition '{scope}', not {partition}.");
-        return new(topic, topicId, own, [.. parts[2..].Select(Number)]);
+        return new(topic, topicId, own, [.. parts[2..].Select(Number)]) { RecoveredAs = recoveredAs };
 
         static long Number(string digits) => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : throw Invalid();
 

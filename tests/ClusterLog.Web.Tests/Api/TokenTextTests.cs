@@ -22,8 +22,15 @@ public sealed class TokenTextTests
             Assert.Null(Receipt.Parse("t", Damage(receipt)));
 
             int? partition = null;
-            var cursor = $"{new RecordCursor("t", id, seed % 2 == 0 ? null : seed, [random.NextInt64()])}";
-            Assert.Equal(cursor, $"{RecordCursor.Parse("t", cursor, ref partition)}");
+            var recoveredAs = seed % 3 == 0 ? random.NextInt64(long.MinValue, long.MaxValue) : 0;
+            var cursor = new RecordCursor("t", id, seed % 2 == 0 ? null : seed, [random.NextInt64()])
+            {
+                RecoveredAs = recoveredAs,
+            }.ToString();
+            var parsed = RecordCursor.Parse("t", cursor, ref partition);
+            parsed.RequireNoRecoverySince(recoveredAs);
+            Assert.Throws<ClusterLogException>(() => parsed.RequireNoRecoverySince(recoveredAs + 1));
+            Assert.Equal(cursor, $"{parsed}");
             Assert.True(Record.Exception(() => RecordCursor.Parse("t", Damage(cursor), ref partition)) is null or ArgumentException);
 
             string Damage(string text) => text.Insert(random.Next(text.Length), random.GetString("19./-=é", random.Next(1, 4)));
