@@ -11,6 +11,6 @@ public sealed record GroupPosition(TopicPartition Partition, StartPosition Posit
     /// <summary>The <see cref="TopicDescription.Id"/> that the topic must have, or else <see cref="ErrorCode.TopicRecreated"/>. Default: any.</summary>
     public Guid TopicId { get; init; }
 
-    /// <summary>The unique id that the cluster must have, which a recovery from a lost majority changes; 0 for any.</summary>
+    /// <summary>The unique id that the cluster must have, which a recovery changes; 0 for any.</summary>
     internal long ClusterId { get; init; }
 }

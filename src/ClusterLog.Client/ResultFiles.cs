@@ -86,8 +86,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
 
     /// <inheritdoc/>
     /// <exception cref="InvalidOperationException">There are results of the partition, and its group has committed nothing: they are
-    /// another group's, or of a topic that was deleted. Or a recovery from a lost majority may have given their offsets to
-    /// other records.</exception>
+    /// another group's, or of a topic that was deleted. Or a recovery from a lost majority may have given their
+    /// offsets to other records.</exception>
     public async ValueTask OpenAsync(AssignedPartition partition, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(partition);
@@ -162,7 +162,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
     /// </summary>
     private static void RequireNoReusedOffsets(string path, ResultPosition stored, AssignedPartition partition)
     {
-        var isOtherCluster = stored.ClusterId != 0 && partition.ClusterId != 0 && stored.ClusterId != partition.ClusterId;
+        var isOtherCluster = stored.ClusterId != 0 && partition.ClusterId != 0
+            && stored.ClusterId != partition.ClusterId;
         if (isOtherCluster && stored.End > partition.CommittedOffset?.Value)
         {
             throw new InvalidOperationException(

@@ -70,7 +70,12 @@ internal sealed class MoveJob(ILocalBroker broker, TimeProvider time) : IBackgro
         {
             // The id makes a repeated copy a duplicate. The time tells it from a record whose offset a recovery reused.
             var id = $"{MessageView.IdOf(record)}-{record.Timestamp.ToUnixTimeMilliseconds()}";
-            var copy = new ProducerRecord(topic, record.Value) { Key = record.Key, Headers = [.. LetterHeaders.OfOriginal(record)], MessageId = id };
+            var copy = new ProducerRecord(topic, record.Value)
+            {
+                Key = record.Key,
+                Headers = [.. LetterHeaders.OfOriginal(record)],
+                MessageId = id,
+            };
             await lease.Producer.ProduceAsync(copy, lease.Ended);
             return null;
         }

@@ -52,7 +52,8 @@ internal sealed record MoveTask(CatalogEntry Entry, Definition Definition)
         var definition = new Definition(source.Name, attributes, []);
 
         // Numbers start at the queue's id, so the handle of an earlier queue's task cannot cancel this one.
-        var sequence = earlier.FirstOrDefault()?.Sequence + 1 ?? call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
+        var queueId = call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
+        var sequence = earlier.FirstOrDefault()?.Sequence + 1 ?? queueId;
         var key = source.Entry.Key with { Kind = Kind, Name = $"{sequence}" };
         var entry = new CatalogEntry(key, definition.Encode()) { OwnerSubscription = source.Topic };
 

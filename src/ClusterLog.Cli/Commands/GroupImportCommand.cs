@@ -17,7 +17,7 @@ internal static class GroupImportCommand
         };
         var ignoreIds = new Option<bool>("--ignore-topic-ids")
         {
-            Description = "Accept offsets exported from another topic or before a recovery, if the offsets are the same",
+            Description = "Accept offsets exported from another topic or before a recovery, if they are still valid",
         };
         var dryRun = GroupResetCommand.DryRun();
         var command = new CliCommand(

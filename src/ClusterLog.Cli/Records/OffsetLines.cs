@@ -31,7 +31,7 @@ internal static class OffsetLines
                         : partition.OldestTimestamp?.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture),
                     Metadata = partition.Metadata,
                     TopicId = partition.TopicId,
-                    ClusterId = group.ClusterId == 0 ? null : group.ClusterId.ToString("x16", CultureInfo.InvariantCulture),
+                    ClusterId = group.ClusterId == 0 ? null : $"{group.ClusterId:x16}",
                 }));
             }
         }

@@ -42,7 +42,9 @@ internal sealed partial class Rebalancer
         {
             if (_options.ProcessedIds is { } ids)
             {
-                var clusterId = ids is ResultFiles ? await FindClusterIdAsync(partition.Ending).ConfigureAwait(false) : 0;
+                var clusterId = ids is ResultFiles
+                    ? await FindClusterIdAsync(partition.Ending).ConfigureAwait(false)
+                    : 0;
                 var assigned = partition.Describe() with { ClusterId = clusterId };
                 await ids.OpenAsync(assigned, partition.Ending).ConfigureAwait(false);
                 partition.Opened.SetResult(true);

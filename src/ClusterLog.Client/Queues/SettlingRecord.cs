@@ -14,8 +14,10 @@ internal readonly record struct SettlingRecord(SettleCall Call, int Index, long 
     /// <summary>In which order records are told: what extends a lease comes before what ends it.</summary>
     public long Order => Call.Verb == SettleVerb.Extend ? long.MinValue + Offset : Offset;
 
-    public SettledItem ToItem() =>
-        new(Offset, 1, (ulong)Token, Call.Verb, Call.DelayMs, Call.Reason) { Fingerprint = Call.Fingerprints?[Index] ?? 0 };
+    public SettledItem ToItem() => new(Offset, 1, (ulong)Token, Call.Verb, Call.DelayMs, Call.Reason)
+    {
+        Fingerprint = Call.Fingerprints?[Index] ?? 0,
+    };
 
     /// <summary>
     /// Whether the two may be one item, which is done as a whole or not at all. Brokers take records apart that have failed differently

@@ -43,11 +43,12 @@ internal sealed class SubscriptionLookup(ClusterAccess access)
             cancellationToken);
     }
 
-    /// <summary>Whether a subscription's <see cref="RedriveSubscription"/> exists and tracks this dead-letter topic.</summary>
+    /// <summary>Whether a subscription's <see cref="RedriveSubscription"/> exists and reads this topic.</summary>
     public async Task<bool> HasRedriveAsync(string subscription, string topic, CancellationToken cancellationToken)
     {
         var name = RedriveSubscription.NameOf(subscription);
-        var found = await access.RetryAsync(token => FindOnceAsync(name, token), cancellationToken).ConfigureAwait(false);
+        var found = await access.RetryAsync(token => FindOnceAsync(name, token), cancellationToken)
+            .ConfigureAwait(false);
         return found?.Topic == topic;
     }
 

@@ -27,12 +27,13 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         {
             if (broker.FindSubscription(subscription)?.Version > entry.Version)
             {
-                // The record is a later subscription's, which this endpoint must not see. The job is about to be stopped.
+                // This endpoint must not see a later subscription's record. The job is about to be stopped.
                 await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
             }
 
             var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
-            using var request = PushRequest.Create(subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
+            using var request = PushRequest.Create(
+                subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
             try
             {
                 using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);

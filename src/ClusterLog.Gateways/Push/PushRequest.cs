@@ -9,7 +9,7 @@ namespace ClusterLog.Gateways.Push;
 /// <summary>The POST for one record, signed in the Standard Webhooks format.</summary>
 internal static class PushRequest
 {
-    /// <summary>The id by which endpoints drop repeats. Once offsets may have been reused, a position is not unique.</summary>
+    /// <summary>The id by which endpoints drop repeats. A position is not unique after a recovery.</summary>
     public static string IdOf(ConsumedRecord record, bool wasRecovered)
     {
         var position = $"{record.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}";
@@ -17,7 +17,12 @@ internal static class PushRequest
     }
 
     public static HttpRequestMessage Create(
-        string subscription, PushTarget target, ReadOnlySpan<byte> key, LeasedRecord leased, string id, DateTimeOffset now)
+        string subscription,
+        PushTarget target,
+        ReadOnlySpan<byte> key,
+        LeasedRecord leased,
+        string id,
+        DateTimeOffset now)
     {
         var (record, body) = (leased.Record, leased.Record.Value.GetValueOrDefault());
         var timestamp = now.ToUnixTimeSeconds();

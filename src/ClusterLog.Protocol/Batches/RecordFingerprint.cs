@@ -47,7 +47,7 @@ internal static class RecordFingerprint
         return Finish(hash);
     }
 
-    /// <summary>The fingerprint of a dead letter's original; <see cref="None"/> if no broker wrote the letter.</summary>
+    /// <summary>The fingerprint of a dead letter's original; <see cref="None"/> unless a broker wrote it.</summary>
     public static long OfOriginal(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers)
     {
         var text = Array.Find(headers, static one => one.Key == LetterPrefix + "timestamp").Value.GetValueOrDefault();
@@ -73,5 +73,6 @@ internal static class RecordFingerprint
         hash.AppendData(bytes);
     }
 
-    private static long Finish(IncrementalHash hash) => BinaryPrimitives.ReadInt64LittleEndian(hash.GetHashAndReset()) | 1;
+    private static long Finish(IncrementalHash hash) =>
+        BinaryPrimitives.ReadInt64LittleEndian(hash.GetHashAndReset()) | 1;
 }

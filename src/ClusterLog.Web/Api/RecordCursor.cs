@@ -8,7 +8,7 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Web.Api;
 
 /// <summary>Where a fetch or tail continues, on any broker. Its text is <c>topicId.partition.offset</c> or <c>topicId.all.offset0.offset1...</c>.</summary>
-/// <remarks>In a recovered cluster, <c>-clusterId</c> follows the topic id, because a recovery can reuse offsets.</remarks>
+/// <remarks>In a recovered cluster, <c>-clusterId</c> follows the topic id: offsets may be reused.</remarks>
 internal sealed class RecordCursor(string topic, Guid topicId, int? partition, List<long> offsets)
 {
     /// <summary>Keeps a cursor within the limit of a request line. Larger topics are read by partition.</summary>
@@ -84,7 +84,10 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
             || id.Split('-', 2) is not [var topicText, .. var cluster]
             || !Guid.TryParseExact(topicText, "N", out var topicId)
             || !long.TryParse(
-                cluster is [var hex] ? hex : "0", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var recoveredAs)
+                cluster is [var hex] ? hex : "0",
+                NumberStyles.AllowHexSpecifier,
+                CultureInfo.InvariantCulture,
+                out var recoveredAs)
             || (scope != All && (parts.Length != 3 || Number(scope) > int.MaxValue)))
         {
             throw Invalid();

@@ -242,7 +242,8 @@ public sealed class GroupTests
     public async Task Import_WithATopicId_RequiresItUnlessTheTopicIsACopy(string option, bool isRequired)
     {
         var id = Guid.NewGuid();
-        var exported = Cli.Records.OffsetLines.Write(new("billing", default, 0, [], [Partitions[0] with { TopicId = id }]) { ClusterId = -7 });
+        var exported = Cli.Records.OffsetLines.Write(
+            new("billing", default, 0, [], [Partitions[0] with { TopicId = id }]) { ClusterId = -7 });
         using var import = new CommandRunner { Cluster = NewCluster(), Input = Text(exported) };
         Assert.Equal(0, await import.RunAsync("group", "import", "copy", option));
         Assert.Equal(isRequired ? id : Guid.Empty, Assert.Single(import.Cluster.SetPositions).TopicId);

@@ -34,7 +34,8 @@ public sealed class RecoveredResultFilesTests : IDisposable
         var error = await Record.ExceptionAsync(() => files.OpenAsync(Grant(openedIn, committed), Cancelled).AsTask());
 
         Assert.Equal(isRefused ? typeof(InvalidOperationException) : null, error?.GetType());
-        Assert.Equal(["result"], await File.ReadAllLinesAsync(Path.Combine(_folder.FullName, "t-0.results"), Cancelled));
+        var path = Path.Combine(_folder.FullName, "t-0.results");
+        Assert.Equal(["result"], await File.ReadAllLinesAsync(path, Cancelled));
     }
 
     private static AssignedPartition Grant(long clusterId, long committed) =>

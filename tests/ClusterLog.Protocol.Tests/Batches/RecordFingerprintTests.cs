@@ -44,6 +44,7 @@ public sealed class RecordFingerprintTests
     public void OfOriginal_NoReadableTimestamp_IsNone()
     {
         Assert.Equal(RecordFingerprint.None, RecordFingerprint.OfOriginal(Key, Value, [Header]));
-        Assert.Equal(RecordFingerprint.None, RecordFingerprint.OfOriginal(Key, Value, [Timestamp with { Value = Value }]));
+        Assert.Equal(
+            RecordFingerprint.None, RecordFingerprint.OfOriginal(Key, Value, [Timestamp with { Value = Value }]));
     }
 }

@@ -30,12 +30,13 @@ internal static class DeadLetter
     public static bool Fits(in BatchRecord record, int encodedBytes, int recordBytesMax) =>
         encodedBytes <= recordBytesMax || (encodedBytes <= recordBytesMax + HeaderBytesMax && Is(record));
 
-    /// <summary>The offset of a letter's original; null unless it is this subscription's letter from this partition.</summary>
+    /// <summary>The offset of a letter's original; null for other subscriptions and partitions.</summary>
     public static long? OffsetIn(in BatchRecord letter, string subscription, TopicPartition source) =>
         Read(letter.Headers, "subscription") == subscription
         && Read(letter.Headers, "topic") == source.Topic
         && Read(letter.Headers, "partition") == source.Partition.ToString(CultureInfo.InvariantCulture)
-        && long.TryParse(Read(letter.Headers, "offset"), NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+        && long.TryParse(
+            Read(letter.Headers, "offset"), NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
             ? offset
             : null;
 
@@ -91,8 +92,8 @@ internal static class DeadLetter
         return builder.Build(subscription.LetterProducerOf(from), checked((int)letter), baseSequence: 0).ToArray();
     }
 
-    private static string Read(RecordHeader[] headers, string name) =>
-        Encoding.UTF8.GetString(Array.Find(headers, header => header.Key == Prefix + name).Value.GetValueOrDefault().Span);
+    private static string Read(RecordHeader[] headers, string name) => Encoding.UTF8.GetString(
+        Array.Find(headers, header => header.Key == Prefix + name).Value.GetValueOrDefault().Span);
 
     private static RecordHeader Text(string name, FormattableString value) =>
         Text(name, value.ToString(CultureInfo.InvariantCulture));

@@ -167,7 +167,8 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var (letter, content) = LetterForms.Of(read.Batches[0].First, offset)
             .Select(form => (
                 Letter: DeadLetter.Build(
-                    form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now, form.Compression, topicId),
+                    form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now,
+                    form.Compression, topicId),
                 form.Record))
             .First(built => built.Letter.Length <= _box.BytesMax);
         if (content.Headers is [{ Key: DeadLetter.ContentHeader }])

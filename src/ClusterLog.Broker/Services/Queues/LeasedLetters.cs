@@ -27,7 +27,7 @@ internal sealed class LeasedLetters(ClientServices services)
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The fingerprints by the offsets of their originals. Empty while brokers may be too old to answer.</summary>
+    /// <summary>The fingerprints by original offset. Empty while brokers may be too old to answer.</summary>
     /// <exception cref="BrokerException">LeaderNotAvailable: the dead-letter topic cannot be read now.</exception>
     public async Task<ILookup<long, long>> FindAsync(
         SubscribedPartition queue, long[] offsets, CancellationToken cancellationToken)

@@ -70,7 +70,8 @@ internal sealed class RedriveCheck(ClientServices services)
         {
             long[] offsets = [.. unidentified.Select(index => items[index].Offset)];
             var letters = await _letters.FindAsync(queue, offsets, cancellationToken);
-            expected.AddRange(unidentified.SelectMany(index => letters[items[index].Offset].Select(one => (index, one))));
+            expected.AddRange(
+                unidentified.SelectMany(index => letters[items[index].Offset].Select(one => (index, one))));
         }
 
         return expected;

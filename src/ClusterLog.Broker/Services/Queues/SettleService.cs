@@ -60,7 +60,7 @@ internal sealed class SettleService(ClientServices services)
             : await PostAsync(found, items, timeoutMs);
     }
 
-    /// <summary>A dead letter whose original has been replaced gets the same answer as one whose original is deleted.</summary>
+    /// <summary>An original that has been replaced gets the same answer as a deleted one.</summary>
     private async Task<ErrorCode[]> SettleMatchingAsync(
         ServiceRequest request, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {

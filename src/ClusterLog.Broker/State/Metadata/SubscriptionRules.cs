@@ -123,7 +123,9 @@ internal static class SubscriptionRules
         if (deadLetters.Length > 0 && !before.Topics.ContainsKey(deadLetters))
         {
             return Refuse(
-                before, ErrorCode.UnknownTopic, $"Topic '{deadLetters}', which is to take dead letters, does not exist.");
+                before,
+                ErrorCode.UnknownTopic,
+                $"Topic '{deadLetters}', which is to take dead letters, does not exist.");
         }
 
         // An earlier subscription of this name left its redrive progress, which tracks another dead-letter topic.

@@ -117,7 +117,8 @@ public sealed class RedriveCheckTests(DefaultBroker broker) : IClassFixture<Defa
         // What clients up to 0.2.0 do: lease the letters, then send only the offsets.
         await using var letters = await new DeadLetterQueue(_client.Access, _name).OpenAsync(Cancelled);
         Assert.Equal("old failed", Values(await ReceiveAsync(letters, 2)));
-        var errors = await SettleAsync(new(0, 1, 0, SettleVerb.Redeliver, 0, ""), new(1, 1, 0, SettleVerb.Redeliver, 0, ""));
+        var errors = await SettleAsync(
+            new(0, 1, 0, SettleVerb.Redeliver, 0, ""), new(1, 1, 0, SettleVerb.Redeliver, 0, ""));
 
         Assert.Equal([ErrorCode.OffsetOutOfRange, ErrorCode.None], errors);
         Assert.Equal("failed", await DrainAsync());
@@ -196,7 +197,7 @@ public sealed class RedriveCheckTests(DefaultBroker broker) : IClassFixture<Defa
             Cancelled)));
     }
 
-    /// <summary>Produces and settles records, waits until their letters are stored, and returns the first lease.</summary>
+    /// <summary>Produces and settles records, waits for their letters, and returns the first lease.</summary>
     private async Task<LeasedRecord> WorkAsync(string values, bool rejects)
     {
         await ProduceAsync(values);

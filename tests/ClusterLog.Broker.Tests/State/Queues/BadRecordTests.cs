@@ -198,7 +198,8 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
         var (id, time) = (Guid.NewGuid(), DateTimeOffset.FromUnixTimeMilliseconds(5));
         var record = new ConsumedRecord(new("t", 0), new(7), time, null, "v"u8.ToArray(), []) { TopicId = id };
         var letter = Assert.Single(await DeadLetterAsync(record));
-        Assert.Equal(($"t/0/7@{id:N}-5", $"{id}"), (letter.As<string, string>().Key, letter.GetHeader(Failed + "topic.id")));
+        Assert.Equal($"t/0/7@{id:N}-5", letter.As<string, string>().Key);
+        Assert.Equal($"{id}", letter.GetHeader(Failed + "topic.id"));
     }
 
     [Theory]
