@@ -14,6 +14,7 @@ using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Network;
+using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
@@ -108,11 +109,16 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             .. store is null ? [] : NewTiering(store),
         ];
         var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive(), LargeBatchBytesMin = 1 << 10 };
+        var evicting = new PartitionServices { Horizons = _horizons, ProducersMax = EvictionClients.ProducersMax };
         _manager = new ReplicaManager(_broker.Id, Directories, this, RandomOf, loggers.CreateLogger<ReplicaManager>())
         {
             MachineOf = info => info.Topic == InternalTopics.Groups ? NewCoordinator(info)
-                : info.Topic == InternalTopics.Transactions ? new TransactionCoordinator(info, (group, state) => Transactions.FinishAsync(group, state))
-                : new Partition(info, partitions),
+                : info.Topic == InternalTopics.Transactions
+                    ? new TransactionCoordinator(info, (group, state) => Transactions.FinishAsync(group, state))
+                    {
+                        IdsMax = EvictionClients.IdsMax,
+                    }
+                : new Partition(info, info.Topic == EvictionClients.Topic ? evicting : partitions),
             OnLost = Repairer.OnLost,
             IsCurrent = () => Metadata.IsCurrent,
         };
@@ -249,7 +255,12 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Time = Clock,
         Raft = _world.Settings.ToRaftOptions(),
         Checkpoints = _world.Settings.Checkpoints,
-        FeatureLevel = () => Metadata.Snapshot.FeatureLevel >= FeatureLevel.Gateways ? FeatureLevel.Gateways : FeatureLevel.Safeguards,
+        FeatureLevel = () => Metadata.Snapshot.FeatureLevel switch
+        {
+            >= FeatureLevel.Resilience => FeatureLevel.Resilience,
+            >= FeatureLevel.Gateways => FeatureLevel.Gateways,
+            _ => FeatureLevel.Safeguards,
+        },
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
         OnDamaged = OnDamaged,

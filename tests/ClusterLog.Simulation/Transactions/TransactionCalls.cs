@@ -46,7 +46,8 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random)
         await SendAsync(topic, request);
     }
 
-    private Task<(ErrorCode, T?)> SendAsync<T>(string topic, Func<TransactionRequests, Task<T>> request)
+    /// <summary>One attempt.</summary>
+    public Task<(ErrorCode, T?)> SendAsync<T>(string topic, Func<TransactionRequests, Task<T>> request)
     {
         var leaders = world.Brokers.Where(broker => Find(broker.Life, topic) is { } partition && broker.Find(partition.Group) is { Leads: true }).ToList();
         var answer = new TaskCompletionSource<(ErrorCode, T?)>(TaskCreationOptions.RunContinuationsAsynchronously);
