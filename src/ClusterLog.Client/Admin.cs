@@ -115,7 +115,7 @@ public sealed partial class Admin
     public async Task<TopicDescription> DescribeTopicAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return await _access.RetryAsync(token => DescribeOnceAsync(name, token), cancellationToken).ConfigureAwait(false);
+        return await _access.RetryAsync(token => DescribeOnceAsync(name, isNew: false, token), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Lists all topics, ordered by name.</summary>
@@ -134,7 +134,11 @@ public sealed partial class Admin
         ];
     }
 
-    /// <summary>Finds where a position lies in each partition of a topic, ordered by number.</summary>
+    /// <summary>
+    /// Finds where a position lies in each partition of a topic, ordered by number. The offset is null in a partition
+    /// that has no record as new as the given time, or that does not hold the given offset.
+    /// </summary>
+    /// <exception cref="ClusterLogException"><see cref="ErrorCode.OffsetOutOfRange"/>: no partition holds the offset.</exception>
     public async Task<IReadOnlyList<PartitionOffset>> ListOffsetsAsync(
         string topic, StartPosition position, CancellationToken cancellationToken = default)
     {
@@ -143,8 +147,9 @@ public sealed partial class Admin
         int[] numbers = [.. partitions.Select(partition => partition.Partition)];
         if (position.Kind == StartPositionKind.Offset)
         {
-            return [.. numbers.Select(number =>
-                new PartitionOffset(new TopicPartition(topic, number), new Offset(position.Value), null))];
+            return await _access.RetryAsync(
+                token => OffsetRanges.LocateAsync(_lookup, topic, numbers, position.Value, token), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         var found = await _access.RetryAsync(
@@ -214,7 +219,7 @@ public sealed partial class Admin
             {
                 try
                 {
-                    var described = await DescribeOnceAsync(name, token).ConfigureAwait(false);
+                    var described = await DescribeOnceAsync(name, isNew: true, token).ConfigureAwait(false);
                     if (TopicIds.Differ(described.Id, _access.Metadata.Current.FindTopicId(name)))
                     {
                         await _access.Metadata.RefreshAsync().WaitAsync(token).ConfigureAwait(false);
@@ -230,13 +235,13 @@ public sealed partial class Admin
             },
             cancellationToken);
 
-    private async Task<TopicDescription> DescribeOnceAsync(string name, CancellationToken cancellationToken)
+    private async Task<TopicDescription> DescribeOnceAsync(string name, bool isNew, CancellationToken cancellationToken)
     {
         var response = await _access.CallAnyOnceAsync<DescribeTopicRequest, DescribeTopicResponse>(
             new DescribeTopicRequest(name), cancellationToken).ConfigureAwait(false);
         int[] partitions = [.. response.Partitions.Where(partition => partition.LeaderId != 0)
             .Select(partition => partition.Partition)];
-        // The broker that described the topic knows ends of its own replicas only, and those a little late: leaders know.
+        // The describing broker's own replica may be far behind, so its offsets are used only for a topic just created.
         var earliest = await _lookup.FindAvailableAsync(name, partitions, OffsetLookup.Earliest, cancellationToken).ConfigureAwait(false);
         var latest = await _lookup.FindAvailableAsync(name, [.. earliest.Keys], OffsetLookup.Latest, cancellationToken).ConfigureAwait(false);
         return new TopicDescription(
@@ -248,8 +253,8 @@ public sealed partial class Admin
                     partition.LeaderId == 0 ? null : new BrokerId(partition.LeaderId),
                     (long)partition.LeaderTerm,
                     [.. partition.Replicas.Select(replica => new BrokerId(replica))],
-                    ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset ?? partition.EarliestOffset),
-                    ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset ?? partition.LatestOffset))),
+                    ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset ?? (isNew ? partition.EarliestOffset : -1)),
+                    ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset ?? (isNew ? partition.LatestOffset : -1)))),
             ])
         {
             Id = response.TopicId,

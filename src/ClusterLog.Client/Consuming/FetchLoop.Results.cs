@@ -62,14 +62,9 @@ internal sealed partial class FetchLoop
             {
                 (cursor.EndOffset, cursor.EndError, cursor.Failures) = (found.Offset, null, 0);
             }
-            else if (found.Offset < 0)
+            else if (cursor.TakeLookup(found.Offset) is { } position)
             {
-                // No record is of that time or later: only those that come from now on are.
-                cursor.Look(OffsetLookup.Latest, cursor.OutOfRange);
-            }
-            else
-            {
-                MoveTo(cursor, found.Offset);
+                MoveTo(cursor, position);
             }
         }
     }
@@ -113,6 +108,7 @@ internal sealed partial class FetchLoop
             }
             else
             {
+                cursor.ChecksStart = false;
                 TakeBatches(cursor, question.Leader, fetched.Batches, frame);
             }
         }

@@ -20,6 +20,8 @@ internal sealed class PartitionCursor
     private volatile bool _isHeld;
     private string? _damage;
     private int _sameDamage;
+    private long? _unmatchedTime;
+    private long? _endBeforeSearch;
 
     public PartitionCursor(TopicPartition id, StartPosition start, long endOffset = long.MaxValue)
     {
@@ -64,7 +66,13 @@ internal sealed class PartitionCursor
     public ClusterLogException? EndError { get; set; }
 
     /// <summary>Whether all that is wanted has been fetched.</summary>
-    public bool IsDone => LookFor is null && NextOffset >= EndOffset;
+    public bool IsDone => LookFor is null && (ChecksStart ? NextOffset == EndOffset : NextOffset >= EndOffset);
+
+    /// <summary>
+    /// Whether a start past <see cref="EndOffset"/> is still to be fetched once. Only the leader can tell an offset that
+    /// is out of range from one behind an open transaction.
+    /// </summary>
+    public bool ChecksStart { get; set; }
 
     /// <summary>The question about it that is under way; null if there is none. Answers to others are not for it any more.</summary>
     public Question? Question { get; set; }
@@ -154,7 +162,31 @@ internal sealed class PartitionCursor
     public void MoveTo(long offset)
     {
         (NextOffset, LookFor, OutOfRange, HasFetched, Failures) = (offset, null, null, false, 0);
+        ChecksStart = false;
         Interlocked.CompareExchange(ref _startedAt, offset, NotKnown);
+    }
+
+    /// <summary>
+    /// Takes the answer to <see cref="LookFor"/>. If no record is as new as the start time, the start is the end of the
+    /// partition. The time is then searched once more, because a record may have arrived before the end was read.
+    /// </summary>
+    /// <param name="found">The offset, or -1 for no such record.</param>
+    /// <returns>The offset to start at; null if another lookup is needed.</returns>
+    public long? TakeLookup(long found)
+    {
+        if (_unmatchedTime is { } time)
+        {
+            (LookFor, _unmatchedTime, _endBeforeSearch) = (time, null, found);
+            return null;
+        }
+
+        if (found < 0 && _endBeforeSearch is null)
+        {
+            (_unmatchedTime, LookFor) = (LookFor, OffsetLookup.Latest);
+            return null;
+        }
+
+        return found < 0 ? _endBeforeSearch : found;
     }
 
     /// <summary>The offset of a time is to be asked for.</summary>

@@ -20,6 +20,10 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
         var ends = options.UntilEnd
             ? await new OffsetLookup(Access).FindAvailableAsync(options.Topic, partitions, OffsetLookup.Latest, cancellationToken).ConfigureAwait(false)
             : null;
+
+        // An offset for all partitions is valid if one of them reaches it.
+        var isPastAll = options.From.Kind == StartPositionKind.Offset
+            && ends?.Values.All(end => end.Offset < options.From.Value) == true;
         var loop = new FetchLoop(Access, options.ToSettings());
         foreach (var partition in partitions)
         {
@@ -28,6 +32,7 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
             {
                 TopicId = topic.TopicId,
                 FailingSince = startedAt,
+                ChecksStart = isPastAll || options.FromOffsets?.ContainsKey(partition) == true,
             });
         }
 
@@ -45,7 +50,10 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
     private int[] FindPartitions(MetadataTopic topic)
     {
         int[] partitions = [.. (options.Partitions ?? Enumerable.Range(0, topic.Partitions.Count)).Distinct()];
-        foreach (var partition in partitions)
+
+        // Without an end, FromOffsets may name partitions that are added later.
+        var started = options is { UntilEnd: true, Partitions: null } ? options.FromOffsets?.Keys : null;
+        foreach (var partition in partitions.Concat(started ?? []))
         {
             if ((uint)partition >= (uint)topic.Partitions.Count)
             {

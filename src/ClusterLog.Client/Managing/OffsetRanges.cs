@@ -15,6 +15,24 @@ internal static class OffsetRanges
         OffsetLookup lookup, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
         ToRanges(await lookup.FindAllAsync(ToPositions(partitions), cancellationToken).ConfigureAwait(false));
 
+    /// <summary>The offset in each partition that holds it, and null in the others. Fails if none holds it.</summary>
+    public static async Task<PartitionOffset[]> LocateAsync(
+        OffsetLookup lookup, string topic, int[] numbers, long offset, CancellationToken cancellationToken)
+    {
+        var partitions = Array.ConvertAll(numbers, number => new TopicPartition(topic, number));
+        var ranges = await FindAllAsync(lookup, partitions, cancellationToken).ConfigureAwait(false);
+        if (!ranges.Values.Any(range => range.Holds(offset)))
+        {
+            throw new ClusterLogException(
+                ErrorCode.OffsetOutOfRange,
+                $"No partition of '{topic}' holds offset {offset}. Its offsets are between "
+                + $"{ranges.Values.Min(static one => one.Earliest)} and {ranges.Values.Max(static one => one.Latest)}.");
+        }
+
+        return Array.ConvertAll(
+            partitions, id => new PartitionOffset(id, ranges[id].Holds(offset) ? new Offset(offset) : null, null));
+    }
+
     /// <summary>Tells what can be found out now. What is missing has no leader, or does not exist.</summary>
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindKnownAsync(
         ClusterAccess access, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellationToken)

@@ -25,9 +25,20 @@ internal sealed class DeadLetterReader(ApiCall call, string subscription)
             From = StartPosition.AtOffset(skipped.Where(offset => offset >= from).Append(Math.Max(next, from)).Min()),
             UntilEnd = true,
             WhenOutOfRange = OffsetResetPolicy.Earliest,
+            OnReset = RefusePastTheEnd,
         };
         return call.Client.ConsumeAsync(options, call.Aborted).Where(letter =>
             (letter.Offset.Value >= next || skipped.Contains(letter.Offset.Value)) && letter.GetHeader(LetterHeaders.Subscription) == subscription);
+    }
+
+    // Letters that retention deleted are passed over, but a cursor past the end must not restart the list.
+    private static void RefusePastTheEnd(OffsetReset reset)
+    {
+        if (reset.To < reset.From)
+        {
+            throw new ClusterLogException(
+                ErrorCode.OffsetOutOfRange, $"The cursor {reset.From} is past the end of {reset.Partition}.");
+        }
     }
 
     /// <summary>The offsets that redrives have skipped or are holding, and the first that none has reached.</summary>

@@ -22,6 +22,7 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
     public async Task<IReadOnlyList<(string Reason, RecordRow Row)>> ListAsync(CancellationToken cancellationToken) =>
         await (await PeekAsync(cancellationToken))
             .Where(letter => letter.GetHeader(LetterHeaders.Subscription) == subscription)
+            .Take(LettersMax)
             .Select(static letter => (Reason: ReasonOf(letter), Row: RecordRow.Of(letter)))
             .OrderBy(static one => one.Row.Offset)
             .ToListAsync(cancellationToken);
@@ -68,11 +69,12 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
         var redrive = RedriveSubscription.NameOf(subscription);
         if (!await new SubscriptionLookup(client.Access).HasRedriveAsync(subscription, topic, cancellationToken))
         {
-            return client.ConsumeAsync(new ConsumeOptions { Topic = topic, UntilEnd = true }, cancellationToken).Take(LettersMax);
+            return client.ConsumeAsync(new ConsumeOptions { Topic = topic, UntilEnd = true }, cancellationToken);
         }
 
-        var ready = await client.Admin.PeekAsync(redrive, new() { RecordsMax = LettersMax }, cancellationToken);
-        return ready.Select(static one => one.Record).ToAsyncEnumerable();
+        // Other subscriptions may share the topic, so the caller applies the limit after its filter.
+        return client.Admin.PeekEachAsync(redrive, new() { RecordsMax = int.MaxValue }, cancellationToken)
+            .Select(static one => one.Record);
     }
 
     private async Task RedriveOneAsync(ConsumedRecord letter, RedriveOptions options, CancellationToken cancellationToken)

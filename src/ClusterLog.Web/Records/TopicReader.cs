@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Web.Records;
 
@@ -22,6 +23,14 @@ internal sealed class TopicReader(ClusterLogClient client, string topic, Guid to
         if (position == StartPosition.Earliest)
         {
             return spans;
+        }
+
+        if (position.Kind == StartPositionKind.Offset)
+        {
+            return spans.Length > 0 && spans.Max(static span => span.End) is var end && position.Value > end
+                ? throw new ClusterLogException(
+                    ErrorCode.OffsetOutOfRange, $"Offset {position.Value} is past the end, which is at {end}.")
+                : Array.ConvertAll(spans, span => span with { Start = Math.Clamp(position.Value, span.Start, span.End) });
         }
 
         var starts = (await client.Admin.ListOffsetsAsync(topic, position, cancellationToken))

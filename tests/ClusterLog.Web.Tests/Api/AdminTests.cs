@@ -1,3 +1,5 @@
+using System.Text.Json;
+using ClusterLog.Web.Api;
 using ClusterLog.Web.Tests.Clusters;
 
 namespace ClusterLog.Web.Tests.Api;
@@ -18,7 +20,7 @@ public sealed class AdminTests(SecureCluster secure)
         (await _admin.SendAsync("GET topics/a.json/records?from=0")).IsProblem(409, "OffsetOutOfRange");
         await _admin.OkAsync("POST topics/a.json/resize", "{'partitions':2}");
         (await _admin.OkAsync("GET topics/a.json/offsets")).Has("items/offset", "2,0");
-        Assert.Contains("\"9007199254740993\"", (await _admin.OkAsync("GET topics/a.json/offsets?at=9007199254740993")).Text);
+        (await _admin.OkAsync("GET topics/a.json/offsets?at=2")).Has("items/offset", "2,null");
         (await _admin.OkAsync("GET topics/a.json")).Has("partitions/earliestOffset", "1,0").Has("config/retention.time", "7d");
 
         await _admin.OkAsync("POST subscriptions", "{'name':'wild','topic':'a.*'}");
@@ -76,5 +78,13 @@ public sealed class AdminTests(SecureCluster secure)
         Assert.Contains("77", (await _admin.OkAsync("GET quotas"))["items/quota/connections"]);
         await _admin.OkAsync("DELETE quotas/staff");
         Assert.DoesNotContain("staff", (await _admin.OkAsync("GET quotas"))["items/user"]);
+    }
+
+    [Fact]
+    public void Json_IntegerBeyondDoublePrecision_IsAString()
+    {
+        var json = new JsonSerializerOptions(JsonSerializerOptions.Web);
+        ApiJson.Configure(json);
+        Assert.Equal("\"9007199254740993\"", JsonSerializer.Serialize(new Protocol.Offset(9007199254740993), json));
     }
 }

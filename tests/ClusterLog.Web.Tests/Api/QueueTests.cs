@@ -47,6 +47,7 @@ public sealed class QueueTests(SecureCluster secure)
         Assert.Contains("doomed", (await _admin.OkAsync("GET dead-letters"))["items/subscription"]);
         var page = (await _admin.OkAsync($"GET {queue}/dead-letters?limit=2")).Has("items/value", "a,b");
         (await _admin.OkAsync($"GET {queue}/dead-letters?cursor={page["next"]}")).Has("items/value", "c").Has("next", "null");
+        (await _admin.SendAsync($"GET {queue}/dead-letters?cursor=99")).IsProblem(409, "OffsetOutOfRange");
 
         (await _admin.OkAsync($"POST {queue}/dead-letters/redrive", "{'reason':'other'}")).Has("redriven", "0");
         (await _admin.OkAsync($"POST {queue}/dead-letters/redrive", "{'offsets':[1],'reason':'bad'}")).Has("redriven", "1");

@@ -81,6 +81,35 @@ public sealed class RecordTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task Fetch_FromAnOffset_IsRefusedOnlyPastTheEndOfEverySelectedPartition()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'short','partitions':2}");
+        await _admin.OkAsync("POST topics/short/records", "{'records':[{'value':'a','partition':0},{'value':'b','partition':0}]}");
+        foreach (var query in new[] { "records?from=1798354800000", "records?from=3", "records?from=1&partition=1", "offsets?at=3" })
+        {
+            (await _admin.SendAsync($"GET topics/short/{query}")).IsProblem(409, "OffsetOutOfRange");
+        }
+
+        var page = (await _admin.OkAsync("GET topics/short/records?from=1")).Has("items/value", "b");
+        await _admin.OkAsync("POST topics/short/records", "{'records':[{'value':'c','partition':1}]}");
+        (await _admin.OkAsync($"GET topics/short/records?cursor={page["next"]}")).Has("items/value", "c");
+    }
+
+    [Fact]
+    public async Task Peek_MoreBytesThanAResponseHolds_SaysSo()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'bulky'}");
+        await _admin.OkAsync("POST subscriptions", "{'name':'bulky','topic':'bulky'}");
+        for (var i = 0; i < 10; i++)
+        {
+            await _admin.OkAsync("POST topics/bulky/records", $"{{'records':[{{'value':'{new string('x', 1_000_000)}'}}]}}");
+        }
+
+        (await _admin.OkAsync("GET subscriptions/bulky/records")).Has("isTruncated", "true");
+        (await _admin.OkAsync("GET subscriptions/bulky/records?limit=1")).Has("isTruncated", "false");
+    }
+
+    [Fact]
     public async Task Fetch_BacklogInEveryPartition_StarvesNone()
     {
         await _admin.OkAsync("POST topics", "{'name':'fair','partitions':4}");
