@@ -19,4 +19,7 @@ public sealed record ConsumerGroupDescription(
 {
     /// <summary>The unique id of the cluster that the offsets belong to; 0 if unknown.</summary>
     internal long ClusterId { get; init; }
+
+    /// <summary>The existing partitions whose leaders did not answer, so that their lag is unknown.</summary>
+    public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
 }

@@ -17,7 +17,7 @@ public sealed record ResetGroupOptions
 
     /// <summary>
     /// By how many offsets to go on, or back if negative, from where the group is; as far as the partition goes. Partitions
-    /// in which the group has committed nothing are left out.
+    /// in which the group has committed nothing are left out, and are an error in <see cref="Partitions"/>.
     /// </summary>
     public long? ShiftBy { get; init; }
 

@@ -129,7 +129,9 @@ public sealed class AdminGroupTests : IAsyncDisposable
         Array.ForEach([0, 1, 2], partition => Commit("g", "t", partition, 4));
         Commit("g", "gone", 0, 4);
         _cluster.MoveLeader(_partitions[1], 0);
-        var partitions = (await _client.Admin.DescribeGroupAsync("g", Cancel)).Partitions;
+        var group = await _client.Admin.DescribeGroupAsync("g", Cancel);
+        var partitions = group.Partitions;
+        Assert.Equal([new("t", 1)], group.Unanswered);
         Assert.Equal(["gone/0", "t/0", "t/1", "t/2"], partitions.Select(partition => partition.Partition.ToString()));
         Assert.Equal([null, 6L, null, 6], partitions.Select(partition => partition.Lag));
         Assert.Null(partitions[2].TimeLag);
@@ -195,7 +197,18 @@ public sealed class AdminGroupTests : IAsyncDisposable
         Commit("g", "u", 0, 0);
         Commit("g", "gone", 0, 4);
         var changes = await _client.Admin.ResetGroupAsync("g", new() { To = StartPosition.Latest }, Cancel);
-        Assert.Equal(["t/1 10", "u/0 0"], changes.Changes.Select(change => $"{change.Partition} {change.To}"));
+        Assert.Equal(["t/0 10", "t/1 10", "t/2 10", "u/0 0"], changes.Changes.Select(change => $"{change.Partition} {change.To}"));
+    }
+
+    [Fact]
+    public async Task ResetGroup_ShiftOfANamedPartitionWithoutAnOffset_ChangesNothing()
+    {
+        await ProduceAsync();
+        Commit("g", "t", 0, 4);
+        var options = new ResetGroupOptions { Topic = "t", Partitions = [0, 1], ShiftBy = 1 };
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => _client.Admin.ResetGroupAsync("g", options, Cancel));
+        Assert.Contains("no offset in t/1", error.Message, StringComparison.Ordinal);
+        Assert.Equal([4L], OffsetsOf("g"));
     }
 
     [Fact]

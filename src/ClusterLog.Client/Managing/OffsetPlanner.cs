@@ -68,9 +68,15 @@ internal sealed class OffsetPlanner
         var before = committed.ToDictionary(static one => new TopicPartition(one.Topic, one.Partition), static one => one.Offset);
         var partitions = options.Topic is { } topic
             ? await SelectAsync(topic, options.Partitions, cancellationToken).ConfigureAwait(false)
-            : await OffsetRanges.FindExistingAsync(_access, before.Keys, cancellationToken).ConfigureAwait(false);
+            : await SelectAllAsync(before.Keys, cancellationToken).ConfigureAwait(false);
         if (options.ShiftBy is not null)
         {
+            if (options.Partitions is not null && partitions.Except(before.Keys).ToArray() is [var missing, ..])
+            {
+                throw new ClusterLogException(
+                    ErrorCode.InvalidArgument, $"The group has committed no offset in {missing}, so there is none to shift.");
+            }
+
             partitions = Array.FindAll(partitions, before.ContainsKey);
         }
 
@@ -128,6 +134,14 @@ internal sealed class OffsetPlanner
             var more = wrong.Length > NamedMax ? $"; and {wrong.Length - NamedMax} more" : string.Empty;
             throw new ClusterLogException(ErrorCode.OffsetOutOfRange, string.Join("; ", named) + more + ".");
         }
+    }
+
+    /// <summary>Every partition of the committed topics that still exist, also those without a committed offset.</summary>
+    private async Task<TopicPartition[]> SelectAllAsync(
+        IReadOnlyCollection<TopicPartition> committed, CancellationToken cancellationToken)
+    {
+        var existing = await OffsetRanges.FindExistingAsync(_access, committed, cancellationToken).ConfigureAwait(false);
+        return await OffsetRanges.WithOthersAsync(_access, existing, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The partitions of a topic, in order: all, or those named, which must exist.</summary>
