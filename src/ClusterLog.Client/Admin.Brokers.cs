@@ -61,6 +61,10 @@ public sealed partial class Admin
             token => _access.CallAnyOnceAsync<RemoveBrokerRequest, RemoveBrokerResponse>(request, token), cancellationToken);
     }
 
+    /// <summary>The brokers that a rebalance would use, but has to leave out because they are unreachable.</summary>
+    internal static BrokerId[] SkippedByRebalance(IEnumerable<BrokerDescription> brokers) =>
+        [.. brokers.Where(static one => !one.IsConnected && !one.IsDraining).Select(static one => one.Id)];
+
     /// <summary>Gets every broker's summary, and only the selected replicas. Cheap enough to poll in a large cluster.</summary>
     internal Task<ClusterStatus> PollStatusAsync(IReadOnlyList<string> topics, int unhealthyMax, CancellationToken cancellationToken) =>
         StatusCollector.PollAsync(_access, new() { Topics = topics, UnhealthyMax = unhealthyMax }, TimeSpan.FromSeconds(3), cancellationToken);

@@ -34,6 +34,21 @@ public sealed class TransactionAdmin
         return await DescribeAsync(transaction.Id, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>As <see cref="AbortAsync"/>, but fails if the transaction ended otherwise first.</summary>
+    internal async Task<TransactionDescription> AbortOrFailAsync(
+        TransactionDescription transaction, CancellationToken cancellationToken)
+    {
+        var after = await AbortAsync(transaction, cancellationToken).ConfigureAwait(false);
+
+        // A forced abort always raises the epoch.
+        var wasForced = (after.ProducerId, after.Epoch) != (transaction.ProducerId, transaction.Epoch);
+        return wasForced || after.Phase is TransactionPhase.Aborting or TransactionPhase.Aborted
+            ? after
+            : throw new ClusterLogException(
+                ErrorCode.TransactionNotOpen,
+                $"Nothing was aborted: the producer of '{transaction.Id}' ended the transaction first, and may have committed it.");
+    }
+
     /// <summary>Asks all brokers, and returns as soon as every coordinator, or the wanted id's, has answered.</summary>
     private async Task<IReadOnlyList<TransactionDescription>> CollectAsync(string? wanted, CancellationToken cancellationToken)
     {

@@ -67,7 +67,8 @@ internal static class AuditCommand
             var lines = cluster.ConsumeAsync(options, cancellationToken).Select(Parse).OfType<AuditLine>().Where(matches);
             await foreach (var line in options.UntilEnd ? NewestAsync(context, lines, last) : lines)
             {
-                await context.Console.WriteAsync(context.Format == OutputFormat.Json ? line.Json + "\n" : line.ToText(), cancellationToken);
+                var text = context.Format == OutputFormat.Json ? line.Json + "\n" : line.ToText();
+                await context.Console.WriteStreamedAsync(text, cancellationToken);
             }
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownTopic)

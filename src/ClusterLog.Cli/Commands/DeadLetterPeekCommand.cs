@@ -26,15 +26,16 @@ internal static class DeadLetterPeekCommand
             "Each line has the original's position (TOPIC/PARTITION@OFFSET), failure count, last failure reason "
             + "and value, separated by tabs. JSON output is that of `consume`.";
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(limit) ?? LimitDefault, cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(limit), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string name, long limit, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(CommandContext context, string name, long? limit, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
         var output = new OutputBuffer(context.Console.Output);
         using IRecordWriter writer = context.Format == OutputFormat.Json ? new JsonRecordWriter(output) : new DeadLetterWriter(output);
+        var left = limit ?? LimitDefault;
         await foreach (var letter in cluster.ReadDeadLettersAsync(name, cancellationToken))
         {
             writer.Write(letter);
@@ -43,13 +44,18 @@ internal static class DeadLetterPeekCommand
                 await output.FlushAsync(cancellationToken);
             }
 
-            if (--limit == 0)
+            if (--left == 0)
             {
                 break;
             }
         }
 
         await output.FlushAsync(cancellationToken);
+        if (limit is null && left == 0)
+        {
+            context.WarnDefaultLimit(LimitDefault);
+        }
+
         return ExitCode.Success;
     }
 }

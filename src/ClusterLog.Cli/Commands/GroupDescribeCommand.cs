@@ -35,6 +35,7 @@ internal static class GroupDescribeCommand
             ? CliJson.Write(ConsumerGroupJson.From(group))
             : ConsumerGroupText.Describe(group, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnUnanswered(group.Unanswered);
         return ExitCode.Success;
     }
 }

@@ -46,6 +46,7 @@ internal static class GroupExportCommand
             await File.WriteAllTextAsync(HomePath.Expand(file), text, cancellationToken);
         }
 
+        context.WarnUnanswered(group.Unanswered);
         if (text.Length == 0)
         {
             await context.Console.Error.WriteLineAsync($"Group {name} has committed no offsets.");

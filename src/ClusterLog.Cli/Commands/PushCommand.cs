@@ -44,9 +44,10 @@ internal static class PushCommand
                 : throw new UsageException("The URL must start with http:// or https:// and a host.");
             options = options with { Concurrency = run.Parse.GetValue(concurrency) ?? options.Concurrency, Timeout = run.Parse.GetValue(timeout) ?? options.Timeout };
             var secret = await run.Client.Admin.Push.SetAsync(name, options, path is null ? null : await ReadSecretAsync(run, path), run.Cancel);
-            return await run.WriteAsync(
-                new PushSetJson(name, path is null ? secret : null),
-                $"Pushing {name} to {parsed.AbsoluteUri}\n" + (path is null ? $"Signing secret, shown only now: {secret}\n" : ""));
+            var text = $"Pushing {name} to {parsed.AbsoluteUri}\n";
+            return path is null
+                ? await run.WriteSecretAsync(new PushSetJson(name, secret), $"{text}Signing secret, shown only now: {secret}\n")
+                : await run.WriteAsync(new PushSetJson(name, null), text);
         });
     }
 

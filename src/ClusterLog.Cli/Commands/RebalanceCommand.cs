@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -39,10 +40,22 @@ internal static class RebalanceCommand
     {
         await using var cluster = context.Connect();
         var moves = await cluster.RebalanceAsync(execute, cancellationToken);
+        var skipped = Admin.SkippedByRebalance(await cluster.ListBrokersAsync(cancellationToken));
+        var balanced = skipped.Length == 0 ? "The brokers are level: nothing is to move." : "No moves are planned.";
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(MovesJson.From(moves))
-            : MovesText.Write(moves, context.Console.Palette, "The brokers are level: nothing is to move.");
+            : MovesText.Write(moves, context.Console.Palette, balanced);
         await context.Console.WriteAsync(text, cancellationToken);
-        return ExitCode.Success;
+        if (skipped.Length == 0)
+        {
+            return ExitCode.Success;
+        }
+
+        var report = new ErrorReport(
+            "Incomplete",
+            $"The plan leaves out unreachable brokers: {string.Join(", ", skipped)}.",
+            "Rebalance again when they are back.");
+        await context.Console.Error.WriteLineAsync(ErrorText.Line(report, context.Console.ErrorPalette));
+        return ExitCode.Failed;
     }
 }

@@ -33,6 +33,7 @@ internal static class SubscriptionDescribeCommand
             ? CliJson.Write(SubscriptionJson.From(subscription))
             : SubscriptionText.Describe(subscription, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnUnanswered(subscription.Unanswered);
         return ExitCode.Success;
     }
 }

@@ -29,6 +29,7 @@ internal static class SubscriptionListCommand
             ? CliJson.Write(new SubscriptionListJson([.. subscriptions.Select(SubscriptionJson.From)]))
             : SubscriptionText.List(subscriptions, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnUnanswered(subscriptions.SelectMany(static one => one.Unanswered));
         return ExitCode.Success;
     }
 }

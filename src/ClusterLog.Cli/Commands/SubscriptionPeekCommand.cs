@@ -34,18 +34,21 @@ internal static class SubscriptionPeekCommand
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),
-            new PeekOptions { State = parse.GetValue(state), RecordsMax = parse.GetValue(limit) ?? LimitDefault },
+            parse.GetValue(state),
+            parse.GetValue(limit),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, PeekOptions options, CancellationToken cancellationToken)
+        CommandContext context, string name, WorkState state, int? limit, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
         var output = new OutputBuffer(context.Console.Output);
         using var json = context.Format == OutputFormat.Json ? new JsonRecordWriter(output) : null;
-        foreach (var record in await cluster.PeekAsync(name, options, cancellationToken))
+        var options = new PeekOptions { State = state, RecordsMax = limit ?? LimitDefault };
+        var records = await cluster.PeekAsync(name, options, cancellationToken);
+        foreach (var record in records)
         {
             if (json is null)
             {
@@ -58,6 +61,11 @@ internal static class SubscriptionPeekCommand
         }
 
         await output.FlushAsync(cancellationToken);
+        if (limit is null && records.Count == LimitDefault)
+        {
+            context.WarnDefaultLimit(LimitDefault);
+        }
+
         return ExitCode.Success;
     }
 }

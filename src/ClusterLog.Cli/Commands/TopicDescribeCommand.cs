@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -33,6 +34,8 @@ internal static class TopicDescribeCommand
             ? CliJson.Write(TopicJson.From(topic))
             : TopicText.Describe(topic, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnUnanswered(topic.Partitions
+            .Where(static one => one.LatestOffset is null).Select(one => new TopicPartition(name, one.Partition)));
         return ExitCode.Success;
     }
 }

@@ -29,7 +29,7 @@ internal static class TransactionCommand
             "Abort an id's open transaction",
             new("Ask for confirmation", "clusterlog transaction abort billing-1"),
             new("In a script", "clusterlog transaction abort billing-1 --yes")) { id, yes };
-        abort.Details = "Fails if none is open. A transaction that commits first stays committed. Prints the id's state afterwards.";
+        abort.Details = "Fails if none is open, or if it commits first. Prints the id's state afterwards.";
         list.Aliases.Add("ls");
         list.SetAction((parse, token) => ListAsync(new(host, parse), token));
         describe.SetAction((parse, token) => DescribeAsync(new(host, parse), parse.GetRequiredValue(id), token));
@@ -69,7 +69,7 @@ internal static class TransactionCommand
 
         var what = $"the transaction of '{PrintableText.Escape(id)}'";
         return await Confirmation.IsGivenAsync(context, confirmed, $"Aborting {what}", $"Abort {what}", "Nothing was aborted.", cancellationToken)
-            ? await PrintAsync(context, await client.Admin.Transactions.AbortAsync(found, cancellationToken), cancellationToken)
+            ? await PrintAsync(context, await client.Admin.Transactions.AbortOrFailAsync(found, cancellationToken), cancellationToken)
             : ExitCode.Failed;
     }
 

@@ -17,25 +17,27 @@ internal sealed record ConsumerGroupListJson(IReadOnlyList<ConsumerGroupSummaryJ
 /// <summary>A group in a list.</summary>
 internal sealed record ConsumerGroupSummaryJson(string Name, string State, int Members, long Epoch, int Coordinator);
 
-/// <summary>A group, as `group describe` writes it; its lag is that of the partitions that tell theirs.</summary>
+/// <summary>A group, as `group describe` writes it; its lag is null while a partition is unanswered.</summary>
 internal sealed record ConsumerGroupJson(
     string Name,
     string State,
     long Epoch,
-    long Lag,
+    long? Lag,
     double? TimeLagSeconds,
     IReadOnlyList<ConsumerGroupMemberJson> Members,
-    IReadOnlyList<ConsumerGroupPartitionJson> Partitions)
+    IReadOnlyList<ConsumerGroupPartitionJson> Partitions,
+    IReadOnlyList<string> Unanswered)
 {
     /// <summary>Takes over what the client told.</summary>
     public static ConsumerGroupJson From(ConsumerGroupDescription group) => new(
         group.Name,
         ConsumerGroupText.State(group.State),
         group.Epoch,
-        group.Partitions.Sum(static partition => partition.Lag ?? 0),
-        group.Partitions.Max(static partition => partition.TimeLag)?.TotalSeconds,
+        group.Unanswered.Count > 0 ? null : group.Partitions.Sum(static partition => partition.Lag ?? 0),
+        group.Unanswered.Count > 0 ? null : group.Partitions.Max(static partition => partition.TimeLag)?.TotalSeconds,
         [.. group.Members.Select(ConsumerGroupMemberJson.From)],
-        [.. group.Partitions.Select(ConsumerGroupPartitionJson.From)]);
+        [.. group.Partitions.Select(ConsumerGroupPartitionJson.From)],
+        [.. group.Unanswered.Select(static partition => partition.ToString())]);
 }
 
 /// <summary>A member of a group; texts that it does not tell are empty.</summary>

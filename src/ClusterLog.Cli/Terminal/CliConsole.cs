@@ -41,8 +41,37 @@ internal sealed class CliConsole
     /// <summary>Colours for standard error.</summary>
     public Palette ErrorPalette { get; init; } = Palette.Plain;
 
-    /// <summary>Writes a piece of finished text to standard output as UTF-8.</summary>
+    /// <summary>
+    /// Writes a result to standard output as UTF-8. A closed pipe does not end the command, so that its remaining work
+    /// is done and its exit code still reports a failure.
+    /// </summary>
     public async Task WriteAsync(string text, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await WriteStreamedAsync(text, cancellationToken);
+        }
+        catch (IOException error) when (BrokenPipe.Caused(error))
+        {
+            // The reader has what it wanted.
+        }
+    }
+
+    /// <summary>Writes a secret that cannot be shown again, so a closed pipe is a failure.</summary>
+    public async Task WriteSecretAsync(string text)
+    {
+        try
+        {
+            await WriteStreamedAsync(text, CancellationToken.None);
+        }
+        catch (IOException error)
+        {
+            throw new IOException($"The secret was created, but could not be written. Replace it. {error.Message}", error);
+        }
+    }
+
+    /// <summary>Writes the next part of a stream. A closed pipe ends the command with exit code 0.</summary>
+    public async Task WriteStreamedAsync(string text, CancellationToken cancellationToken)
     {
         await Output.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
         await Output.FlushAsync(cancellationToken);

@@ -24,7 +24,7 @@ internal static class ClusterRoutes
             .Named("removeBroker", "Remove a drained broker");
         cluster.MapList("/moves", static call => call.Admin.ListMovesAsync(call.Aborted), static one => $"{one.Partition.Topic} {one.Partition.Partition:D10}")
             .Named("listMoves", "List moves in progress");
-        cluster.MapPost("/rebalance", static (ApiCall call, RebalanceBody body) => call.Admin.RebalanceAsync(!body.DryRun, call.Aborted).OnePageAsync())
+        cluster.MapPost("/rebalance", RebalanceAsync)
             .Named("rebalance", "Spread replicas evenly, or preview the moves");
     }
 
@@ -36,6 +36,13 @@ internal static class ClusterRoutes
 
     private static async Task<IReadOnlyList<GroupStatus>> ListPartitionsAsync(ApiCall call) =>
         [.. (await call.Admin.GetClusterStatusAsync(call.Aborted)).Groups.Where(static group => group.Topic is not null)];
+
+    private static async Task<RebalancePage> RebalanceAsync(ApiCall call, RebalanceBody body) => new(
+        await call.Admin.RebalanceAsync(!body.DryRun, call.Aborted),
+        Admin.SkippedByRebalance(await call.Admin.ListBrokersAsync(call.Aborted)));
+
+    /// <param name="SkippedBrokers">Unreachable brokers, which the plan leaves out.</param>
+    internal sealed record RebalancePage(IReadOnlyList<PartitionMove> Items, BrokerId[] SkippedBrokers, string? Next = null);
 
     internal sealed record ClusterJson(string Name, string? UniqueId, BrokerId? ControllerId, IReadOnlyList<BrokerStatus> Brokers, ClusterTotals Totals);
 

@@ -30,7 +30,7 @@ internal static class AccessKeyCommand
         return AccountRun.Bind(host, command, async run =>
         {
             var key = await run.Admin.CreateAccessKeyAsync(run.Parse.GetRequiredValue(user), run.Cancel);
-            return await run.WriteAsync(key, $"AWS_ACCESS_KEY_ID={key.Id}\nAWS_SECRET_ACCESS_KEY={key.Secret}\n");
+            return await run.WriteSecretAsync(key, $"AWS_ACCESS_KEY_ID={key.Id}\nAWS_SECRET_ACCESS_KEY={key.Secret}\n");
         });
     }
 

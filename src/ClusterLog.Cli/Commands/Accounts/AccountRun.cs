@@ -50,4 +50,10 @@ internal sealed record AccountRun(CommandContext Context, ParseResult Parse, Clu
         await Context.Console.WriteAsync(Context.Format == OutputFormat.Json ? CliJson.Write(json) : text, Cancel);
         return ExitCode.Success;
     }
+
+    public async Task<int> WriteSecretAsync<T>(T json, string text)
+    {
+        await Context.Console.WriteSecretAsync(Context.Format == OutputFormat.Json ? CliJson.Write(json) : text);
+        return ExitCode.Success;
+    }
 }
