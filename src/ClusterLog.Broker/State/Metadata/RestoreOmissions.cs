@@ -6,18 +6,26 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <param name="target">The metadata after all of <see cref="RestorePlan.Pending"/> is applied.</param>
 internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target)
 {
+    // Keeps the response within the protocol's limit on the length of a list.
+    private const int ListedMax = 5_000;
+
     private const string Always = "Backups omit broker settings, replica placement, topic ids, group members, "
         + "groups without offsets, producer ids, open transactions, leases, record traces and temporary queues.";
 
     private MetadataSnapshot Source => plan.Source;
 
-    public IEnumerable<string> All() =>
-    [
-        .. plan.Topics.SelectMany(OfTopic),
-        .. OfSubscriptions(),
-        .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
-        Always,
-    ];
+    public IEnumerable<string> All()
+    {
+        List<string> found =
+        [
+            .. plan.Topics.SelectMany(OfTopic),
+            .. OfSubscriptions(),
+            .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
+        ];
+        return found.Count <= ListedMax
+            ? [.. found, Always]
+            : [.. found.Take(ListedMax), $"{found.Count - ListedMax} more omissions are not listed.", Always];
+    }
 
     private IEnumerable<string> OfTopic(TopicInfo topic)
     {
