@@ -142,6 +142,7 @@ internal sealed partial class BrokerParts
                 Catalog = Clients.CatalogPeers,
                 Redrives = new(Clients),
                 Sync = Health.Sync,
+                Uploads = Tiering?.Quorum,
             },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));

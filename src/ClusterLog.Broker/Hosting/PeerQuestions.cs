@@ -7,6 +7,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Queues;
@@ -44,6 +45,8 @@ internal sealed class PeerQuestions(
 
     public SyncReporter? Sync { get; init; }
 
+    public UploadQuorum? Uploads { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -67,6 +70,7 @@ internal sealed class PeerQuestions(
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
+            UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

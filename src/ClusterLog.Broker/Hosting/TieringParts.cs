@@ -20,21 +20,33 @@ internal sealed class TieringParts : IAsyncDisposable
         // A recovery changes the cluster id, but the objects stay where they are.
         _store = new RemoteStore(options.Open(options), () => metadata() is var known && known.Recoveries is [var first, ..] ? first.FormerClusterId : known.ClusterId, parts.Metrics.Tiering, parts.Time, logger);
         Log = new RemoteLog(_store, options.CacheBytes);
+        var guard = new StoreGuard(_store, parts.Options.BrokerId, parts.Shards, metadata);
+        Quorum = new UploadQuorum(_store, parts.Options.BrokerId, parts.Mesh, metadata);
+        var collector = new OrphanCollector(_store, guard, parts.Shards, metadata);
         var uploader = new SegmentUploader(
-            _store, parts.Options.BrokerId, options, parts.Shards, metadata, parts.Reads, (partition, read) => parts.Clients.ColdFetches.ReadAsync(partition, read))
+            _store,
+            guard,
+            Quorum,
+            options,
+            parts.Shards,
+            metadata,
+            parts.Reads,
+            (partition, read) => parts.Clients.ColdFetches.ReadAsync(partition, read))
         {
             Encrypts = parts.Options.Encryption.KeyFile.Length > 0,
         };
         _rounds =
         [
             new(UploadPause, parts.Time, uploader.RunOnceAsync, Fail),
-            new(options.CollectInterval, parts.Time, new OrphanCollector(_store, parts.Shards, metadata).RunOnceAsync, Fail),
+            new(options.CollectInterval, parts.Time, collector.RunOnceAsync, Fail),
         ];
 
         void Fail(Exception error) => parts.Failure.TrySetResult(error);
     }
 
     public RemoteLog Log { get; }
+
+    public UploadQuorum Quorum { get; }
 
     public static TieringParts? Create(BrokerParts parts, ILogger logger) => parts.Options.TieredStorage.Location.Length > 0 ? new(parts, logger) : null;
 

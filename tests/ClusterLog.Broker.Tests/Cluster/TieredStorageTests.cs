@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
@@ -9,13 +10,14 @@ using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 
-public sealed class TieredStorageTests : IAsyncDisposable
+public sealed partial class TieredStorageTests : IAsyncDisposable
 {
     private const int Records = 100;
     private static readonly DateTimeOffset Epoch = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("clusterlog-tiered-");
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(2));
+    private readonly Meter _meter = new("tiered-test");
     private TestCluster _cluster = null!;
     private ClusterLogClient _client = null!;
 
@@ -31,6 +33,7 @@ public sealed class TieredStorageTests : IAsyncDisposable
         await _cluster.DisposeAsync();
         _folder.Delete(recursive: true);
         _timeout.Dispose();
+        _meter.Dispose();
     }
 
     [Fact]

@@ -35,11 +35,18 @@ internal sealed partial class BrokerLife
         Clock,
         loggers.CreateLogger<HorizonKeeper>());
 
-    private Rounds[] NewTiering(RemoteStore store) =>
-    [
-        new(this, BrokerStream.Compaction, new SegmentUploader(store, _broker.Id, new() { MergeFrom = 10 }, this, () => Metadata.Snapshot, new(), ReadColdAsync).RunOnceAsync),
-        new(this, BrokerStream.Horizons, new OrphanCollector(store, this, () => Metadata.Snapshot).RunOnceAsync),
-    ];
+    private Rounds[] NewTiering(RemoteStore store, UploadQuorum quorum)
+    {
+        var metadata = () => Metadata.Snapshot;
+        var guard = new StoreGuard(store, _broker.Id, this, metadata);
+        var uploader = new SegmentUploader(
+            store, guard, quorum, new() { MergeFrom = 10 }, this, metadata, new(), ReadColdAsync);
+        return
+        [
+            new(this, BrokerStream.Compaction, uploader.RunOnceAsync),
+            new(this, BrokerStream.Horizons, new OrphanCollector(store, guard, this, metadata).RunOnceAsync),
+        ];
+    }
 
     /// <summary>Something that a broker does again and again in the background, as long as it goes on.</summary>
     private sealed class Rounds(BrokerLife life, BrokerStream stream, Func<CancellationToken, Task> round) : IScheduled

@@ -95,18 +95,22 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Repairer = new ReplicaRepairer(MetadataService, Directories.DirectoryId, Time, loggers);
         Reports = new AssignmentReports(Metadata, MetadataService, Time, loggers);
         var keeper = NewHorizonKeeper(loggers);
-        var store = _world.Tiered?.Connect(Time, loggers.Logger);
+        var store = _world.Tiered?.Connect(_broker.Id, Time, loggers.Logger);
         Leases = new LeaseReader(this, new(), ReadColdAsync) { Remote = store is null ? null : new(store, cacheBytes: 64 << 10) };
         (_sorter, ReadAhead) = (NewSorter(loggers), new(this, Leases, Clock));
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
-        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link) { Clocks = _clocks };
+        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
+        {
+            Clocks = _clocks,
+            Uploads = store is null ? null : new(store, broker.Id, Mesh, () => Metadata.Snapshot),
+        };
         _rounds =
         [
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
             new Rounds(this, BrokerStream.Horizons, keeper.RunOnceAsync),
-            .. store is null ? [] : NewTiering(store),
+            .. store is null ? [] : NewTiering(store, Questions.Uploads!),
         ];
         var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive(), LargeBatchBytesMin = 1 << 10 };
         var evicting = new PartitionServices { Horizons = _horizons, ProducersMax = EvictionClients.ProducersMax };

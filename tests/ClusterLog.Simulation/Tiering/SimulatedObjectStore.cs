@@ -4,9 +4,11 @@ using ClusterLog.Storage.Objects;
 namespace ClusterLog.Simulation.Tiering;
 
 /// <summary>One process's connection to the world's objects.</summary>
+/// <param name="mounted">What the process's location leads to at the moment.</param>
 /// <param name="travel">The way of a request or of its reply, which may be slow or fail.</param>
 /// <param name="corrupt">May modify an object on its way to the store.</param>
-internal sealed class SimulatedObjectStore(SortedDictionary<string, byte[]> objects, Func<Task> travel, Action<byte[]>? corrupt = null) : IObjectStore
+internal sealed class SimulatedObjectStore(
+    Func<SortedDictionary<string, byte[]>> mounted, Func<Task> travel, Action<byte[]>? corrupt = null) : IObjectStore
 {
     public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, CancellationToken cancellationToken)
     {
@@ -18,14 +20,14 @@ internal sealed class SimulatedObjectStore(SortedDictionary<string, byte[]> obje
 
         await travel();
         corrupt?.Invoke(content);
-        objects[key] = content;
+        mounted()[key] = content;
         await travel();
     }
 
     public async Task<int> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         await travel();
-        using var content = new MemoryStream(objects.GetValueOrDefault(key) ?? throw new FileNotFoundException(key)) { Position = position };
+        using var content = new MemoryStream(mounted().GetValueOrDefault(key) ?? throw new FileNotFoundException(key)) { Position = position };
         await travel();
         return content.Read(buffer.Span);
     }
@@ -33,7 +35,7 @@ internal sealed class SimulatedObjectStore(SortedDictionary<string, byte[]> obje
     public async IAsyncEnumerable<StoredObject> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await travel();
-        foreach (var (key, content) in objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal)).ToArray())
+        foreach (var (key, content) in mounted().Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal)).ToArray())
         {
             yield return new(key, content.Length);
         }
@@ -42,7 +44,7 @@ internal sealed class SimulatedObjectStore(SortedDictionary<string, byte[]> obje
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
         await travel();
-        objects.Remove(key);
+        mounted().Remove(key);
     }
 
     public Task AbortPutsAsync(string folder, Predicate<string> isAbandoned, CancellationToken cancellationToken) => travel();

@@ -13,7 +13,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace ClusterLog.Simulation.Tiering;
 
 /// <summary>
-/// Adds an object store that stalls, fails and corrupts uploads to the main world, and makes its topics tiered. Checks
+/// Adds an object store that stalls, fails and corrupts uploads to the main world, and makes its topics tiered. One
+/// broker's location is at times a bare mount point or a stale copy of the store. Checks
 /// <see cref="Invariant.TieredRecordsAreKept"/>, and that orphans are deleted in the end.
 /// </summary>
 internal sealed class TieredWorld(World world) : IObserver
@@ -23,13 +24,17 @@ internal sealed class TieredWorld(World world) : IObserver
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
     private readonly Dictionary<GroupId, (LogIndex Applied, Term Term, RemoteManifest Manifest)> _newest = [];
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 9_000);
+    private readonly SortedDictionary<string, byte[]> _bare = new(StringComparer.Ordinal);
+    private (int Broker, SortedDictionary<string, byte[]>? Objects) _wrongMount;
+    private long _remountAt;
     private int _objectsChecked;
 
     /// <summary>Whether any leader has had records that were only in the store.</summary>
     public bool HasOffloaded { get; private set; }
 
     // Without delays or faults.
-    private RemoteStore Direct => field ??= NewStore(new(_objects, static () => Task.CompletedTask), TimeProvider.System, NullLogger.Instance);
+    private RemoteStore Direct => field ??=
+        NewStore(new(() => _objects, static () => Task.CompletedTask), TimeProvider.System, NullLogger.Instance);
 
     public static WorkloadPlan Tier(WorkloadPlan plan) => plan with
     {
@@ -39,7 +44,8 @@ internal sealed class TieredWorld(World world) : IObserver
         })],
     };
 
-    public RemoteStore Connect(TimeProvider time, ILogger logger) => NewStore(new(_objects, () => TravelAsync(time), Corrupt), time, logger);
+    public RemoteStore Connect(int broker, TimeProvider time, ILogger logger) =>
+        NewStore(new(() => MountOf(broker), () => TravelAsync(time), Corrupt), time, logger);
 
     /// <summary>The batches of one object from an offset on, for the final check.</summary>
     public List<LogEntry> Read(GroupId group, RemoteManifest manifest, long offset) =>
@@ -87,6 +93,33 @@ internal sealed class TieredWorld(World world) : IObserver
         .FirstOrDefault();
 
     private IEnumerable<string> LiveKeys() => _newest.SelectMany(one => one.Value.Manifest.Segments.Select(segment => Direct.KeyOf(one.Key, segment.Id)));
+
+    private SortedDictionary<string, byte[]> MountOf(int broker)
+    {
+        if (world.IsHealed)
+        {
+            // As an operator would. A restart on the wrong mount with a clock set back looks like a copy of the broker.
+            _objects.Remove(Direct.Folder + "shared");
+            return _objects;
+        }
+
+        if (world.Now >= _remountAt)
+        {
+            // With a single replica, no majority exists that could outvote the wrong mount.
+            var isReplicated = world.Broker(broker).Life?.Metadata.Snapshot.Topics.Values
+                .Where(static topic => topic.Config.RemoteStorage)
+                .Min(static topic => (int?)topic.ReplicaCount) > 1;
+            _remountAt = world.Now + _random.Between(100_000, 8_000_000);
+            _wrongMount = (1 + (int)(world.Seed % (ulong)world.Brokers.Count), _random.Next(3) switch
+            {
+                0 when isReplicated => _bare,
+                1 when isReplicated => new(_objects, StringComparer.Ordinal),
+                _ => null,
+            });
+        }
+
+        return broker == _wrongMount.Broker ? _wrongMount.Objects ?? _objects : _objects;
+    }
 
     // A stall outlasts elections, so that deposed leaders still upload and delete.
     private async Task TravelAsync(TimeProvider time)

@@ -11,13 +11,14 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 /// Deletes the objects that no manifest lists or can ever list: expired, merged and abandoned ones of the partitions led here, and all of
 /// deleted topics. The decision uses no clock and stays valid forever, so a deposed or paused leader may act on it.
 /// </summary>
-internal sealed class OrphanCollector(RemoteStore store, IShards shards, Func<MetadataSnapshot> metadata)
+internal sealed class OrphanCollector(
+    RemoteStore store, StoreGuard guard, IShards shards, Func<MetadataSnapshot> metadata)
 {
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (store.IsReady)
+            if (guard.IsValid)
             {
                 await CollectAsync(metadata(), cancellationToken);
             }
@@ -48,6 +49,9 @@ internal sealed class OrphanCollector(RemoteStore store, IShards shards, Func<Me
             orphans.RemoveAll(orphan => orphan.Group == group);
         }
 
+        // The listing may have taken long.
+        await guard.RequireAsync(cancellationToken);
+        await guard.RequireExclusiveAsync(cancellationToken);
         foreach (var (group, id) in orphans)
         {
             await store.Objects.DeleteAsync(store.KeyOf(group, id), cancellationToken);

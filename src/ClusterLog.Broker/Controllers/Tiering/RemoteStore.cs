@@ -23,6 +23,8 @@ internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, Ti
 
     public TimeProvider Time => time;
 
+    public ILogger Logger => logger;
+
     public bool IsReady => clusterId() != 0;
 
     public string Folder => $"tiered/{clusterId():x16}/";
@@ -40,6 +42,20 @@ internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, Ti
 
     public Task<SegmentObjectReader> OpenAsync(GroupId group, RemoteSegment segment, byte[] key, CancellationToken cancellationToken) =>
         SegmentObjectReader.OpenAsync(objects, KeyOf(group, segment.Id), segment.Info.SizeBytes, segment.Info.Checksum, CipherOf(key), cancellationToken);
+
+    /// <summary>Whether the object exists, with the size and the index checksum that the manifest expects.</summary>
+    public async Task<bool> HasAsync(GroupId group, RemoteSegment segment, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await OpenAsync(group, segment, key: [], cancellationToken);
+            return true;
+        }
+        catch (Exception error) when (error is FileNotFoundException or InvalidDataException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Counts a failure, and logs it unless another of its kind was just logged.</summary>
     public void Report(TieringOperation operation, object subject, string reason)

@@ -18,13 +18,15 @@ using ClusterLog.Storage.Segments;
 namespace ClusterLog.Broker.Controllers.Tiering;
 
 /// <summary>
-/// Moves the partitions that this broker leads to the object store: uploads a range, reads it back, commits it to the manifest, and only
-/// then advances the local start. A failure at any point leaves at most an orphan, and the next round starts over.
+/// Moves the partitions that this broker leads to the object store: uploads a range, reads it back, has a majority
+/// confirm it, commits it to the manifest, and only then advances the local start. A failure at any point leaves at
+/// most an orphan, and the next round starts over.
 /// </summary>
 /// <param name="readCold">Runs a read from disk.</param>
 internal sealed class SegmentUploader(
     RemoteStore store,
-    int brokerId,
+    StoreGuard guard,
+    UploadQuorum quorum,
     TieredStorageOptions options,
     IShards shards,
     Func<MetadataSnapshot> metadata,
@@ -34,8 +36,8 @@ internal sealed class SegmentUploader(
     private const int ReadBytes = 1 << 20;
     private const long CommitMilliseconds = 10_000;
 
-    private readonly StoreMarkers _markers = new(store, brokerId, metadata);
-    private ulong _sequence;
+    // Differs between processes, so that a cluster started from copied data directories overwrites no object.
+    private ulong _sequence = (ulong)guard.StartedAt << 16;
 
     /// <summary>Whether this broker has encryption at rest.</summary>
     public bool Encrypts { get; init; }
@@ -43,7 +45,7 @@ internal sealed class SegmentUploader(
     /// <summary>Gives each partition one upload in turn, until none has any more to do.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        var hasMore = store.IsReady && await _markers.TryAnnounceAsync(cancellationToken);
+        var hasMore = store.IsReady && await guard.TryCheckAsync(cancellationToken);
         for (var isFirst = true; hasMore; isFirst = false)
         {
             var waiting = new ConcurrentQueue<PartitionInfo>(metadata().Topics.Values
@@ -82,9 +84,15 @@ internal sealed class SegmentUploader(
 
     private async Task<bool> StepAsync(TieringPlan plan, bool isFirst, CancellationToken cancellationToken)
     {
-        await _markers.RequireAsync(plan.Address, cancellationToken);
+        await guard.RequireReplicasAsync(plan.Address, cancellationToken);
         if (plan.LocalStart > plan.Manifest.LocalStart)
         {
+            if (await FindLostAsync(plan, cancellationToken) is { } lost)
+            {
+                await UploadAgainAsync(plan, lost, cancellationToken);
+                return true;
+            }
+
             await CommitAsync(plan, TieringCodec.Encode(new LocalStartCommand(plan.LocalStart)), cancellationToken);
         }
 
@@ -107,8 +115,39 @@ internal sealed class SegmentUploader(
         return plan.Obstacle is { } obstacle ? throw new IOException(obstacle) : false;
     }
 
+    /// <summary>The first missing object among those whose records the replicas are about to delete.</summary>
+    private async Task<RemoteSegment?> FindLostAsync(TieringPlan plan, CancellationToken cancellationToken)
+    {
+        var released = plan.Manifest.Segments.Skip(plan.Manifest.IndexOf(plan.Manifest.LocalStart));
+        foreach (var segment in released.TakeWhile(segment => segment.BaseOffset < plan.LocalStart))
+        {
+            if (!await store.HasAsync(plan.Address.Group, segment, cancellationToken))
+            {
+                return segment;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task UploadAgainAsync(TieringPlan plan, RemoteSegment lost, CancellationToken cancellationToken)
+    {
+        var problem = $"object {store.KeyOf(plan.Address.Group, lost.Id)} is missing or corrupt";
+        var entries = ReadLocalAsync(plan with { From = lost.BaseOffset, ObjectBytes = long.MaxValue })
+            .TakeWhile(entry => entry.BaseOffset < lost.NextOffset);
+        await guard.RequireAsync(cancellationToken);
+        if (!await entries.AnyAsync(entry => entry.NextOffset == lost.NextOffset, cancellationToken))
+        {
+            throw new IOException($"{problem}; restore it, or trim the partition to {lost.NextOffset}");
+        }
+
+        store.Report(TieringOperation.Verify, plan.Address, $"{problem}; uploading it again from the local log");
+        await UploadAsync(plan, entries, cancellationToken);
+    }
+
     private async Task UploadAsync(TieringPlan plan, IAsyncEnumerable<LogEntry> entries, CancellationToken cancellationToken)
     {
+        await guard.RequireAsync(cancellationToken);
         var (id, delays) = (new UploadId(plan.Term.Value, Interlocked.Increment(ref _sequence)), new DelayedRanges());
         var name = store.KeyOf(plan.Address.Group, id);
         var key = plan.Manifest.Key.Length == 0 && Encrypts ? EncryptionKey.Generate().Secret.ToArray() : plan.Manifest.Key;
@@ -119,6 +158,10 @@ internal sealed class SegmentUploader(
         {
             // It is empty if the log was trimmed meanwhile.
             await (await store.OpenAsync(plan.Address.Group, segment, key, cancellationToken)).VerifyAsync(cancellationToken);
+
+            // The mount may have gone during the upload.
+            await guard.RequireAsync(cancellationToken);
+            await quorum.RequireAsync(plan.Address, segment, cancellationToken);
             isVerified = info.NextOffset > info.BaseOffset;
         }
         finally

@@ -3,9 +3,12 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Tiering;
 
-/// <summary>Log messages of tiered storage: ids 4380 to 4389.</summary>
+/// <summary>Log messages of tiered storage: ids 4180 to 4199 and 4380 to 4389.</summary>
 internal static partial class TieringLog
 {
     [LoggerMessage(4380, LogLevel.Warning, "Tiered storage: {Operation} failed for {Subject}: {Reason}")]
     public static partial void TieringFailed(this ILogger logger, TieringOperation operation, object subject, string reason);
+
+    [LoggerMessage(4180, LogLevel.Information, "Tiered storage: the store is available again")]
+    public static partial void StoreAvailable(this ILogger logger);
 }

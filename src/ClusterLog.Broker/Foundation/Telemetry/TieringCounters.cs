@@ -21,4 +21,5 @@ internal enum TieringOperation
     Upload,
     Read,
     Collect,
+    Verify,
 }

@@ -1,0 +1,239 @@
+using System.Collections.Concurrent;
+using System.Text;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+
+namespace ClusterLog.Broker.Controllers.Tiering;
+
+/// <summary>
+/// Verifies that this broker's location is the cluster's store, and not a bare mount point, another bucket or the
+/// store of a successor. The evidence is the objects that the manifests list, and these in the cluster's folder:
+/// <code>
+/// brokers/ID-DIRECTORY  written by each broker; holds the time at which its process started
+/// owner                 written after a recovery; holds the id of the recovered cluster
+/// shared                written when two processes use one marker; stops deletions until an operator removes it
+/// adopted               written by an operator; accepts a store that has lost its objects
+/// </code>
+/// </summary>
+internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards, Func<MetadataSnapshot> metadata)
+{
+    private const long CheckMilliseconds = 10_000;
+    private const int SamplesMax = 16;
+    private const int TextBytesMax = 64;
+
+    private readonly ConcurrentDictionary<string, bool> _seen = new();
+    private string? _announced;
+    private long _checkAt;
+    private bool _hasFailed;
+    private volatile bool _isValid;
+
+    /// <summary>Identifies this process. In Unix milliseconds.</summary>
+    public long StartedAt { get; } = store.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Whether the latest check passed.</summary>
+    public bool IsValid => _isValid;
+
+    private string Owner => store.Folder + "owner";
+
+    private string Shared => store.Folder + "shared";
+
+    private string Adopted => store.Folder + "adopted";
+
+    /// <summary>Checks the store if that is due, and writes this broker's marker. One call at a time.</summary>
+    public async Task<bool> TryCheckAsync(CancellationToken cancellationToken)
+    {
+        var isDue = store.Time.GetMilliseconds() >= _checkAt
+            && metadata().Topics.Values.Any(static topic => topic.Config.RemoteStorage);
+        if (_isValid && _announced == MarkerOf(brokerId) && !isDue)
+        {
+            return true;
+        }
+
+        try
+        {
+            var hasObjects = await RequireObjectsAsync(cancellationToken);
+            var isOwned = await IsOwnedAsync(cancellationToken);
+            await AnnounceAsync(hasObjects, cancellationToken);
+            if (!isOwned)
+            {
+                await WriteAsync(Owner, TextOf(metadata().ClusterId), cancellationToken);
+            }
+
+            if (_hasFailed)
+            {
+                store.Logger.StoreAvailable();
+            }
+
+            (_isValid, _hasFailed, _checkAt) = (true, false, store.Time.GetMilliseconds() + CheckMilliseconds);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            (_isValid, _hasFailed) = (false, true);
+            store.Report(TieringOperation.Verify, store.Objects, error.Message);
+        }
+
+        return _isValid;
+    }
+
+    /// <summary>Reads the evidence again, because a mount can disappear at any time. Writes nothing.</summary>
+    /// <exception cref="IOException">The location is not the cluster's store.</exception>
+    public async Task RequireAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await ReadAsync(MarkerOf(brokerId), cancellationToken) ?? throw NotTheStore(MarkerOf(brokerId));
+            await RequireObjectsAsync(cancellationToken);
+            if (!await IsOwnedAsync(cancellationToken))
+            {
+                throw NotTheStore(Owner);
+            }
+        }
+        catch (IOException)
+        {
+            _isValid = false;
+            throw;
+        }
+    }
+
+    /// <exception cref="IOException">The marker of a replica's broker is not in the store.</exception>
+    public async Task RequireReplicasAsync(PartitionInfo partition, CancellationToken cancellationToken)
+    {
+        foreach (var broker in partition.Replicas.Select(static replica => replica.Value))
+        {
+            if (MarkerOf(broker) is var key && !_seen.ContainsKey(key))
+            {
+                _ = await ReadAsync(key, cancellationToken) ?? throw new IOException(
+                    $"broker {broker} has not written {key}; "
+                    + "TieredStorage.Location must be one store shared by all brokers");
+                _seen[key] = true;
+            }
+        }
+    }
+
+    /// <exception cref="IOException">A copy of this cluster may list objects that this one does not.</exception>
+    public async Task RequireExclusiveAsync(CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(Shared, cancellationToken) is not null)
+        {
+            throw new IOException(
+                "a cluster started from a copy of the same data directories uses this store, so nothing is deleted; "
+                + $"stop it or give it its own copy of the store, then delete {Shared}");
+        }
+    }
+
+    /// <summary>True if the store has a listed object or is adopted; false if this broker knows of no object.</summary>
+    private async Task<bool> RequireObjectsAsync(CancellationToken cancellationToken)
+    {
+        var samples = await SampleAsync();
+        foreach (var key in samples.Append(Adopted))
+        {
+            if (await ReadAsync(key, cancellationToken) is not null)
+            {
+                return true;
+            }
+        }
+
+        return samples is [var first, ..] ? throw NotTheStore(first) : false;
+    }
+
+    /// <summary>The keys of the newest and the oldest object of some local replicas.</summary>
+    private async Task<List<string>> SampleAsync()
+    {
+        List<string> keys = [];
+        var groups = metadata().ByGroup.Values
+            .Where(partition => partition.Config.RemoteStorage && !partition.RunningOn(brokerId).IsNone)
+            .Select(static partition => partition.Group);
+        foreach (var group in groups.Order().TakeWhile(_ => keys.Count < SamplesMax))
+        {
+            var manifest = await shards.AskAsync(group, shard => (shard.Find(group)?.Machine as Partition)?.Remote);
+            if (manifest is { Segments: { IsEmpty: false } segments })
+            {
+                keys.AddRange([store.KeyOf(group, segments[^1].Id), store.KeyOf(group, segments[0].Id)]);
+            }
+        }
+
+        return keys;
+    }
+
+    /// <summary>False if this cluster was recovered and has yet to take the store over.</summary>
+    private async Task<bool> IsOwnedAsync(CancellationToken cancellationToken)
+    {
+        var (cluster, owner) = (metadata(), await ReadAsync(Owner, cancellationToken));
+        if (owner is null || cluster.Recoveries.Exists(recovery => TextOf(recovery.FormerClusterId) == owner))
+        {
+            return cluster.Recoveries.IsEmpty;
+        }
+
+        return owner == TextOf(cluster.ClusterId) ? true : throw new IOException(
+            $"{Owner} names a recovered cluster other than this one, {cluster.ClusterId:x16}; "
+            + "delete that object only if the other cluster is gone for good");
+    }
+
+    private async Task AnnounceAsync(bool hasObjects, CancellationToken cancellationToken)
+    {
+        var key = MarkerOf(brokerId);
+        var found = await ReadAsync(key, cancellationToken);
+        if (found is null && _announced is not null && !hasObjects && !await HasAnyMarkerAsync(key, cancellationToken))
+        {
+            throw NotTheStore(key);
+        }
+
+        // An earlier time is no conflict: this broker may have started before the store was mounted.
+        if (_announced == key && string.CompareOrdinal(found, TextOf(StartedAt)) > 0)
+        {
+            await WriteAsync(Shared, key, cancellationToken);
+            store.Report(TieringOperation.Verify, store.Objects, $"a copy of this broker has overwritten {key}");
+        }
+
+        if (found != TextOf(StartedAt))
+        {
+            await WriteAsync(key, TextOf(StartedAt), cancellationToken);
+        }
+
+        _announced = key;
+    }
+
+    private async Task<bool> HasAnyMarkerAsync(string own, CancellationToken cancellationToken)
+    {
+        // The key changes when the broker registers a new data directory.
+        foreach (var key in metadata().Brokers.Keys.Select(MarkerOf).Append(_announced!).Where(key => key != own))
+        {
+            if (await ReadAsync(key, cancellationToken) is not null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The beginning of an object; null if it does not exist.</summary>
+    private async Task<string?> ReadAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var buffer = new byte[TextBytesMax];
+            var length = await store.Objects.ReadAsync(key, 0, buffer, cancellationToken);
+            return Encoding.ASCII.GetString(buffer, 0, length).Trim();
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private Task WriteAsync(string key, string text, CancellationToken cancellationToken) => store.Objects.PutAsync(
+        key, AsyncEnumerable.Repeat<ReadOnlyMemory<byte>>(Encoding.ASCII.GetBytes(text + "\n"), 1), cancellationToken);
+
+    private IOException NotTheStore(string key) => new(
+        $"{key} is missing, so this is not the cluster's store; check the mount and TieredStorage.Location. "
+        + $"If the objects are lost for good, create the empty object {Adopted}");
+
+    private string MarkerOf(int broker) =>
+        $"{store.Folder}brokers/{broker}-{metadata().Brokers.GetValueOrDefault(broker)?.DirectoryId:x16}";
+
+    private static string TextOf(long id) => $"{id:x16}";
+}

@@ -1,0 +1,156 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Tiering;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Tiering;
+
+/// <summary>
+/// Confirms that a majority of a partition's replicas find an uploaded object in their own store. The leader's check is
+/// not enough: its location may be a copy of the store. Thread safe.
+/// <code>
+/// request   [28, group, term, sequence, sizeBytes, checksum]
+/// response  [28, 0 for unknown, 1 for found or 2 for missing]
+/// </code>
+/// </summary>
+internal sealed class UploadQuorum(
+    RemoteStore store, int brokerId, IPeerRequests peers, Func<MetadataSnapshot> metadata)
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 28;
+
+    private const int FieldCount = 6;
+
+    // Brokers without a replica are asked too, so that they can outvote the leader of a single replica.
+    private const int VotersMin = 3;
+
+    // A hung mount blocks every read, and must not use up the threads or the requests of a peer connection.
+    private const int AnswersMax = 16;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private int _answering;
+
+    private enum Vote
+    {
+        Unknown,
+        Found,
+        Missing,
+    }
+
+    /// <exception cref="IOException">Too few brokers have found the object.</exception>
+    public async Task RequireAsync(PartitionInfo partition, RemoteSegment segment, CancellationToken cancellationToken)
+    {
+        var replicas = partition.Replicas.Select(static replica => replica.Value).ToList();
+        var voters = replicas.Prepend(brokerId).Union(metadata().Brokers.Keys)
+            .Take(Math.Max(VotersMin, replicas.Union([brokerId]).Count()));
+        var request = EncodeRequest(partition.Group, segment);
+        List<int> found = [], missing = [];
+        foreach (var broker in voters.TakeWhile(_ => found.Count <= VotersMin / 2 || !HasMajority()))
+        {
+            var vote = await AskAsync(broker, request, cancellationToken);
+            (vote == Vote.Found ? found : vote == Vote.Missing ? missing : null)?.Add(broker);
+        }
+
+        if (!HasMajority() || missing.Count > found.Count)
+        {
+            throw new IOException(
+                $"a majority must see {store.KeyOf(partition.Group, segment.Id)}, but it is found on brokers "
+                + $"[{string.Join(", ", found)}] and missing on [{string.Join(", ", missing)}]; "
+                + "TieredStorage.Location must be one store shared by all brokers");
+        }
+
+        bool HasMajority() => found.Count(replicas.Contains) > replicas.Count / 2;
+    }
+
+    /// <summary>Answers a request. A malformed one gets the answer "unknown".</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
+        ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var vote = Interlocked.Increment(ref _answering) <= AnswersMax
+                ? await LookAsync(request, cancellationToken)
+                : Vote.Unknown;
+            return CommandFields.Encode(Kind, (long)vote);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _answering);
+        }
+    }
+
+    private async Task<Vote> AskAsync(int broker, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        if (broker == brokerId)
+        {
+            return await LookAsync(request, cancellationToken);
+        }
+
+        // An older broker cannot be asked. Its marker is the only evidence.
+        if (metadata().Brokers.GetValueOrDefault(broker)?.Levels.Contains(FeatureLevel.Resilience) == false)
+        {
+            return Vote.Found;
+        }
+
+        try
+        {
+            return DecodeResponse(await peers.RequestAsync(new(broker), request, Timeout, cancellationToken));
+        }
+        catch (PeerUnavailableException)
+        {
+            return Vote.Unknown;
+        }
+    }
+
+    private async Task<Vote> LookAsync(ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        if (!store.IsReady || DecodeRequest(request) is not var (group, segment))
+        {
+            return Vote.Unknown;
+        }
+
+        try
+        {
+            return await store.HasAsync(group, segment, cancellationToken) ? Vote.Found : Vote.Missing;
+        }
+        catch (IOException error)
+        {
+            store.Report(TieringOperation.Verify, store.Objects, error.Message);
+            return Vote.Unknown;
+        }
+    }
+
+    private static ReadOnlyMemory<byte> EncodeRequest(GroupId group, RemoteSegment segment) => CommandFields.Encode(
+        Kind,
+        (long)group.Value,
+        (long)segment.Id.Term,
+        (long)segment.Id.Sequence,
+        segment.Info.SizeBytes,
+        segment.Info.Checksum);
+
+    private static (GroupId Group, RemoteSegment Segment)? DecodeRequest(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(bytes);
+        if (reader.ReadArrayHeader() < FieldCount || reader.ReadInt32() != Kind)
+        {
+            return null;
+        }
+
+        var (group, id) = (new GroupId(reader.ReadUInt64()), new UploadId(reader.ReadUInt64(), reader.ReadUInt64()));
+        var segment = new RemoteSegment(id, new(0, 0, 0, SizeBytes: reader.ReadInt64(), Checksum: reader.ReadUInt32()));
+        return reader.Ok ? (group, segment) : null;
+    }
+
+    // A broker without a store answers with an error in another format.
+    private static Vote DecodeResponse(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new WireReader(bytes);
+        var vote = reader.ReadArrayHeader() > 1 && reader.ReadInt32() == Kind ? (Vote)reader.ReadInt32() : Vote.Unknown;
+        return reader.Ok ? vote : Vote.Unknown;
+    }
+}
