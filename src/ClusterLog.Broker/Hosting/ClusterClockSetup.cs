@@ -9,7 +9,9 @@ namespace ClusterLog.Broker.Hosting;
 /// <summary>Reads from the mesh and the metadata whose clocks count.</summary>
 internal static class ClusterClockSetup
 {
-    /// <summary>A founder knows of no other member until it has replayed its metadata, but then it cannot lead alone.</summary>
+    /// <summary>
+    /// A founder knows of no other member until it has replayed its metadata, but then it cannot lead alone.
+    /// </summary>
     public static bool IsOnlyBroker(PeerMesh mesh, MetadataGroup metadata) =>
         mesh.Membership.Members.Count == 1 && metadata.IsLeader;
 

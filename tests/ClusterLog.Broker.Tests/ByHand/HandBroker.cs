@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -18,6 +19,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
 {
     private readonly HandCluster _cluster;
     private readonly Queue<Action> _reads = new();
+    private bool _comparesClocks;
 
     public HandBroker(HandCluster cluster, int id, string folder)
     {
@@ -53,9 +55,6 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
     public StorageEngine Storage { get; }
 
     public Shard Shard { get; }
-
-    /// <summary>Whether its cluster time follows the estimate that a test sets, instead of the manual clock.</summary>
-    public bool ComparesClocks { get; set; }
 
     public HandArchive Archive { get; } = new();
 
@@ -156,6 +155,13 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
 
     public bool IsConnected(ReplicaId peer) => _cluster.IsConnected(Id, peer.Value);
 
+    /// <summary>Sets the cluster time. The manual wall clock equals the monotonic one, so the right offset is 0.</summary>
+    public void Estimate(ClockEstimate estimate)
+    {
+        (_comparesClocks, Shard.Services.Clock.Estimate) = (true, estimate);
+        new ClockChangedWork().Run(Shard);
+    }
+
     private ShardServices ToServices() => new()
     {
         Storage = StorageSet.Of(Storage),
@@ -163,7 +169,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Leaders = new LeaderTable(),
         ColdReads = this,
         Metrics = _cluster.Metrics,
-        Time = new ClusterClock(_cluster.Time, () => !ComparesClocks),
+        Time = new ClusterClock(_cluster.Time, () => !_comparesClocks),
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
         QueueRecordsMax = _cluster.QueueRecordsMax,

@@ -18,9 +18,9 @@ using ClusterLog.Simulation.Worlds;
 namespace ClusterLog.Simulation.Clocks;
 
 /// <summary>
-/// A short world in which a minority's clocks are days wrong. Retention, TTL, expiry, delays and leases all last two days, and group
-/// offsets seven, so by true time none of them ends: <see cref="Invariant.NothingEndsEarly"/>. A second topic keeps records for two
-/// seconds, and must become empty although the clocks stay wrong.
+/// A short world in which a minority's clocks are days wrong. Retention, TTL, expiry, delays and leases all last two
+/// days, and group offsets seven, so by true time none of them ends: <see cref="Invariant.NothingEndsEarly"/>. A second
+/// topic keeps records for two seconds, and must become empty although the clocks stay wrong.
 /// </summary>
 internal sealed class ClockWorkload : IWorkload
 {
@@ -90,7 +90,8 @@ internal sealed class ClockWorkload : IWorkload
             {
                 CheckRecords(partition);
 
-                // The stated limit: with no agreed time since its start, a leader uses the earliest clock that it has read.
+                // The stated limit: with no agreed time since its start, a leader uses the earliest clock that it has
+                // read.
                 _leasesMayEndEarly |= replica.Leads
                     && replica.Services.Clock.Trust is ClockTrust.Bounded or ClockTrust.Local
                     && partition.UnixNow < TrueNow - (LifetimeMs / 2);
@@ -119,7 +120,8 @@ internal sealed class ClockWorkload : IWorkload
         }
     }
 
-    private object? Leader(string topic) => Find(topic) is { } found ? Leaders.Find(_world, found.Group)?.Machine : null;
+    private object? Leader(string topic) =>
+        Find(topic) is { } found ? Leaders.Find(_world, found.Group)?.Machine : null;
 
     private PartitionInfo? Find(string topic) => _world.Brokers
         .Select(broker => TransactionCalls.Find(broker.Life, topic))

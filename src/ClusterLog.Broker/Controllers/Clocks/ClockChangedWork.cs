@@ -4,7 +4,9 @@ using ClusterLog.Broker.State.Partitions;
 
 namespace ClusterLog.Broker.Controllers.Clocks;
 
-/// <summary>The cluster time has stepped or resumed. Leaders set their timers from the earlier time, so they check again.</summary>
+/// <summary>
+/// The cluster time has stepped or resumed. Leaders set their timers from the earlier time, so they check again.
+/// </summary>
 internal sealed class ClockChangedWork : IShardWork
 {
     public void Run(Shard shard)

@@ -6,8 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Clocks;
 
-/// <summary>Reads the peers' clocks every second, and updates the <see cref="ClusterClock"/> with each answer. Thread safe.</summary>
-/// <param name="onChanged">Called when the cluster time has stepped, or confirmed time has resumed. Must not block.</param>
+/// <summary>
+/// Reads the peers' clocks every second, and updates the <see cref="ClusterClock"/> with each answer. Thread safe.
+/// </summary>
+/// <param name="onChanged">
+/// Called when the cluster time has stepped, or confirmed time has resumed. Must not block.
+/// </param>
 internal sealed class ClockMonitor(
     ClusterClock clock, IPeerRequests peers, Func<ClockVoters> voters, Action onChanged, ILogger logger)
     : IAsyncDisposable
@@ -30,7 +34,9 @@ internal sealed class ClockMonitor(
 
     public void Start() => _running = RunAsync();
 
-    /// <summary>Asks at once, so that the time is known before this broker can win an election with that peer's vote.</summary>
+    /// <summary>
+    /// Asks at once, so that the time is known before this broker can win an election with that peer's vote.
+    /// </summary>
     public void OnPeerUp() => _wake?.TrySetResult();
 
     /// <summary>The response to a peer's <see cref="ClockQuestion"/>.</summary>

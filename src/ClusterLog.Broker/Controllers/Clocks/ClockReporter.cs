@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Clocks;
 
-/// <summary>Describes clock problems for the status, and logs when one begins, changes or ends. One writer at a time.</summary>
+/// <summary>
+/// Describes clock problems for the status, and logs when one begins, changes or ends. One writer at a time.
+/// </summary>
 internal sealed class ClockReporter(ILogger logger)
 {
     /// <summary>A shorter time without a majority is normal at a start or in a failover.</summary>

@@ -3,9 +3,9 @@ using ClusterLog.Broker.Foundation.Clocks;
 namespace ClusterLog.Broker.Controllers.Clocks;
 
 /// <summary>
-/// Derives the cluster time from the brokers' clocks. Every majority contains a correct clock, so the true time is not before
-/// the time that a majority has reached, and not after the time that a majority has not passed. With all clocks read, both
-/// bounds are the median.
+/// Derives the cluster time from the brokers' clocks. Every majority contains a correct clock, so the true time is not
+/// before the time that a majority has reached, and not after the time that a majority has not passed. With all clocks
+/// read, both bounds are the median.
 /// </summary>
 internal static class ClockVote
 {

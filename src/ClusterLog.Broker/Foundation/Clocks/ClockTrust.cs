@@ -12,6 +12,8 @@ internal enum ClockTrust
     /// <summary>Clocks were compared but did not decide: the time is only known to lie between two of them.</summary>
     Bounded,
 
-    /// <summary>A majority has agreed on the time. The monotonic clock carries it forward while there is no majority.</summary>
+    /// <summary>
+    /// A majority has agreed on the time. The monotonic clock carries it forward while there is no majority.
+    /// </summary>
     Agreed,
 }

@@ -31,7 +31,9 @@ internal sealed class ClusterClock(TimeProvider local, Func<bool> isOnlyBroker) 
     /// <summary>For storing a time from which something ages: it may look younger than it is, but not older.</summary>
     public long LatestMs => Read(_estimate, isLatest: true);
 
-    /// <summary>For deleting and expiring: a time that a majority of clocks has reached. Stops without a majority.</summary>
+    /// <summary>
+    /// For deleting and expiring: a time that a majority of clocks has reached. Stops without a majority.
+    /// </summary>
     public long ConfirmedMs
     {
         get
@@ -51,7 +53,9 @@ internal sealed class ClusterClock(TimeProvider local, Func<bool> isOnlyBroker) 
 
     public override long TimestampFrequency => local.TimestampFrequency;
 
-    /// <summary>The cluster clock that <paramref name="time"/> is, or else that of a single broker with this time.</summary>
+    /// <summary>
+    /// The cluster clock that <paramref name="time"/> is, or else that of a single broker with this time.
+    /// </summary>
     public static ClusterClock Of(TimeProvider time) => time as ClusterClock ?? new(time, static () => true);
 
     /// <summary>Returns <see cref="LatestMs"/>.</summary>

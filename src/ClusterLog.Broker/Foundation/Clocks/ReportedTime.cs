@@ -1,8 +1,8 @@
 namespace ClusterLog.Broker.Foundation.Clocks;
 
 /// <summary>
-/// The cluster time as a handshake reported it. The client advances it by its monotonic clock and converts delays and lifetimes
-/// with it, so after a jump of the cluster time its records would be due or expire early.
+/// The cluster time as a handshake reported it. The client advances it by its monotonic clock and converts delays and
+/// lifetimes with it, so after a jump of the cluster time its records would be due or expire early.
 /// </summary>
 internal sealed record ReportedTime(long UnixMs, long MonotonicMs)
 {

@@ -20,7 +20,7 @@ internal sealed partial class GroupCoordinator
     {
         if (Replica.IsReadyToServe && Replica.Services.Clock.Trust == ClockTrust.None)
         {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"{Address} waits to compare its clock with another broker's.");
+            work.Fail(ErrorCode.LeaderNotAvailable, $"{Address} waits for the brokers to compare clocks.");
         }
         else if (Replica.IsReadyToServe && !Replica.IsBeingHandedOver)
         {

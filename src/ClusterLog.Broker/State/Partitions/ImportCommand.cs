@@ -109,7 +109,7 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
 
         if (times.Marks is not [.., var last] || last.End < end)
         {
-            times.Add(end, Math.Max(0, partition.UnixNow));
+            times.Add(end, Math.Max(0, partition.Replica.Services.Clock.LatestMs));
         }
 
         return times;

@@ -148,7 +148,7 @@ internal sealed partial class PartitionQueues
     {
         if (IsServing && Replica.Services.Clock.Trust == ClockTrust.None)
         {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"{work.Address} waits to compare its clock with another broker's.");
+            work.Fail(ErrorCode.LeaderNotAvailable, $"{work.Address} waits for the brokers to compare clocks.");
         }
         else if (IsServing)
         {

@@ -105,7 +105,8 @@ internal sealed class RecordAges(IRetentionHost partition)
         {
             // Check again after a step: the proposal may fail, or the feature level rise.
             _markAt = nowMilliseconds + StepMilliseconds;
-            if (IsTracking && partition.IsServing && (canStamp || Times is null) && _proposal is not { IsAnswered: false })
+            var mayMark = IsTracking && (canStamp || Times is null);
+            if (mayMark && partition.IsServing && _proposal is not { IsAnswered: false })
             {
                 var at = canStamp ? Math.Max(0, Math.Min(_appended.LastAt, now)) : UnknownTime;
                 var mark = new AppendTimeCommand(TrackedFrom, at);

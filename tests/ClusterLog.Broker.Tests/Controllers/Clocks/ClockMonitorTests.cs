@@ -82,7 +82,8 @@ public sealed class ClockMonitorTests : IPeerRequests, IAsyncDisposable
     public ValueTask DisposeAsync() => _monitor.DisposeAsync();
 
     Task<ReadOnlyMemory<byte>> IPeerRequests.RequestAsync(
-        ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) => _arePeersUp
+        ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _arePeersUp
             ? Task.FromResult(ClockQuestion.EncodeResponse(Now, 0))
             : throw new PeerUnavailableException("It is down.", outcomeUnknown: false);
 

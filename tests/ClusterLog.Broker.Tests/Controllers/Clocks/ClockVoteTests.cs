@@ -54,7 +54,8 @@ public sealed class ClockVoteTests
         var estimate = Decide(ClockEstimate.None, 3, Right + Month, Right);
 
         Assert.Equal((ClockTrust.Bounded, Month), (estimate.Trust, estimate.Skew));
-        Assert.Equal((Right, Right + Month, Right), (estimate.EarliestOffset, estimate.LatestOffset, Confirmed(estimate)));
+        Assert.Equal((Right, Right + Month), (estimate.EarliestOffset, estimate.LatestOffset));
+        Assert.Equal(Right, Confirmed(estimate));
     }
 
     [Theory]
@@ -103,7 +104,8 @@ public sealed class ClockVoteTests
         {
             var (random, estimate) = (new Random(seed), ClockEstimate.None);
             var members = random.Next(2, 8);
-            var wrong = Enumerable.Range(0, members).OrderBy(_ => random.Next()).Take(Math.Max(1, (members - 1) / 2)).ToList();
+            var minority = Math.Max(1, (members - 1) / 2);
+            var wrong = Enumerable.Range(0, members).OrderBy(_ => random.Next()).Take(minority).ToList();
             for (var round = 0; round < 10; round++)
             {
                 var skew = random.Next(-1, 2) * Month;
@@ -115,7 +117,7 @@ public sealed class ClockVoteTests
                 estimate = ClockVote.Decide(estimate, 0, ClockOf(0), samples, new(members, peers, 0, false));
 
                 var isRight = estimate.Trust != ClockTrust.Agreed || Math.Abs(estimate.EarliestOffset - Right) <= Error;
-                Assert.True(isRight && Confirmed(estimate) <= Right + ClockVote.ConfirmationMs + Error, $"Seed {seed}: {estimate}");
+                Assert.True(isRight && Confirmed(estimate) <= Right + ClockVote.ConfirmationMs, $"Seed {seed}: {estimate}");
             }
         }
     }
@@ -124,10 +126,11 @@ public sealed class ClockVoteTests
         ? 0
         : Math.Min(one.EarliestOffset - one.ConfirmedLag, one.ConfirmedUntil);
 
-    private static ClockEstimate Decide(ClockEstimate previous, int members, long own, params long[] peers) => ClockVote.Decide(
-        previous,
-        now: 0,
-        own,
-        [.. peers.Select(static peer => new ClockSample(peer, peer))],
-        new(members, [.. Enumerable.Range(2, peers.Length)], OldPeers: 0, LeadsMetadata: false));
+    private static ClockEstimate Decide(ClockEstimate previous, int members, long own, params long[] peers) =>
+        ClockVote.Decide(
+            previous,
+            now: 0,
+            own,
+            [.. peers.Select(static peer => new ClockSample(peer, peer))],
+            new(members, [.. Enumerable.Range(2, peers.Length)], OldPeers: 0, LeadsMetadata: false));
 }

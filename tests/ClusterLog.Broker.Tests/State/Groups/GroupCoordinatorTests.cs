@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Protocol;
@@ -226,6 +227,26 @@ public sealed class GroupCoordinatorTests : IDisposable
         Assert.Single(_groups.Machine.Groups);
         _groups.Cluster.TickUntil(() => _groups.Machine.Groups.Count == 0);
         Assert.Equal(ErrorCode.UnknownGroup, _groups.Refuse(new DescribeGroupWork(_groups.Info, "g") { DeadlineMilliseconds = long.MaxValue }).Code);
+    }
+
+    [Fact]
+    public void Group_WithoutAMajorityOfClocks_IsKeptUntilThereIsOne()
+    {
+        _groups.Options.OffsetsRetention = TimeSpan.FromMinutes(2);
+        var leader = _groups.Cluster[_groups.Leader];
+        leader.Estimate(ClockEstimate.None);
+        var describe = new DescribeGroupWork(_groups.Info, "g") { DeadlineMilliseconds = long.MaxValue };
+        Assert.Equal(ErrorCode.LeaderNotAvailable, _groups.Refuse(describe).Code);
+
+        leader.Estimate(new(ClockTrust.Agreed, 0, 0));
+        Assert.Equal(ErrorCode.None, _groups.Commit("", 1, 0, 7));
+        _groups.Cluster.Time.Advance(TimeSpan.FromHours(1));
+        _groups.Cluster.Tick(50);
+        Assert.Single(_groups.Machine.Groups);
+
+        leader.Estimate(new(ClockTrust.Agreed, 0, 0) { ConfirmedUntil = long.MaxValue });
+        _groups.Cluster.Tick(50);
+        Assert.Empty(_groups.Machine.Groups);
     }
 
     [Fact]

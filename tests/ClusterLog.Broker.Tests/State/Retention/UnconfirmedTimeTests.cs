@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
@@ -20,12 +19,12 @@ public sealed class UnconfirmedTimeTests : IDisposable
     public void AgeLimit_WithoutAMajority_WaitsForOne(string limit)
     {
         _topic.Limit(limit);
-        Estimate(new(ClockTrust.Agreed, 0, 0));
+        Leader.Estimate(new(ClockTrust.Agreed, 0, 0));
         _topic.Send();
         _topic.Pass(2 * Age);
         Assert.Equal([0], _topic.Waiting);
 
-        Estimate(new(ClockTrust.Agreed, 0, 0) { ConfirmedUntil = long.MaxValue });
+        Leader.Estimate(new(ClockTrust.Agreed, 0, 0) { ConfirmedUntil = long.MaxValue });
         _topic.Pass(Second);
         Assert.Empty(_topic.Waiting);
     }
@@ -34,7 +33,7 @@ public sealed class UnconfirmedTimeTests : IDisposable
     public void SizeLimit_WithoutAMajority_StillDeletes()
     {
         _topic.Limit("retention.bytes");
-        Estimate(ClockEstimate.None);
+        Leader.Estimate(ClockEstimate.None);
 
         _topic.ExceedLimits();
 
@@ -47,12 +46,12 @@ public sealed class UnconfirmedTimeTests : IDisposable
     public void Append_BeforeClocksWereCompared_AgesFromTheComparison(int trust)
     {
         _topic.Limit("retention.time");
-        Estimate(new((ClockTrust)trust, 0, 0));
+        Leader.Estimate(new((ClockTrust)trust, 0, 0));
         Assert.Equal(ErrorCode.None, _topic.Send(skew: -Year).Code);
         _topic.Pass(Second);
 
         // The local clock was an hour behind.
-        Estimate(new(ClockTrust.Agreed, Hour, Hour) { ConfirmedUntil = long.MaxValue });
+        Leader.Estimate(new(ClockTrust.Agreed, Hour, Hour) { ConfirmedUntil = long.MaxValue });
         _topic.Pass(Second);
         Assert.Equal(0, _topic.Partition.StartOffset);
 
@@ -66,18 +65,21 @@ public sealed class UnconfirmedTimeTests : IDisposable
         _topic.Send(delay: Hour);
         _topic.Send();
 
-        Estimate(new(ClockTrust.Bounded, 0, Year));
+        Leader.Estimate(new(ClockTrust.Bounded, 0, Year));
 
         Assert.Equal([1], _topic.Receive().Select(static lease => lease.First));
     }
 
-    public void Dispose() => _topic.Dispose();
-
-    // The manual wall clock equals the monotonic one, so the right offset is 0.
-    private void Estimate(ClockEstimate estimate)
+    [Fact]
+    public void Receive_BeforeClocksWereCompared_IsRefusedAsTransient()
     {
-        Leader.ComparesClocks = true;
-        Leader.Shard.Services.Clock.Estimate = estimate;
-        new ClockChangedWork().Run(Leader.Shard);
+        _topic.Send();
+        Leader.Estimate(ClockEstimate.None);
+        Assert.Equal(ErrorCode.LeaderNotAvailable, _topic.Hand.Queue.Receive(Leader.Id).Code);
+
+        Leader.Estimate(new(ClockTrust.Local, 0, 0));
+        Assert.Single(_topic.Receive());
     }
+
+    public void Dispose() => _topic.Dispose();
 }
