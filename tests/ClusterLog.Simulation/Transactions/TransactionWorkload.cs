@@ -28,7 +28,8 @@ internal sealed class TransactionWorkload : IWorkload
     private const int FaultSpeedUp = 3;
 
     private static readonly string[] Topics = [Journal, Queue, Cleaned];
-    private static readonly string[] AllTopics = [.. Topics, BackupClient.Restored, InternalTopics.Groups, InternalTopics.Transactions];
+    private static readonly string[] AllTopics =
+        [.. Topics, EvictionClients.Topic, BackupClient.Restored, InternalTopics.Groups, InternalTopics.Transactions];
 
     private readonly TransactionHistory _history = new();
     private readonly Dictionary<(GroupId, LogIndex), ulong> _digests = [];
@@ -45,6 +46,8 @@ internal sealed class TransactionWorkload : IWorkload
     }
 
     private bool Compacts => _world.Seed % 3 > 0;
+
+    private bool Evicts => _world.Seed % 2 == 0;
 
     public static SimulationResult Run(ulong seed, TextWriter? text) => RunShortWorld(seed, text, Name, static world => new TransactionWorkload(world));
 
@@ -70,6 +73,7 @@ internal sealed class TransactionWorkload : IWorkload
         Array.ForEach(Topics, Follow);
         var backups = new BackupClient(world, _calls, _history);
         backups.Start();
+        var evictions = Evicts ? new EvictionClients(world, _random, _calls).RunAsync() : Task.CompletedTask;
         while (!world.IsHealed)
         {
             await _calls.PauseAsync(2_000);
@@ -81,6 +85,8 @@ internal sealed class TransactionWorkload : IWorkload
         await UntilAsync("an id cannot commit", () => _history.Transactions.Skip(earlier).Where(static one => one.IsCommitted == true).DistinctBy(static one => one.Id).Count() == 2);
         await UntilAsync("the queue is not drained", () => Leader(Queue) is Partition queue && queue.Queues.DoneTo == queue.HighWatermark);
         await UntilAsync("a backup or restore is stuck", () => backups.IsDone);
+        await UntilAsync("an evicted producer is stuck", () => evictions.IsCompleted);
+        await evictions;
         _isDrained = true;
         await UntilAsync("a transaction is stuck", () => clients.All(static client => client.Running == 0) && AllTopics.All(IsSettled));
         await JudgeAsync(clients.Length);
@@ -131,7 +137,8 @@ internal sealed class TransactionWorkload : IWorkload
         var (service, timeout) = (life.MetadataService, TimeSpan.FromSeconds(2));
         try
         {
-            await service.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.ObjectStorage), default);
+            var level = Evicts ? FeatureLevel.Resilience : FeatureLevel.ObjectStorage;
+            await service.ProposeAsync(new SetFeatureLevelCommand(level), default);
             foreach (var topic in AllTopics.Where(topic => TransactionCalls.Find(life, topic) is null))
             {
                 var config = TopicConfig.Default with { DeduplicationMs = 3_600_000, IsRestoring = topic == BackupClient.Restored };
