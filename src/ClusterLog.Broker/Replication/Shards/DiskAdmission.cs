@@ -46,28 +46,26 @@ internal static class DiskAdmission
 
         if (!append.Entries.Any(static entry => entry.Kind == EntryKind.Data))
         {
-            return space < DiskSpace.Exhausted
-                || follower.Group == GroupId.Metadata
-                || IsNeeded(follower, othersAtMost: DiskSpace.ReserveLow);
+            return space < DiskSpace.Exhausted || follower.Group == GroupId.Metadata || IsNeeded(follower);
         }
 
         // A follower that is far behind may catch up only with the first half of its reserve.
         var isUncommitted = append.Entries[^1].Index > append.Commit;
         return space <= (isUncommitted ? DiskSpace.ReserveLow : DiskSpace.Full)
             && !WritePressure.IsTooHighToFollow(storage)
-            && IsNeeded(follower, othersAtMost: DiskSpace.Ok);
+            && IsNeeded(follower);
     }
 
-    /// <summary>Whether the other connected voters with enough space are too few to commit.</summary>
-    private static bool IsNeeded(Replica follower, DiskSpace othersAtMost) =>
+    /// <summary>Whether the other connected voters with space are too few to commit. A full one may be behind.</summary>
+    private static bool IsNeeded(Replica follower) =>
         follower.Configuration.IsVoter(follower.Identity)
-        && follower.Configuration.Quorum.Result(new OthersWithSpace(follower, othersAtMost)) != VoteResult.Won;
+        && follower.Configuration.Quorum.Result(new OthersWithSpace(follower)) != VoteResult.Won;
 
-    private readonly struct OthersWithSpace(Replica follower, DiskSpace atMost) : IVotes
+    private readonly struct OthersWithSpace(Replica follower) : IVotes
     {
         public bool? VoteOf(ReplicaId voter) =>
             voter != follower.Identity
             && follower.Services.Peers.IsConnected(voter)
-            && follower.Services.PeerDisks.SpaceOf(voter, follower.Group) <= atMost;
+            && follower.Services.PeerDisks.SpaceOf(voter, follower.Group) == DiskSpace.Ok;
     }
 }
