@@ -37,6 +37,12 @@ internal sealed class LogCompaction
     /// <summary>Another object once the log was made anew: what was known of it before does not hold any more.</summary>
     public object Life => _progress.Life;
 
+    /// <summary>
+    /// Estimates which share of a segment stays, from its first and next offset. If set, a rewrite needs space only for that,
+    /// and may take it from <see cref="StorageOptions.MinFreeBytes"/>.
+    /// </summary>
+    public Func<long, long, double>? KeptShare { get; set; }
+
     /// <summary>The offset behind the last record in sealed segments.</summary>
     public long SealedOffset => _progress.Segments is { Items.Count: > 0 } list
         ? list.HasEnded ? list.NextOffset : list.Items[^1].BaseOffset
@@ -161,9 +167,16 @@ internal sealed class LogCompaction
     // Old and new files lie side by side for a while, and what was acknowledged already needs its room too.
     private void RequireRoom(List<SegmentSnapshot> run)
     {
-        var needed = run.Sum(segment => segment.Length) + _options.MinFreeBytes;
+        var needed = KeptShare is { } share
+            ? (long)run.Sum(segment => segment.Length * share(segment.BaseOffset, segment.NextOffset))
+            : run.Sum(segment => segment.Length) + _options.MinFreeBytes;
         if (_disk.FreeBytes < needed)
         {
+            if (KeptShare is not null && needed <= _options.WalFileBytes)
+            {
+                _writer.OutOfSpace();
+            }
+
             throw new DiskFullException(
                 $"Compaction of group {_progress.Group} needs {needed} free bytes, found {_disk.FreeBytes}.");
         }

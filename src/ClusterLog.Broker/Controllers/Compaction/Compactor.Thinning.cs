@@ -5,16 +5,25 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Compaction;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Compaction;
 
 /// <content>Gives back the space of deleted records where the log cannot be cut.</content>
 internal sealed partial class Compactor
 {
+    /// <summary>How long the segment writer gets to seal segments. Those that it misses are thinned in the next round.</summary>
+    private static readonly TimeSpan SealTime = TimeSpan.FromMilliseconds(200);
+
     private Dictionary<GroupId, LogThinner> _thinners = [];
 
     private async Task ThinAllAsync(CancellationToken cancellationToken)
     {
+        if (_storage.HasFullDirectory)
+        {
+            await SealTrimmedAsync(cancellationToken);
+        }
+
         var known = _thinners;
         _thinners = [];
         foreach (var partition in _metadata().ByGroup.Values.Where(MayRewrite))
@@ -29,6 +38,22 @@ internal sealed partial class Compactor
         }
     }
 
+    /// <summary>On a full disk no write comes that would end a segment, however much of it is deleted.</summary>
+    private async Task SealTrimmedAsync(CancellationToken cancellationToken)
+    {
+        foreach (var group in _metadata().ByGroup.Values.Where(MayRewrite).Select(static partition => partition.Group))
+        {
+            if (_storage.CompactionOf(group, _pace) is { GrowingBytes: > 0 } log
+                && await _shards.AskAsync(group, shard => FindThinning(shard, group)) is { IsUrgent: true } thinning
+                && thinning.Freed.End > log.SealedOffset)
+            {
+                log.EndGrowing();
+            }
+        }
+
+        await Task.Delay(SealTime, _time, cancellationToken);
+    }
+
     private static Thinning? FindThinning(Shard shard, GroupId group)
     {
         if (shard.Find(group) is not { IsStopped: false, Machine: Partition { Trimmer.Holds.IsEmpty: true } partition } replica)
@@ -36,21 +61,30 @@ internal sealed partial class Compactor
             return null;
         }
 
-        // A log is cut at a checkpoint. Without retention it keeps few, so a manual trim may leave most of it on disk.
-        var isUncut = !partition.Address.Config.HasRetention
+        // A log is cut in whole segments at a checkpoint, so a manual trim or a new limit may leave most of it on disk.
+        var isFull = replica.Log.Storage.State == StorageState.Full;
+        var isUncut = (isFull || !partition.Address.Config.HasRetention)
             && replica.Log.FirstOffset < partition.StartOffset
             && replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
 
         // In a topic altered to compact, a freed record may be its key's latest value.
         var freed = partition.Address.Config.Cleanup.HasFlag(CleanupPolicy.Compact) ? FreedOffsets.None : partition.Freed;
         var deleted = isUncut ? freed.With([(0, partition.StartOffset)]) : freed;
-        return deleted.IsEmpty ? null : new Thinning(deleted, partition.ThinnableTo);
+        if (isFull)
+        {
+            // Limiting the records instead of the segments lets the segment that holds the limit shrink too.
+            deleted = new FreedOffsets(OffsetRanges.Intersect(deleted.Ranges, [(0, partition.ThinnableTo)]));
+        }
+
+        return deleted.IsEmpty ? null : new Thinning(deleted, isFull ? long.MaxValue : partition.ThinnableTo, isFull);
     }
 
     private async Task ThinAsync(PartitionInfo partition, LogCompaction log, Thinning thinning, CancellationToken cancellationToken)
     {
         var before = log.SealedBytes(0).All;
-        await _thinners[partition.Group].RunAsync(log, thinning.Freed, thinning.Until, cancellationToken);
+        var thinner = _thinners[partition.Group];
+        thinner.MayUseReserve = thinning.IsUrgent;
+        await thinner.RunAsync(log, thinning.Freed, thinning.Until, cancellationToken);
         var after = log.SealedBytes(0).All;
         if (after < before)
         {
@@ -58,5 +92,5 @@ internal sealed partial class Compactor
         }
     }
 
-    private sealed record Thinning(FreedOffsets Freed, long Until);
+    private sealed record Thinning(FreedOffsets Freed, long Until, bool IsUrgent);
 }

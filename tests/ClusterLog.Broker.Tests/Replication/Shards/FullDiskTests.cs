@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
@@ -69,6 +70,26 @@ public sealed class FullDiskTests
         Assert.Equal(sent, await client.ReadAllAsync("t", partition));
         disk.MakeRoom();
         await WaitUntilCaughtUpAsync(cluster, partition, sent.Length);
+    }
+
+    [Fact]
+    public async Task Produce_AfterRetentionIsLoweredWithinOneSegment_IsAcceptedAgain()
+    {
+        await using var disk = await SmallDisk.MountAsync(megabytes: 24);
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled, options =>
+        {
+            Configure(options, disk);
+            options.Compaction.Interval = TimeSpan.FromMilliseconds(100);
+        });
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
+        await using var client = await cluster.OpenRawAsync(1, Cancelled);
+        await FillAsync(client, []);
+        disk.Fill(2 << 20);
+        await WaitUntilFullAsync(cluster[1]);
+
+        var change = new TopicConfigChange { RetentionBytes = 1 << 20 };
+        await cluster[1].MetadataService.AlterTopicAsync("t", change, TimeSpan.FromMinutes(1), Cancelled);
+        await ProduceUntilTakenAsync(client, "t", 0, "room again");
     }
 
     [Fact]
