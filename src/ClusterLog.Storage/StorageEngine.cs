@@ -58,7 +58,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Stores.Release = Files.Release;
         SegmentWriter = new SegmentWriter(disk, options, Counters, Stores, Progress.All, time, logger)
         {
-            OutOfSpace = Files.ReleaseSpare,
+            OutOfSpace = () => Files.ReleaseSpare(orNext: false),
         };
         var aside = new DamagedFolder(disk, options, logger);
         Salvage = new GroupSalvage(disk, aside, logger);
@@ -208,6 +208,9 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     public LogCompaction? CompactionOf(GroupId group, IPace pace) =>
         Progress.Find(group) is { Removed: false } progress
             ? new LogCompaction(Disk, Options, SegmentWriter, new SegmentRewriter(Disk, pace, IsByHand), progress, Lane.Fail)
+            {
+                RequestSpace = bytes => Lane.RequestSpace(bytes),
+            }
             : null;
 
     /// <summary>

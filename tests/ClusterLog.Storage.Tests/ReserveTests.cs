@@ -139,6 +139,23 @@ public sealed class ReserveTests
     }
 
     [Fact]
+    public void RequestSpace_AfterAnotherProgramTookTheSpare_GivesUpTheNextFile()
+    {
+        var machine = Start(seed: 1, freeBytes: 0);
+        Write(machine);
+        Assert.Equal((2, 0), (machine.Disk.Paths(".wal").Count(), machine.Disk.Paths(".free").Count()));
+
+        Assert.False(machine.Engine.Lane.RequestSpace(1_000));
+        machine.RunAll();
+        Assert.Equal(FileBytes, machine.Disk.FreeBytes);
+
+        Write(machine);
+        machine.Restart(powerLost: true);
+        Write(machine);
+        Entries.AssertSame(_written, ModelGroup.ReadAll(machine.Engine.FindLog(Group)!));
+    }
+
+    [Fact]
     public void IsStalled_WhileAWalWriteHangs_IsTrueUntilItReturns()
     {
         var machine = Start(seed: 1, freeBytes: 2 << 20);

@@ -43,6 +43,9 @@ internal sealed class LogCompaction
     /// </summary>
     public Func<long, long, double>? KeptShare { get; set; }
 
+    /// <summary>Called with the bytes that such a rewrite needs, if they are not free.</summary>
+    public Action<long> RequestSpace { get; init; } = static _ => { };
+
     /// <summary>The offset behind the last record in sealed segments.</summary>
     public long SealedOffset => _progress.Segments is { Items.Count: > 0 } list
         ? list.HasEnded ? list.NextOffset : list.Items[^1].BaseOffset
@@ -172,9 +175,9 @@ internal sealed class LogCompaction
             : run.Sum(segment => segment.Length) + _options.MinFreeBytes;
         if (_disk.FreeBytes < needed)
         {
-            if (KeptShare is not null && needed <= _options.WalFileBytes)
+            if (KeptShare is not null)
             {
-                _writer.OutOfSpace();
+                RequestSpace(needed);
             }
 
             throw new DiskFullException(

@@ -41,6 +41,7 @@ internal sealed class WalFiles
     private WalFile? _next;
     private volatile bool _isOutOfFiles;
     private volatile bool _isSpareWanted;
+    private volatile bool _isNextOffered;
     private volatile bool _areWritesLong;
 
     public WalFiles(
@@ -112,8 +113,10 @@ internal sealed class WalFiles
     }
 
     /// <summary>Deletes a spare file, if there is one, for a segment or checkpoint that found no space. Any thread.</summary>
-    public void ReleaseSpare()
+    /// <param name="orNext">Without a spare, the next file goes. Only for a write that will free space in turn.</param>
+    public void ReleaseSpare(bool orNext)
     {
+        _isNextOffered |= orNext;
         _isSpareWanted = true;
         Wake();
     }
@@ -218,7 +221,7 @@ internal sealed class WalFiles
 
     private bool GiveUpSpare()
     {
-        if (!Deleter.IsBusy && _spares.TryDequeue(out var spare))
+        if (!Deleter.IsBusy && (_spares.TryDequeue(out var spare) || (spare = TakeOfferedNext()) is not null))
         {
             WalLog.SpareReleased(_logger);
             _onlyReserved.Remove(spare);
@@ -228,8 +231,16 @@ internal sealed class WalFiles
             Maker.Pause(seconds: 2);
         }
 
-        _isSpareWanted = false;
+        (_isSpareWanted, _isNextOffered) = (false, false);
         return !Deleter.IsBusy || Deleter.TryStep(isUrgent: true, filesWaiting: 0);
+    }
+
+    private string? TakeOfferedNext()
+    {
+        // The request may predate the last deletion.
+        var next = _isNextOffered && _disk.FreeBytes < FileBytes / 2 ? TryTakeNext() : null;
+        next?.Close();
+        return next?.Path;
     }
 
     private void Prepare(string spare)

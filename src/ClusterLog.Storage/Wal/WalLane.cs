@@ -52,7 +52,7 @@ internal sealed class WalLane : IDisposable
         _groups = new WalGroups(progressOf, recovered);
         _queue = new WalQueue(_groups);
         _space = new FreeSpaceMonitor(disk, options, stores, counters, time, logger);
-        _snapshots = new SnapshotSaver(disk, files.ReleaseSpare, time, logger);
+        _snapshots = new SnapshotSaver(disk, () => files.ReleaseSpare(orNext: false), time, logger);
         _writer = new WalWriter(disk, options, runs, counters, time, recovered.NextSequence);
         _rotation = new WalRotation(disk, files, _writer, _groups, counters, progressOf, recovered.Files);
         _builder = new WalBlockBuilder(_writer, _groups, _rotation, runs, _snapshots, _boot);
@@ -72,9 +72,6 @@ internal sealed class WalLane : IDisposable
         _failure is not null ? StorageState.Failed : Space != DiskSpace.Ok ? StorageState.Full : StorageState.Ok;
 
     public DiskSpace Space => _space.Space;
-
-    /// <inheritdoc cref="FreeSpaceMonitor.FreeBytes"/>
-    public long FreeBytes => _space.FreeBytes;
 
     /// <inheritdoc cref="WalWriter.WritingFor"/>
     public TimeSpan WritingFor => _writer.WritingFor;
@@ -118,6 +115,26 @@ internal sealed class WalLane : IDisposable
     /// <summary>Any thread. Records that a group that was removed is here again, with an empty log.</summary>
     public void Readmit(RecoveredGroup blank) =>
         Add(new WalWork(null, blank.Segments.Group, null, 0, Remade: blank, Readmits: true));
+
+    /// <summary>
+    /// Asks for space for a write that will free more than it takes, such as the checkpoint behind a trim. If the disk lacks
+    /// it, an unused WAL file is deleted, even the next one while the current one can stand in. Any thread.
+    /// </summary>
+    /// <returns>Whether the space was there at the last poll.</returns>
+    public bool RequestSpace(long bytes)
+    {
+        if (_space.FreeBytes >= bytes)
+        {
+            return true;
+        }
+
+        if (bytes <= _space.FreeBytes + _files.FileBytes)
+        {
+            _files.ReleaseSpare(orNext: _writer.Current is { } file && file.Position <= file.FileBytes / 8 * 7);
+        }
+
+        return false;
+    }
 
     /// <summary>Segments have grown: a file may be free. Any thread.</summary>
     public void SegmentsAdvanced()

@@ -117,6 +117,8 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             + (_storage.HomeOf(GroupId.Metadata) == engine ? "; the metadata's replica was in it, so restart the broker" : "")),
         .. _storage.Engines.Where(static engine => engine.State == StorageState.Full).Select(static engine =>
             $"the disk of data directory {engine.Directory} is full: records are refused"),
+        .. _storage.Engines.Where(static engine => engine.IsStalled).Select(static engine =>
+            $"the disk of data directory {engine.Directory} is not responding to writes"),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was here, and is lost: the partition cannot be served"),
         .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),

@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.Replication.Shards;
 internal static class DiskAdmission
 {
     /// <summary>What a checkpoint file may take beyond its state: its header, a folder and rounding to blocks.</summary>
-    private const int CheckpointOverheadBytes = 16 << 10;
+    public const int CheckpointOverheadBytes = 16 << 10;
 
     /// <summary>False if the message is to be dropped. The leader repeats it.</summary>
     public static bool Accepts(Replica follower, RaftMessage message) => message switch
@@ -24,16 +24,8 @@ internal static class DiskAdmission
     };
 
     // A snapshot that cannot be saved would block the WAL, and the log that it replaces could not be cut any more.
-    private static bool AcceptsSnapshot(StorageEngine storage, RaftSnapshot snapshot)
-    {
-        if (storage.Lane.FreeBytes >= snapshot.State.Length + CheckpointOverheadBytes)
-        {
-            return true;
-        }
-
-        storage.Files.ReleaseSpare();
-        return false;
-    }
+    private static bool AcceptsSnapshot(StorageEngine storage, RaftSnapshot snapshot) =>
+        storage.Lane.RequestSpace(snapshot.State.Length + CheckpointOverheadBytes);
 
     private static bool AcceptsEntries(Replica follower, AppendRequest append)
     {

@@ -27,7 +27,7 @@ internal sealed class CountService(ClientServices services)
             FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata);
         }
 
-        var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition);
+        var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition, writes: false);
         await LeaderRead.ConfirmAsync(services, found.Partition);
         var count = await LookAsync(found, sweeps: true);
         var end = count.End;

@@ -32,7 +32,7 @@ internal sealed class PeekService(ClientServices services)
                 $"A peek reaches the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; cannot skip {skip}.");
         }
 
-        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition);
+        var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition, writes: false);
         await LeaderRead.ConfirmAsync(services, found.Partition);
         if (offsetsOnly)
         {

@@ -176,6 +176,10 @@ internal sealed class PartitionTrimmer(Partition partition)
         {
             // Everything is deleted, and perhaps nothing more will come: no later checkpoint would let it go.
             Replica.SaveCheckpoint();
+
+            // On a full disk the checkpoint waits behind all other segment writes.
+            var storage = Replica.Log.Storage;
+            storage.Lane.RequestSpace(storage.Counters.SegmentQueueBytes + DiskAdmission.CheckpointOverheadBytes);
         }
     }
 }
