@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using ClusterLog.Backup;
 using ClusterLog.Client;
@@ -93,8 +94,9 @@ public sealed class LocationTests : BackupTestBase
         await Client.Admin.CreateTopicAsync("u", cancellationToken: Token);
         await ProduceAsync(Record("a"), Record("b", "u"));
         var puts = 0;
-        using var repository = Intercept(_ =>
-            ++puts == 2 ? Task.Run(() => Directory.Delete(Path.Combine(Folder, folder), true)) : Task.CompletedTask);
+        using var repository = Intercept(_ => ++puts == 2
+            ? Task.Run(() => Directory.Delete(Path.Combine(Folder, folder), recursive: true), Token)
+            : Task.CompletedTask);
 
         var writer = new BackupWriter(Client.Access, repository, new(1, Assert.Fail));
         var error = await Assert.ThrowsAsync<IOException>(() => writer.CreateAsync(isFull: false, Token));
@@ -150,9 +152,14 @@ public sealed class LocationTests : BackupTestBase
         var partition = Assert.Single(manifest.Partitions);
         var segment = Assert.Single(partition.Segments);
         partition = partition with { Segments = [segment with { Key = Old(segment.Key) }] };
-        var summary = file.ReadSummary() with { ClusterId = null, ClusterName = null };
-        var bytes = ManifestFile.Encode(summary, manifest with { Partitions = [partition] }, null);
-        await File.WriteAllBytesAsync(Files("*.manifest").Single(), bytes, Token);
+        var id = file.ReadSummary().Id;
+        var summary = $$"""
+            {"format":1,"id":"{{id}}","keyId":null,"topics":1,"partitions":1,"sizeBytes":1,"newBytes":1}
+            """;
+        var encoded = ManifestFile.Encode(file.ReadSummary(), manifest with { Partitions = [partition] }, null);
+        var body = encoded[Array.IndexOf(encoded, (byte)'\n')..^SHA256.HashSizeInBytes];
+        byte[] content = [.. Encoding.UTF8.GetBytes(summary), .. body];
+        await File.WriteAllBytesAsync(Files("*.manifest").Single(), [.. content, .. SHA256.HashData(content)], Token);
         await File.WriteAllBytesAsync(Files("*.started").Single(), [], Token);
         var folder = Directory.GetDirectories(Folder, $"*-{cluster}", SearchOption.AllDirectories).Single();
         Directory.Move(folder, Old(folder));
