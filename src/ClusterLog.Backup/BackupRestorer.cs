@@ -63,7 +63,9 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
 
     /// <param name="omissions">Gets a group that has members; if null, such a group fails the restore.</param>
     private async ValueTask ImportAsync(
-        IGrouping<string, ExportedOffset> group, ConcurrentQueue<string>? omissions, CancellationToken cancellationToken)
+        IGrouping<string, ExportedOffset> group,
+        ConcurrentQueue<string>? omissions,
+        CancellationToken cancellationToken)
     {
         try
         {

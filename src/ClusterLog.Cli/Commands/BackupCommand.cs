@@ -138,7 +138,10 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         }
 
         await using var client = Connect();
-        var restorer = new BackupRestorer(client.Access, repository, _run) { ResetsAges = parse.GetValue(flags.ResetAges) };
+        var restorer = new BackupRestorer(client.Access, repository, _run)
+        {
+            ResetsAges = parse.GetValue(flags.ResetAges),
+        };
         var replicas = parse.GetValue(flags.Replicas) ?? 0;
         _notRestored = await restorer.RestoreAsync(manifest, newName ?? topic, replicas, cancellationToken);
         return summary;

@@ -34,7 +34,8 @@ internal sealed record ImportPartitionRequest(
     public static ImportPartitionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireId.Read(ref reader), reader.ReadInt64(), WireList.ReadBinaries(ref reader), reader.ReadBinary(), reader.ReadInt64());
 
-    public static ImportPartitionRequest ReadAppended(ImportPartitionRequest fields, ref WireReader reader, ref int left)
+    public static ImportPartitionRequest ReadAppended(
+        ImportPartitionRequest fields, ref WireReader reader, ref int left)
     {
         if (left < 1)
         {

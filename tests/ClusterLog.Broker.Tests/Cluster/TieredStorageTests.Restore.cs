@@ -25,7 +25,8 @@ public sealed partial class TieredStorageTests
         }
 
         long? appendedAt = null;
-        await UntilAsync(partition => partition.Ages.TimeAt(1) is not null && (appendedAt = partition.Ages.TimeAt(0)) > 0);
+        await UntilAsync(static partition => partition.Ages.TimeAt(1) is not null);
+        await UntilAsync(partition => (appendedAt = partition.Ages.TimeAt(0)) is not null);
         var (metadata, state, batches) = await ExportAsync();
         await _client.Admin.DeleteTopicAsync("t", Token);
         _mounts[1].Root = Elsewhere;
@@ -38,7 +39,8 @@ public sealed partial class TieredStorageTests
         var connection = await _client.Access.Connections.GetAsync(_client.Access.Metadata.GetCandidates()[0]);
         import = import with { Batches = batches };
         var refusal = await Assert.ThrowsAsync<ClusterLogException>(async () =>
-            await connection.SendAsync<ImportPartitionRequest, ImportPartitionResponse>(import, TimeSpan.FromMinutes(1), Token));
+            await connection.SendAsync<ImportPartitionRequest, ImportPartitionResponse>(
+                import, TimeSpan.FromMinutes(1), Token));
         Assert.Equal(ErrorCode.TooManyRequests, refusal.Code);
         Assert.Contains("wait for the object store", refusal.Message, StringComparison.Ordinal);
         _mounts[1].Root = Store;

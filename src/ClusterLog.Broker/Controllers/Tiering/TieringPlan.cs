@@ -58,7 +58,8 @@ internal sealed record TieringPlan(
 
         // A restore delivers the whole history at once, so the local retention says nothing about what fits the disk.
         var localStart = config.IsRestoring ? allowed : Math.Min(wanted, allowed);
-        return new(partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, localStart, objectBytes)
+        return new(
+            partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, localStart, objectBytes)
         {
             IsUploadDue = (wanted > from && !config.IsRestoring) || log.BytesFrom(from) >= objectBytes,
             OverdueBytes = wanted > from ? log.BytesFrom(from) - log.BytesFrom(wanted) : 0,
