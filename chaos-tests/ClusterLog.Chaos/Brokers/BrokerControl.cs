@@ -1,14 +1,14 @@
 namespace ClusterLog.Chaos.Brokers;
 
 /// <summary>
-/// Tells a broker what is wrong with its disk or clock, by a file that chaos-tests/ClusterLog.PowerLoss reads. Thread safe.
+/// Tells a broker what is wrong with its disk or clock, by a file that ClusterLog.PowerLoss reads. Thread safe.
 /// </summary>
 internal sealed class BrokerControl(string control)
 {
     private readonly Lock _gate = new();
     private readonly List<string> _imposed = [];
 
-    /// <summary>Adds words, such as <c>full</c> for a disk or <c>-30</c> for a clock, until the result is disposed.</summary>
+    /// <summary>Adds words (<c>full</c> for a disk, <c>-30</c> for a clock) until the result is disposed.</summary>
     public IDisposable Impose(string words)
     {
         Change(() => _imposed.Add(words));

@@ -2,7 +2,7 @@ using ClusterLog.Chaos.Brokers;
 
 namespace ClusterLog.Chaos.Nemeses;
 
-/// <summary>Disk faults during which an operator's next step must work. They have <see cref="Toll.Exclusive"/>.</summary>
+/// <summary>Disk faults during which an operator's next step must work.</summary>
 internal static class CheckedFaults
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -32,7 +32,7 @@ internal static class CheckedFaults
         }
     }
 
-    /// <summary>A disk is replaced, and the next broker is stopped as soon as the first is ready. Writes must go on.</summary>
+    /// <summary>A broker gets a new disk, and the next stops as soon as it is ready. Writes must go on.</summary>
     public static async Task ReplaceAndStopNextAsync(Strike strike)
     {
         var topic = await ProbeTopic.CreateAsync(strike);

@@ -34,7 +34,8 @@ internal sealed class ProbeTopic
     }
 
     /// <summary>Writes a record to each partition.</summary>
-    public Task WriteAsync(string situation) => CheckAsync($"took no writes {situation}", () => ProduceAsync(Partitions));
+    public Task WriteAsync(string situation) =>
+        CheckAsync($"took no writes {situation}", () => ProduceAsync(Partitions));
 
     public Task DeleteAsync(string situation) =>
         CheckAsync($"could not be deleted {situation}", () => Admin.DeleteTopicAsync(_name, _strike.Cancelled));

@@ -18,9 +18,9 @@ internal enum Toll
     /// <summary>Who belongs to the cluster, or holds what. One at a time, as an operator would.</summary>
     Members,
 
-    /// <summary>One broker's wall clock. One in a storm, since a majority of wrong clocks is rightly believed.</summary>
+    /// <summary>One broker's wall clock. One in a storm, since a majority of wrong clocks is believed.</summary>
     Clock,
 
-    /// <summary>It checks that the cluster is available, so it shares its storm with nothing but a clock jump.</summary>
+    /// <summary>It checks that the cluster is available, so it shares its storm only with a clock jump.</summary>
     Exclusive,
 }

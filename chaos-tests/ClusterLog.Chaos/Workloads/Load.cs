@@ -26,7 +26,8 @@ internal sealed class Load : IAsyncDisposable
     private Load(RunContext run) => _run = run;
 
     /// <summary>The settings of a topic that loses no record unless a wrong clock is believed.</summary>
-    public static Dictionary<string, string> AgeRetention => new() { [TopicSetting.RetentionTime] = $"{RetentionDays}d" };
+    public static Dictionary<string, string> AgeRetention =>
+        new() { [TopicSetting.RetentionTime] = $"{RetentionDays}d" };
 
     public string Topic => _run.RecordsTopic;
 
@@ -94,7 +95,9 @@ internal sealed class Load : IAsyncDisposable
 
         var records = new CreateTopicOptions
         {
-            Partitions = run.Settings.Acks is null ? TopicGrowth.InitialPartitions(run.Settings) : run.Settings.Partitions,
+            Partitions = run.Settings.Acks is null
+                ? TopicGrowth.InitialPartitions(run.Settings)
+                : run.Settings.Partitions,
             Config = AgeRetention,
         };
         await client.Admin.CreateTopicAsync(run.RecordsTopic, records, cancellationToken);

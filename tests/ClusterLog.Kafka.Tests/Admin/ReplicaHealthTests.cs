@@ -26,7 +26,8 @@ public sealed class ReplicaHealthTests
         await cluster.KillAsync(3);
         await UntilAsync(async () => await DescribeAsync(cluster, 1, topic) == "in sync 1,2; offline 3");
         await UntilAsync(() => !cluster.Hosts[1].IsConnectedTo(3));
-        var single = await cluster.Native.Admin.CreateTopicAsync(NewName(), 6, replicas: 1, cancellationToken: Cancelled);
+        var single = await cluster.Native.Admin.CreateTopicAsync(
+            NewName(), 6, replicas: 1, cancellationToken: Cancelled);
         Assert.DoesNotContain(single.Partitions, partition => partition.Replicas.Contains(new(3)));
 
         Directory.Delete(cluster.Services[3].Options.DataDirectory, recursive: true);

@@ -235,7 +235,8 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private SyncReport DescribeSelf()
     {
         var isFull = _storage.Engines.Any(static engine => engine.State == StorageState.Full);
-        var hasFailedDirectory = _storage.Closed.Count > 0 || _storage.Engines.Any(static one => one.Failure is not null);
+        var hasFailedDirectory = _storage.Closed.Count > 0
+            || _storage.Engines.Any(static one => one.Failure is not null);
         var fitness = isFull || IsStopping || !IsLive ? BrokerFitness.Unwritable
             : hasFailedDirectory || _readiness.IsLagging ? BrokerFitness.Degraded
             : BrokerFitness.Healthy;

@@ -7,8 +7,8 @@ internal interface IBrokerHealth
     bool IsLive { get; }
 
     /// <summary>
-    /// Whether this broker's replicas have leaders and are in sync, so that clients may be sent here and the next broker
-    /// may be stopped.
+    /// Whether this broker's replicas have leaders and are in sync, so that clients may be sent here and the next
+    /// broker may be stopped.
     /// </summary>
     bool IsReady { get; }
 

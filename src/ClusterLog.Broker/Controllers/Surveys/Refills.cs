@@ -33,7 +33,7 @@ internal sealed class Refills(int broker, ShardSet shards)
         return [.. _pending.Except(found.SelectMany(static shard => shard.Leaderless))];
     }
 
-    /// <summary>The groups that count on this broker's vote, and in which it may not have had one from the start.</summary>
+    /// <summary>The groups that count on this broker's vote, and in which it may not have one yet.</summary>
     public static IEnumerable<GroupId> FindReplaced(MetadataSnapshot snapshot, int broker)
     {
         var isVoter = snapshot.ClusterId == 0 || snapshot.MetadataVoters.Contains(broker);
@@ -57,7 +57,8 @@ internal sealed class Refills(int broker, ShardSet shards)
 
     // A joint configuration still needs a majority of the old voters.
     private static bool Votes(Replica? replica) =>
-        replica is { IsStopped: false, Configuration.IsJoint: false } && replica.Configuration.IsVoter(replica.Identity);
+        replica is { IsStopped: false, Configuration.IsJoint: false }
+        && replica.Configuration.IsVoter(replica.Identity);
 
     // Nothing can refill it, and one partition that is down must not keep clients away from all others.
     private static bool IsLeaderless(Replica? replica) =>

@@ -7,9 +7,9 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>
 /// After a start: asks the leader of each group that this broker has a replica of how far it has committed, and waits until
-/// the replica has applied as much. Replicas that come later, as partitions are made or move here, are not waited for, nor
-/// those that do not vote: see <see cref="Refills"/>. A group that has had no leader for <see cref="TimeMax"/> is given up,
-/// so that it does not keep clients away from the rest.
+/// the replica has applied as much. Replicas that come later, as partitions are made or move here, are not waited for,
+/// nor those that do not vote: see <see cref="Refills"/>. A group that has had no leader for <see cref="TimeMax"/> is
+/// given up, so that it does not keep clients away from the rest.
 /// </summary>
 /// <param name="running">The groups whose replicas run here when it asks; see <see cref="RunningOf"/>.</param>
 internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<GroupId>>> running, TimeProvider time)

@@ -22,7 +22,7 @@ internal sealed record SyncReport(BrokerFitness Fitness, IReadOnlyList<SyncRepor
     private const int FieldCount = 3;
     private const int EntryFieldCount = 3;
 
-    /// <summary>The stopped replicas of a shard, and the missing followers of its leaders. On the shard's thread.</summary>
+    /// <summary>A shard's stopped replicas and missing followers. On the shard's thread.</summary>
     public static List<Entry> Survey(Shard shard)
     {
         var found = new List<Entry>();

@@ -44,7 +44,7 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
         }
     }
 
-    /// <summary>A connected broker that has sent no report, such as one of an older version, counts as healthy.</summary>
+    /// <summary>A connected broker that has sent no report, as an older version does, counts as healthy.</summary>
     public BrokerFitness FitnessOf(int broker)
     {
         if (!IsUp(broker))
@@ -64,7 +64,7 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
         return reported == ReplicaHealth.InSync && partition.IsMovingTo(broker) ? ReplicaHealth.Behind : reported;
     }
 
-    /// <summary>The groups whose replica on this broker is behind, except for partitions that are still moving here.</summary>
+    /// <summary>The groups whose replica on this broker is behind, unless it is still moving here.</summary>
     public IEnumerable<GroupId> FindBehind(MetadataSnapshot snapshot) =>
         from replica in _replicas
         where replica.Key.Broker == self && replica.Value == ReplicaHealth.Behind

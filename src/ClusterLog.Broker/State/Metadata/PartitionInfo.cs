@@ -78,7 +78,7 @@ internal sealed record PartitionInfo(
     /// <summary>The latest entry that placed one of the replicas.</summary>
     public LogIndex LastPlacedAt => Replicas.Aggregate(CreatedAt, (last, replica) => LogIndex.Max(last, PlacedAt(replica)));
 
-    /// <summary>Whether a move that adds a replica on a broker is under way. The partition does not rely on that yet.</summary>
+    /// <summary>Whether a move is adding a replica on a broker. The partition does not rely on it yet.</summary>
     public bool IsMovingTo(int broker) => IsMoving && !MovesFrom.Contains(broker) && !ReplicaOn(broker).IsNone;
 
     /// <summary>The metadata entry that placed a replica.</summary>

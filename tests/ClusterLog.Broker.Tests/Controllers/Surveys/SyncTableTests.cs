@@ -19,7 +19,8 @@ public sealed class SyncTableTests
     {
         _table.Update(3, new(BrokerFitness.Unwritable, [new(Info.Group, 1, ReplicaHealth.Offline)]));
         _table.Update(2, new(BrokerFitness.Healthy, [new(Info.Group, 1, ReplicaHealth.Behind)]));
-        Assert.Equal((ReplicaHealth.Offline, BrokerFitness.Unwritable), (_table.HealthOf(Info, 1), _table.FitnessOf(3)));
+        Assert.Equal(
+            (ReplicaHealth.Offline, BrokerFitness.Unwritable), (_table.HealthOf(Info, 1), _table.FitnessOf(3)));
 
         _connected.Remove(3);
         _table.Update(1, Healthy);
