@@ -1,3 +1,4 @@
+using ClusterLog.Client.Spool;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 
@@ -38,5 +39,33 @@ public sealed class RefusalTests
 
         Assert.Equal((ErrorCode.FeatureLevelTooLow, false), (error.Code, error.IsOutcomeUnknown));
         Assert.Equal(Offset.Zero, (await producer.ProduceAsync(Text.Record("plain", 1), cancel)).Offset);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task Spool_ExpiryToAnOldLeader_WaitsForItsUpgrade()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var cluster = new FakeCluster();
+        var partition = cluster.AddTopic("t")[0];
+        cluster.WithoutExpiry.Add(1);
+        await using var client = cluster.CreateClient();
+        var directory = Directory.CreateTempSubdirectory("spool-");
+        var options = new SpoolOptions { Directory = directory.FullName };
+        await using (var spool = await ProducerSpool.OpenAsync(client, options, cancel))
+        {
+            await spool.AppendAsync(Text.Record("v") with { ExpireAfter = TimeSpan.FromHours(1) }, cancel);
+            while (spool.GetStatus().Error is not ClusterLogException { Code: ErrorCode.FeatureLevelTooLow })
+            {
+                await Task.Delay(5, cancel);
+            }
+
+            Assert.Equal(0, partition.NextOffset);
+            cluster.WithoutExpiry.Clear();
+            await cluster.Brokers[0].DropConnectionsAsync();
+            await spool.DrainAsync(cancel);
+        }
+
+        directory.Delete(recursive: true);
+        Assert.Equal(1, partition.NextOffset);
     }
 }

@@ -119,6 +119,8 @@ internal static partial class GoldenMessages
             [new("*", new(1, 2, null, 0))])),
         new GoldenRequest<PeekRequest>("PeekRequest", 35, new(Mails, Topic, 3, WorkState.Waiting, 100, 1048576)),
         new GoldenRequest<PeekRequest>("PeekRequest.OffsetsOnly", 35, new(Mails, Topic, 3, WorkState.Waiting, 100, 1) { OffsetsOnly = true }),
+        new GoldenRequest<PeekRequest>(
+            "PeekRequest.OffsetsOnly.Skip", 35, new(Mails, Topic, 3, WorkState.Waiting, 100, 1) { Skip = 7 }),
         Response(ApiKey.Peek, 35, new PeekResponse(
             [Batch("Batch.Two")], [new(43, 1, 2, 1, 1700000000000, string.Empty), new(41, 1, 3, 3, 0, "no answer")])),
         new GoldenRequest<TraceRecordRequest>("TraceRecordRequest", 36, new(Mails, Topic, 3, 41, 1L << 33)),

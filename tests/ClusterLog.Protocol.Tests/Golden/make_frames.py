@@ -239,6 +239,7 @@ FRAMES = {
         41, 0, [["ann", ["ops"], True]], [["Role:ops", 2, TOPIC, 3, True, False, "*"]], [["*", [1, 2, None, 0]]]],
     "PeekRequest": [34, 1, 35, "mails", TOPIC, 3, 4, 100, 1048576],
     "PeekRequest.OffsetsOnly": [34, 1, 35, "mails", TOPIC, 3, 4, 100, 1, True],
+    "PeekRequest.OffsetsOnly.Skip": [34, 1, 35, "mails", TOPIC, 3, 4, 100, 1, False, 7],
     "PeekResponse": [35, 0, [TWO], [[43, 1, 2, 1, 1700000000000, ""], [41, 1, 3, 3, 0, "no answer"]]],
     "TraceRecordRequest": [35, 1, 36, "mails", TOPIC, 3, 41, 2**33],
     "TraceRecordResponse": [36, 0, [[2**33, 9, 1700000000000, 2**33, 1700000030000, 1, "me@10.0.0.7"],
