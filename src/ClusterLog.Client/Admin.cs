@@ -115,7 +115,8 @@ public sealed partial class Admin
     public async Task<TopicDescription> DescribeTopicAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return await _access.RetryAsync(token => DescribeOnceAsync(name, isNew: false, token), cancellationToken).ConfigureAwait(false);
+        return await _access.RetryAsync(token => DescribeOnceAsync(name, isNew: false, token), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Lists all topics, ordered by name.</summary>
@@ -138,7 +139,9 @@ public sealed partial class Admin
     /// Finds where a position lies in each partition of a topic, ordered by number. The offset is null in a partition
     /// that has no record as new as the given time, or that does not hold the given offset.
     /// </summary>
-    /// <exception cref="ClusterLogException"><see cref="ErrorCode.OffsetOutOfRange"/>: no partition holds the offset.</exception>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.OffsetOutOfRange"/>: no partition holds the offset.
+    /// </exception>
     public async Task<IReadOnlyList<PartitionOffset>> ListOffsetsAsync(
         string topic, StartPosition position, CancellationToken cancellationToken = default)
     {
@@ -253,8 +256,10 @@ public sealed partial class Admin
                     partition.LeaderId == 0 ? null : new BrokerId(partition.LeaderId),
                     (long)partition.LeaderTerm,
                     [.. partition.Replicas.Select(replica => new BrokerId(replica))],
-                    ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset ?? (isNew ? partition.EarliestOffset : -1)),
-                    ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset ?? (isNew ? partition.LatestOffset : -1)))),
+                    ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset
+                        ?? (isNew ? partition.EarliestOffset : -1)),
+                    ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset
+                        ?? (isNew ? partition.LatestOffset : -1)))),
             ])
         {
             Id = response.TopicId,

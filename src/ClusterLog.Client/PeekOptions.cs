@@ -9,7 +9,8 @@ public sealed record PeekOptions
     public WorkState State { get; init; } = WorkState.Ready;
 
     /// <summary>
-    /// How many at most, over all partitions; default 100. A peek that would pass 100,000 records of one partition fails.
+    /// How many at most, over all partitions; default 100. A peek that would pass 100,000 records of one partition
+    /// fails.
     /// </summary>
     public int RecordsMax { get; init; } = 100;
 

@@ -46,7 +46,8 @@ public sealed class TransactionAdmin
             ? after
             : throw new ClusterLogException(
                 ErrorCode.TransactionNotOpen,
-                $"Nothing was aborted: the producer of '{transaction.Id}' ended the transaction first, and may have committed it.");
+                $"Nothing was aborted: the producer of '{transaction.Id}' ended the transaction first, "
+                + "and may have committed it.");
     }
 
     /// <summary>Asks all brokers, and returns as soon as every coordinator, or the wanted id's, has answered.</summary>

@@ -17,7 +17,8 @@ public sealed class CompleteResultTests : TransactionTestBase
         // The last record is the most urgent, so delivery order is not offset order.
         await Task.WhenAll(Enumerable.Range(0, count).Select(i => producer.ProduceAsync(
             new ProducerRecord("out", new byte[bytes]) { Priority = (byte)(i == count - 1 ? 1 : 0) }, Token)));
-        await UntilAsync(async () => (await Client.Admin.PeekAsync("work", new() { RecordsMax = 1 }, Token))[0].Record.Priority == 1);
+        await UntilAsync(async () =>
+            (await Client.Admin.PeekAsync("work", new() { RecordsMax = 1 }, Token))[0].Record.Priority == 1);
 
         var peeked = await Client.Admin.PeekAsync("work", new() { RecordsMax = recordsMax }, Token);
 
@@ -32,18 +33,21 @@ public sealed class CompleteResultTests : TransactionTestBase
         await producer.ProduceAsync(Record("before"), Token);
         var transaction = await OpenAsync(Record("open"));
         var behind = await producer.ProduceAsync(Record("behind"), Token);
-        await using var hasty = Cluster.CreateClient(static options => options.RequestTimeout = TimeSpan.FromSeconds(1));
+        await using var hasty = Cluster.CreateClient(static options =>
+            options.RequestTimeout = TimeSpan.FromSeconds(1));
 
         // An overloaded machine may time out before the first answer.
         await UntilAsync(async () =>
         {
-            var error = await Assert.ThrowsAsync<ClusterLogException>(() => hasty.Admin.PurgeTopicAsync("out", null, Token));
+            var error = await Assert.ThrowsAsync<ClusterLogException>(() =>
+                hasty.Admin.PurgeTopicAsync("out", null, Token));
             return error.Message.Contains("out/0 has an open transaction at offset 1", StringComparison.Ordinal);
         });
         Assert.Equal("before", await ReadAsync());
 
         // An offset behind the transaction is not out of range.
-        var options = new ConsumeOptions { Topic = "out", From = StartPosition.AtOffset(behind.Offset), UntilEnd = true };
+        var options =
+            new ConsumeOptions { Topic = "out", From = StartPosition.AtOffset(behind.Offset), UntilEnd = true };
         Assert.Empty(await Client.ConsumeAsync(options, Token).ToListAsync(Token));
 
         await transaction.CommitAsync(Token);

@@ -197,7 +197,8 @@ public sealed class AdminGroupTests : IAsyncDisposable
         Commit("g", "u", 0, 0);
         Commit("g", "gone", 0, 4);
         var changes = await _client.Admin.ResetGroupAsync("g", new() { To = StartPosition.Latest }, Cancel);
-        Assert.Equal(["t/0 10", "t/1 10", "t/2 10", "u/0 0"], changes.Changes.Select(change => $"{change.Partition} {change.To}"));
+        Assert.Equal(["t/0 10", "t/1 10", "t/2 10", "u/0 0"], changes.Changes.Select(change =>
+            $"{change.Partition} {change.To}"));
     }
 
     [Fact]
@@ -206,7 +207,8 @@ public sealed class AdminGroupTests : IAsyncDisposable
         await ProduceAsync();
         Commit("g", "t", 0, 4);
         var options = new ResetGroupOptions { Topic = "t", Partitions = [0, 1], ShiftBy = 1 };
-        var error = await Assert.ThrowsAsync<ClusterLogException>(() => _client.Admin.ResetGroupAsync("g", options, Cancel));
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() =>
+            _client.Admin.ResetGroupAsync("g", options, Cancel));
         Assert.Contains("no offset in t/1", error.Message, StringComparison.Ordinal);
         Assert.Equal([4L], OffsetsOf("g"));
     }

@@ -74,7 +74,8 @@ internal sealed class Publishing(ILogger<Publishing> logger)
 
         // Checked first, so that a denied request stores nothing.
         var targets = notifications.Zip(routes)
-            .SelectMany(pair => pair.Second.SelectMany(subscription => TargetsOf(call, topic, subscription, pair.First)));
+            .SelectMany(pair =>
+                pair.Second.SelectMany(subscription => TargetsOf(call, topic, subscription, pair.First)));
         foreach (var target in targets.Distinct())
         {
             call.Authorize(target, AclOperation.Write);
@@ -103,7 +104,8 @@ internal sealed class Publishing(ILogger<Publishing> logger)
     }
 
     /// <summary>The subscription's own topic, and its dead-letter queue's if the copy goes there.</summary>
-    private static IEnumerable<string> TargetsOf(AwsCall call, Topic topic, Subscription subscription, Notification notification)
+    private static IEnumerable<string> TargetsOf(
+        AwsCall call, Topic topic, Subscription subscription, Notification notification)
     {
         yield return subscription.QueueName is { } name ? QueueNames.Of(name) : HttpQueue.NameOf(subscription);
         if (subscription is { QueueName: not null, DeadLetterQueue: not null }
@@ -119,7 +121,8 @@ internal sealed class Publishing(ILogger<Publishing> logger)
         return Accepting(subscription.QueueName) ?? Accepting(subscription.DeadLetterQueue);
 
         Queue? Accepting(string? name) => name is not null && Queue.Find(call.Catalog, name) is { } found
-            && found.AllowedTopics.Allows(topic.Name) && message.Bytes <= found.Number("MaximumMessageSize") ? found : null;
+            && found.AllowedTopics.Allows(topic.Name) && message.Bytes <= found.Number("MaximumMessageSize")
+                ? found : null;
     }
 
     /// <summary>Null if neither the subscribed queue nor a dead-letter queue takes it. As in SNS, that does not fail the publisher.</summary>

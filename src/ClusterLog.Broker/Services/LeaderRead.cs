@@ -32,7 +32,8 @@ internal static class LeaderRead
         var (code, _) = await ReadLatestAsync(services, partition, isUncommitted: true);
         if (code != ErrorCode.None)
         {
-            throw new BrokerException(code, $"Broker {services.Options.BrokerId} is not the confirmed leader of {partition}.")
+            throw new BrokerException(
+                code, $"Broker {services.Options.BrokerId} is not the confirmed leader of {partition}.")
             {
                 Leader = services.Leaders.LeaderOf(partition.Group),
             };

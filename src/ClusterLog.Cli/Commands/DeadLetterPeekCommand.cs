@@ -26,11 +26,15 @@ internal static class DeadLetterPeekCommand
             "Each line has the original's position (TOPIC/PARTITION@OFFSET), failure count, last failure reason "
             + "and value, separated by tabs. JSON output is that of `consume`.";
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(limit), cancellationToken));
+            new CommandContext(host, parse),
+            parse.GetRequiredValue(subscription),
+            parse.GetValue(limit),
+            cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string name, long? limit, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        CommandContext context, string name, long? limit, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
         var output = new OutputBuffer(context.Console.Output);

@@ -14,7 +14,8 @@ internal static class PartialResult
         if (partitions.Count > 0)
         {
             var more = partitions.Count > NamedMax ? $" and {partitions.Count - NamedMax} more" : "";
-            context.Warn($"The result is incomplete: no leader answered for {string.Join(", ", partitions.Take(NamedMax))}{more}.");
+            var named = string.Join(", ", partitions.Take(NamedMax));
+            context.Warn($"The result is incomplete: no leader answered for {named}{more}.");
         }
     }
 

@@ -46,7 +46,8 @@ internal static class PushCommand
             var secret = await run.Client.Admin.Push.SetAsync(name, options, path is null ? null : await ReadSecretAsync(run, path), run.Cancel);
             var text = $"Pushing {name} to {parsed.AbsoluteUri}\n";
             return path is null
-                ? await run.WriteSecretAsync(new PushSetJson(name, secret), $"{text}Signing secret, shown only now: {secret}\n")
+                ? await run.WriteSecretAsync(
+                    new PushSetJson(name, secret), $"{text}Signing secret, shown only now: {secret}\n")
                 : await run.WriteAsync(new PushSetJson(name, null), text);
         });
     }

@@ -69,7 +69,8 @@ internal static class TransactionCommand
 
         var what = $"the transaction of '{PrintableText.Escape(id)}'";
         return await Confirmation.IsGivenAsync(context, confirmed, $"Aborting {what}", $"Abort {what}", "Nothing was aborted.", cancellationToken)
-            ? await PrintAsync(context, await client.Admin.Transactions.AbortOrFailAsync(found, cancellationToken), cancellationToken)
+            ? await PrintAsync(
+                context, await client.Admin.Transactions.AbortOrFailAsync(found, cancellationToken), cancellationToken)
             : ExitCode.Failed;
     }
 

@@ -66,7 +66,8 @@ internal sealed class CliConsole
         }
         catch (IOException error)
         {
-            throw new IOException($"The secret was created, but could not be written. Replace it. {error.Message}", error);
+            throw new IOException(
+                $"The secret was created, but could not be written. Replace it. {error.Message}", error);
         }
     }
 

@@ -69,8 +69,8 @@ internal sealed class PartitionCursor
     public bool IsDone => LookFor is null && (ChecksStart ? NextOffset == EndOffset : NextOffset >= EndOffset);
 
     /// <summary>
-    /// Whether a start past <see cref="EndOffset"/> is still to be fetched once. Only the leader can tell an offset that
-    /// is out of range from one behind an open transaction.
+    /// Whether a start past <see cref="EndOffset"/> is still to be fetched once. Only the leader can tell an offset
+    /// that is out of range from one behind an open transaction.
     /// </summary>
     public bool ChecksStart { get; set; }
 

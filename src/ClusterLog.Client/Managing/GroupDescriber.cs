@@ -32,7 +32,8 @@ internal static class GroupDescriber
             behind.Where(static one => one.Lag > 0).Select(static one => KeyValuePair.Create(
                 one.Partition, Math.Max(one.CommittedOffset!.Value.Value, one.EarliestOffset!.Value.Value))),
             cancellationToken).ConfigureAwait(false);
-        var existing = await OffsetRanges.FindExistingAsync(access, partitions, cancellationToken).ConfigureAwait(false);
+        var existing = await OffsetRanges.FindExistingAsync(access, partitions, cancellationToken)
+            .ConfigureAwait(false);
         var now = access.Time.GetUtcNow();
         return new ConsumerGroupDescription(
             name, group.State, group.Epoch, members, Array.ConvertAll(behind, one => WithTime(one, times, now)))

@@ -74,7 +74,8 @@ internal sealed class OffsetPlanner
             if (options.Partitions is not null && partitions.Except(before.Keys).ToArray() is [var missing, ..])
             {
                 throw new ClusterLogException(
-                    ErrorCode.InvalidArgument, $"The group has committed no offset in {missing}, so there is none to shift.");
+                    ErrorCode.InvalidArgument,
+                    $"The group has committed no offset in {missing}, so there is none to shift.");
             }
 
             partitions = Array.FindAll(partitions, before.ContainsKey);
@@ -136,11 +137,14 @@ internal sealed class OffsetPlanner
         }
     }
 
-    /// <summary>Every partition of the committed topics that still exist, also those without a committed offset.</summary>
+    /// <summary>
+    /// Every partition of the committed topics that still exist, also those without a committed offset.
+    /// </summary>
     private async Task<TopicPartition[]> SelectAllAsync(
         IReadOnlyCollection<TopicPartition> committed, CancellationToken cancellationToken)
     {
-        var existing = await OffsetRanges.FindExistingAsync(_access, committed, cancellationToken).ConfigureAwait(false);
+        var existing = await OffsetRanges.FindExistingAsync(_access, committed, cancellationToken)
+            .ConfigureAwait(false);
         return await OffsetRanges.WithOthersAsync(_access, existing, cancellationToken).ConfigureAwait(false);
     }
 

@@ -26,7 +26,8 @@ internal static class OffsetRanges
             throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange,
                 $"No partition of '{topic}' holds offset {offset}. Its offsets are between "
-                + $"{ranges.Values.Min(static one => one.Earliest)} and {ranges.Values.Max(static one => one.Latest)}.");
+                + $"{ranges.Values.Min(static one => one.Earliest)} and "
+                + $"{ranges.Values.Max(static one => one.Latest)}.");
         }
 
         return Array.ConvertAll(

@@ -25,7 +25,8 @@ internal sealed class TopicTrim(ClusterAccess access, string topic, StartPositio
     }
 
     /// <summary>Unlike the latest offsets, these count the records behind open transactions.</summary>
-    private async Task<ILookup<int, long>> FindHighWatermarksAsync(MetadataTopic found, CancellationToken cancellationToken)
+    private async Task<ILookup<int, long>> FindHighWatermarksAsync(
+        MetadataTopic found, CancellationToken cancellationToken)
     {
         var described = await Task.WhenAll(found.Partitions
             .Where(one => (partition ?? one.Partition) == one.Partition)

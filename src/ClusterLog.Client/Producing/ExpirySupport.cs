@@ -5,10 +5,14 @@ using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Producing;
 
-/// <summary>Keeps expiry times from brokers that predate them, which would store the records and never expire them.</summary>
+/// <summary>
+/// Keeps expiry times from brokers that predate them, which would store the records and never expire them.
+/// </summary>
 internal static class ExpirySupport
 {
-    /// <summary>The error that a newer broker gives below the required feature level; null if the batch may be sent.</summary>
+    /// <summary>
+    /// The error that a newer broker gives below the required feature level; null if the batch may be sent.
+    /// </summary>
     public static ClusterLogException? Refuse(BrokerConnection connection, ReadOnlySpan<byte> batch) =>
         HasExpiries(batch) && !connection.Serves<CreateQueueRequest>()
             ? new ClusterLogException(

@@ -8,7 +8,9 @@ namespace ClusterLog.Client.Queues;
 /// <summary>Peeks at one partition, in as many requests as the broker's limits on records and bytes require.</summary>
 internal sealed class PeekReader(ClusterAccess access, string subscription, TopicPartition partition, WorkState state)
 {
-    /// <summary>Reads in delivery order. Workers that take records between two requests can make it miss others.</summary>
+    /// <summary>
+    /// Reads in delivery order. Workers that take records between two requests can make it miss others.
+    /// </summary>
     public async IAsyncEnumerable<PeekedRecord> ReadAsync(
         int recordsMax, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -27,7 +29,8 @@ internal sealed class PeekReader(ClusterAccess access, string subscription, Topi
             if (skip > 0 && listed[0] == first)
             {
                 throw new ClusterLogException(
-                    ErrorCode.FeatureLevelTooLow, $"Upgrade the leader of {partition} to peek at more than {skip} records.");
+                    ErrorCode.FeatureLevelTooLow,
+                    $"Upgrade the leader of {partition} to peek at more than {skip} records.");
             }
 
             // Batches fill the response by offset, so only the records before the first one without room are in order.

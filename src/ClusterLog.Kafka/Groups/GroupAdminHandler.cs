@@ -92,7 +92,9 @@ internal sealed class GroupAdminHandler(GroupService groups)
             };
         }));
 
-    /// <summary>Clients merge the lists of all brokers, so each coordinator that is not listed here needs a leader.</summary>
+    /// <summary>
+    /// Clients merge the lists of all brokers, so each coordinator that is not listed here needs a leader.
+    /// </summary>
     private static void RequireOtherLeaders(ClientServices services, int[] listed)
     {
         foreach (var coordinator in services.Metadata.Snapshot.Coordinators()?.Partitions ?? [])

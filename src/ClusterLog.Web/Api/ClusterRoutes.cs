@@ -42,7 +42,8 @@ internal static class ClusterRoutes
         Admin.SkippedByRebalance(await call.Admin.ListBrokersAsync(call.Aborted)));
 
     /// <param name="SkippedBrokers">Unreachable brokers, which the plan leaves out.</param>
-    internal sealed record RebalancePage(IReadOnlyList<PartitionMove> Items, BrokerId[] SkippedBrokers, string? Next = null);
+    internal sealed record RebalancePage(
+        IReadOnlyList<PartitionMove> Items, BrokerId[] SkippedBrokers, string? Next = null);
 
     internal sealed record ClusterJson(string Name, string? UniqueId, BrokerId? ControllerId, IReadOnlyList<BrokerStatus> Brokers, ClusterTotals Totals);
 

@@ -30,7 +30,8 @@ internal sealed class TopicReader(ClusterLogClient client, string topic, Guid to
             return spans.Length > 0 && spans.Max(static span => span.End) is var end && position.Value > end
                 ? throw new ClusterLogException(
                     ErrorCode.OffsetOutOfRange, $"Offset {position.Value} is past the end, which is at {end}.")
-                : Array.ConvertAll(spans, span => span with { Start = Math.Clamp(position.Value, span.Start, span.End) });
+                : Array.ConvertAll(spans, span =>
+                    span with { Start = Math.Clamp(position.Value, span.Start, span.End) });
         }
 
         var starts = (await client.Admin.ListOffsetsAsync(topic, position, cancellationToken))

@@ -14,7 +14,8 @@ public sealed class IncompleteResultTests
     {
         using var output = new BrokenPipeStream(Epipe);
         using var runner = new CommandRunner { Cluster = new MemoryCluster().With("t"), OutputStream = output };
-        Assert.Equal(0, await runner.RunAsync("topic", "alter", "t", "--partitions", "2", "--config", "retention.time=1d"));
+        Assert.Equal(
+            0, await runner.RunAsync("topic", "alter", "t", "--partitions", "2", "--config", "retention.time=1d"));
         Assert.Equal("1d", runner.Cluster.Altered?["retention.time"]);
     }
 
@@ -23,7 +24,8 @@ public sealed class IncompleteResultTests
     {
         using var output = new BrokenPipeStream(Epipe);
         using var input = new MemoryStream("not json\n"u8.ToArray());
-        using var runner = new CommandRunner { Cluster = new MemoryCluster().With("t"), Input = input, OutputStream = output };
+        using var runner =
+            new CommandRunner { Cluster = new MemoryCluster().With("t"), Input = input, OutputStream = output };
         Assert.Equal(ExitCode.Failed, await runner.RunAsync("produce", "t", "--format", "json"));
     }
 
@@ -32,7 +34,8 @@ public sealed class IncompleteResultTests
     {
         using var output = new BrokenPipeStream(Epipe);
         var console = new CliConsole { Input = Stream.Null, Output = output, Error = TextWriter.Null };
-        Assert.False(BrokenPipe.Caused(await Assert.ThrowsAsync<IOException>(() => console.WriteSecretAsync("secret"))));
+        Assert.False(
+            BrokenPipe.Caused(await Assert.ThrowsAsync<IOException>(() => console.WriteSecretAsync("secret"))));
     }
 
     [Theory]

@@ -68,7 +68,8 @@ public sealed class PositionTests : IAsyncDisposable
         };
         var from = StartPosition.AtTimestamp(DateTimeOffset.FromUnixTimeMilliseconds(2000));
 
-        var first = await _client.ConsumeAsync(new() { Topic = "t", Partitions = [0], From = from }, Cancel).FirstAsync(Cancel);
+        var first = await _client.ConsumeAsync(
+            new() { Topic = "t", Partitions = [0], From = from }, Cancel).FirstAsync(Cancel);
 
         Assert.Equal(new Offset(3), first.Offset);
     }
@@ -91,7 +92,8 @@ public sealed class PositionTests : IAsyncDisposable
         Assert.Equal([3L, null], topic.Partitions.Select(static one => one.LatestOffset?.Value));
     }
 
-    private static async Task<ErrorCode> CodeAsync(Task call) => (await Assert.ThrowsAsync<ClusterLogException>(() => call)).Code;
+    private static async Task<ErrorCode> CodeAsync(Task call) =>
+        (await Assert.ThrowsAsync<ClusterLogException>(() => call)).Code;
 
     private void Append(int partition, long timestamp)
     {

@@ -45,10 +45,12 @@ public sealed class TimeLookupTests(SingleBroker cluster)
         await using var own = new KafkaCluster { Size = 2 };
         await own.InitializeAsync();
         var topic = await own.CreateTopicAsync();
-        await own.Native.Admin.SetGroupOffsetsAsync("g", [new(new(topic, 0), StartPosition.Earliest)], false, Cancelled);
+        await own.Native.Admin.SetGroupOffsetsAsync(
+            "g", [new(new(topic, 0), StartPosition.Earliest)], false, Cancelled);
         var leader = 0;
         await UntilAsync(async () =>
-            (leader = (await own.Native.Admin.DescribeTopicAsync(topic, Cancelled)).Partitions[0].Leader?.Value ?? 0) > 0);
+            (leader = (await own.Native.Admin.DescribeTopicAsync(
+                topic, Cancelled)).Partitions[0].Leader?.Value ?? 0) > 0);
         using var client = own.Connect(leader);
 
         await own.KillAsync(3 - leader);

@@ -84,8 +84,11 @@ public sealed class RecordTests(SecureCluster secure)
     public async Task Fetch_FromAnOffset_IsRefusedOnlyPastTheEndOfEverySelectedPartition()
     {
         await _admin.OkAsync("POST topics", "{'name':'short','partitions':2}");
-        await _admin.OkAsync("POST topics/short/records", "{'records':[{'value':'a','partition':0},{'value':'b','partition':0}]}");
-        foreach (var query in new[] { "records?from=1798354800000", "records?from=3", "records?from=1&partition=1", "offsets?at=3" })
+        await _admin.OkAsync(
+            "POST topics/short/records", "{'records':[{'value':'a','partition':0},{'value':'b','partition':0}]}");
+        string[] queries =
+            ["records?from=1798354800000", "records?from=3", "records?from=1&partition=1", "offsets?at=3"];
+        foreach (var query in queries)
         {
             (await _admin.SendAsync($"GET topics/short/{query}")).IsProblem(409, "OffsetOutOfRange");
         }
@@ -102,7 +105,8 @@ public sealed class RecordTests(SecureCluster secure)
         await _admin.OkAsync("POST subscriptions", "{'name':'bulky','topic':'bulky'}");
         for (var i = 0; i < 10; i++)
         {
-            await _admin.OkAsync("POST topics/bulky/records", $"{{'records':[{{'value':'{new string('x', 1_000_000)}'}}]}}");
+            await _admin.OkAsync(
+                "POST topics/bulky/records", $"{{'records':[{{'value':'{new string('x', 1_000_000)}'}}]}}");
         }
 
         (await _admin.OkAsync("GET subscriptions/bulky/records")).Has("isTruncated", "true");

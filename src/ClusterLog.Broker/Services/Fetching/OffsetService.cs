@@ -55,7 +55,8 @@ internal sealed class OffsetService(ClientServices services)
     }
 
     /// <summary>A binary search over timestamps, with at most 64 index lookups.</summary>
-    private async Task<ListedOffset> SearchNewestAsync(ServiceRequest request, PartitionInfo partition, ListedOffset best)
+    private async Task<ListedOffset> SearchNewestAsync(
+        ServiceRequest request, PartitionInfo partition, ListedOffset best)
     {
         for (var high = long.MaxValue; best.Offset >= 0 && best.Timestamp < high;)
         {
@@ -69,7 +70,8 @@ internal sealed class OffsetService(ClientServices services)
         return best;
     }
 
-    private async Task<ListedOffset> SearchAsync(PartitionInfo partition, ListOffsetsPartition wanted, bool isUncommitted)
+    private async Task<ListedOffset> SearchAsync(
+        PartitionInfo partition, ListOffsetsPartition wanted, bool isUncommitted)
     {
         for (var from = 0L; ;)
         {
