@@ -140,7 +140,7 @@ internal sealed partial class BrokerParts
                 Clocks = Clocks,
                 Tickets = Clients.Tickets,
                 Catalog = Clients.CatalogPeers,
-                Redrives = new(Clients),
+                Redrives = Clients.LeasedLetters,
                 Sync = Health.Sync,
                 Uploads = Tiering?.Quorum,
             },

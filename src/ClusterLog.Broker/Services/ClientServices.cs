@@ -79,6 +79,9 @@ internal sealed class ClientServices
     /// <summary>First used while the broker is built, on one thread.</summary>
     public CatalogPeers CatalogPeers => field ??= new(Metadata, Peers, Shards, Time);
 
+    public LeasedLetters LeasedLetters =>
+        field ??= new(Options.BrokerId, Metadata, Shards, ColdFetches.Leases, Leaders, Peers, Time);
+
     public MetadataBarrier MetadataBarrier => field ??= new(Shards, Time);
 
     public required ColdFetches ColdFetches { get; init; }

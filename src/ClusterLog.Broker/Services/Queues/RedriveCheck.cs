@@ -12,8 +12,6 @@ namespace ClusterLog.Broker.Services.Queues;
 /// </summary>
 internal sealed class RedriveCheck(ClientServices services)
 {
-    private readonly LeasedLetters _letters = new(services);
-
     /// <summary>The indexes of the items whose dead letter does not match the record that is stored now.</summary>
     /// <exception cref="BrokerException">The records or the letters cannot be read now.</exception>
     public async Task<HashSet<int>> FindMismatchesAsync(
@@ -69,7 +67,8 @@ internal sealed class RedriveCheck(ClientServices services)
         if (unidentified.Count > 0)
         {
             long[] offsets = [.. unidentified.Select(index => items[index].Offset)];
-            var letters = await _letters.FindAsync(queue, offsets, cancellationToken);
+            var letters = await services.LeasedLetters.FindAsync(
+                queue.Partition, queue.Subscription, offsets, cancellationToken);
             expected.AddRange(
                 unidentified.SelectMany(index => letters[items[index].Offset].Select(one => (index, one))));
         }

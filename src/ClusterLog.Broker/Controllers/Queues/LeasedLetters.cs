@@ -1,8 +1,9 @@
 using System.Buffers;
-using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -10,7 +11,7 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.Services.Queues;
+namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
 /// Asks the leader of a dead-letter topic for the fingerprints of the letters that redrives have leased. Thread safe.
@@ -19,7 +20,14 @@ namespace ClusterLog.Broker.Services.Queues;
 /// response  [offset, fingerprint, offset, fingerprint ...]
 /// </code>
 /// </summary>
-internal sealed class LeasedLetters(ClientServices services)
+internal sealed class LeasedLetters(
+    int broker,
+    IMetadataGroup metadata,
+    IShards shards,
+    LeaseReader records,
+    ILeaderLookup leaders,
+    IPeerRequests peers,
+    TimeProvider time)
 {
     public const int Kind = 26;
 
@@ -30,16 +38,17 @@ internal sealed class LeasedLetters(ClientServices services)
     /// <summary>The fingerprints by original offset. Empty while brokers may be too old to answer.</summary>
     /// <exception cref="BrokerException">LeaderNotAvailable: the dead-letter topic cannot be read now.</exception>
     public async Task<ILookup<long, long>> FindAsync(
-        SubscribedPartition queue, long[] offsets, CancellationToken cancellationToken)
+        PartitionInfo source, SubscriptionInfo subscription, long[] offsets, CancellationToken cancellationToken)
     {
-        var snapshot = services.Metadata.Snapshot;
+        var snapshot = metadata.Snapshot;
         IReadOnlyList<long> pairs = [];
         if (snapshot.FeatureLevel >= FeatureLevel.Resilience
-            && snapshot.FindPartition(queue.Subscription.Settings.DeadLetterTopic, 0) is { } letters)
+            && snapshot.FindPartition(subscription.Settings.DeadLetterTopic, 0) is { } letters)
         {
             try
             {
-                pairs = await AskAsync(letters.Group, Encode(letters.Group, queue, offsets), cancellationToken);
+                var request = Encode(letters.Group, subscription.Name, source, offsets);
+                pairs = await AskAsync(letters.Group, request, cancellationToken);
             }
             catch (Exception error) when (error is BrokerException or PeerUnavailableException)
             {
@@ -74,16 +83,16 @@ internal sealed class LeasedLetters(ClientServices services)
         return output.WrittenMemory;
     }
 
-    private static ReadOnlyMemory<byte> Encode(GroupId letters, SubscribedPartition queue, long[] offsets)
+    private static ReadOnlyMemory<byte> Encode(GroupId letters, string subscription, PartitionInfo source, long[] offsets)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
         writer.WriteArrayHeader(FieldCount);
         writer.Write(Kind);
         writer.Write(letters.Value);
-        writer.Write(queue.Subscription.Name);
-        writer.Write(queue.Partition.Topic);
-        writer.Write(queue.Partition.Partition);
+        writer.Write(subscription);
+        writer.Write(source.Topic);
+        writer.Write(source.Partition);
         WireList.WriteLongs(ref writer, offsets);
         writer.Flush();
         return output.WrittenMemory;
@@ -92,10 +101,10 @@ internal sealed class LeasedLetters(ClientServices services)
     private async Task<IReadOnlyList<long>> AskAsync(
         GroupId letters, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
-        var leader = services.Leaders.LeaderOf(letters).Leader;
-        var response = leader.IsNone || leader.Value == services.Options.BrokerId
+        var leader = leaders.LeaderOf(letters).Leader;
+        var response = leader.IsNone || leader.Value == broker
             ? await AnswerAsync(request)
-            : await services.Peers.RequestAsync(leader, request, AnswerTimeout, cancellationToken);
+            : await peers.RequestAsync(leader, request, AnswerTimeout, cancellationToken);
         var reader = new WireReader(response);
         var pairs = WireList.ReadLongs(ref reader);
         return reader.Ok ? pairs : throw new BrokerException(ErrorCode.Internal, $"Malformed answer. {reader.Error}");
@@ -105,8 +114,12 @@ internal sealed class LeasedLetters(ClientServices services)
         GroupId group, string subscription, TopicPartition source, HashSet<long> offsets)
     {
         HashSet<(long, long)> found = [];
-        services.RequireCaughtUp();
-        if (services.Metadata.Snapshot.ByGroup.GetValueOrDefault(group) is not { } letters
+        if (!metadata.HasCaughtUp)
+        {
+            throw new BrokerException(ErrorCode.MetadataNotAvailable, $"Broker {broker} has just started.");
+        }
+
+        if (metadata.Snapshot.ByGroup.GetValueOrDefault(group) is not { } letters
             || letters.FindServed(RedriveSubscription.NameOf(subscription)) is not { } redrive)
         {
             return found;
@@ -114,12 +127,16 @@ internal sealed class LeasedLetters(ClientServices services)
 
         var work = new PeekWork(letters, redrive, WorkState.Leased, int.MaxValue)
         {
-            DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
         };
-        new SubscribedPartition(letters, redrive).Post(services, work);
+        if (!shards.Post(group, work))
+        {
+            work.Abandon();
+        }
+
         var leased = (await work.Answer).Runs
             .SelectMany(static run => Enumerable.Range(0, (int)run.Count).Select(i => run.First + i));
-        await RecordScanner.ScanAsync(services.ColdFetches.Leases, letters, leased, (_, _, record) =>
+        await RecordScanner.ScanAsync(records, letters, leased, (_, _, record) =>
         {
             if (record is { } letter
                 && DeadLetter.OffsetIn(letter, subscription, source) is { } offset && offsets.Contains(offset)
