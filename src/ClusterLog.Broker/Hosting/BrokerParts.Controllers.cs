@@ -17,6 +17,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -69,6 +70,15 @@ internal sealed partial class BrokerParts
     {
         var sync = new SyncReporter(Options.BrokerId, Metadata, Shards, Mesh, Time, logger);
         return new HealthMonitor(Options.BrokerId, Metadata, Shards, Storage, Keys, sync, Time);
+    }
+
+    private void RequireMetadata()
+    {
+        if (Options.Cluster.Count == 1 && Storage.DamageOf(GroupId.Metadata) is { } damage)
+        {
+            throw new DataDirectoryException(
+                $"The metadata is damaged, and this broker is the only one that had it: {damage}.");
+        }
     }
 
     private void CreateRepair(ILogger logger)

@@ -17,7 +17,6 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
-using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -251,15 +250,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),
         OnDirectoryFailed = (replica, reason) => Replicas.OnDirectoryFailed(replica, reason),
     };
-
-    private void RequireMetadata()
-    {
-        if (Options.Cluster.Count == 1 && Storage.DamageOf(GroupId.Metadata) is { } damage)
-        {
-            throw new DataDirectoryException(
-                $"The metadata is damaged, and this broker is the only one that had it: {damage}.");
-        }
-    }
 
     private void CreateClients(ILogger logger)
     {
