@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
+using ClusterLog.Storage.Tests.Compaction;
 using ClusterLog.Storage.Tests.Support;
 using ClusterLog.Storage.Wal;
 
@@ -197,6 +198,9 @@ public sealed class LowSpaceTests
         Assert.Equal(new LogIndex(10), log.ColdView().LastIndex);
         var before = Segments(machine, Group).Length;
         machine.Engine.Remove(Other);
+
+        // A segment that is to be sealed for a rewrite must not hold the trim back.
+        machine.Engine.CompactionOf(Group, NoPace.Instance)!.EndGrowing();
         Assert.True(log.TrimTo(new LogIndex(6)));
         machine.RunAll();
         Assert.Empty(Segments(machine, Other));

@@ -159,7 +159,7 @@ internal sealed class LogCompaction
 
     /// <summary>Has the segment ended that grows, a little later: then it is sealed too.</summary>
     public void EndGrowing() =>
-        _writer.Enqueue(new SegmentWrite(_progress, Step: () => _writer.EndLast(_progress)));
+        _writer.Enqueue(new SegmentWrite(_progress, Step: () => _writer.EndLast(_progress), EndsSegment: true));
 
     // The files are being deleted, or are already those of a replica that has come back, or the log begins behind them now, and
     // the WAL files that had parts of them are written anew: neither a fault nor damage.

@@ -8,7 +8,8 @@ namespace ClusterLog.Storage.Flushing;
 /// What frees room while the head of the queue waits for some: removals, and starts behind which segments go. They pass
 /// entries and checkpoints, of their own group too, the head's as well: those of a group that is removed are not written
 /// any more, a start at an index that segments hold leaves nothing out of what comes behind, and an installed snapshot
-/// replaces all that waits before it. They do not pass what else waits of their group.
+/// replaces all that waits before it. Sealing and replacing a segment pass too, since they concern only what is already
+/// written. They do not pass what else waits of their group.
 /// </content>
 internal sealed partial class SegmentWriter
 {
@@ -61,6 +62,8 @@ internal sealed partial class SegmentWriter
 
     private static bool Frees(in SegmentWrite write) =>
         write.IsRemoval
+        || write.EndsSegment
+        || write.Replacement is not null
         || write.Installed is not null
         || (write.Start is { } start && start.Index <= write.Progress.Segments.LastIndex);
 }
