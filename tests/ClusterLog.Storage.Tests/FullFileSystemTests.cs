@@ -15,11 +15,11 @@ public abstract class FullFileSystemTests(bool portable)
     {
         Assert.SkipUnless(Environment.UserName == "root", "Mounting a tmpfs takes root.");
         using var folder = new TemporaryFolder();
-        Assert.SkipUnless(Run("mount", "-t", "tmpfs", "-o", "size=8m", "none", folder.Path), "A tmpfs cannot be mounted.");
+        Assert.SkipUnless(Run("mount", "-t", "tmpfs", "-o", "size=12m", "none", folder.Path), "A tmpfs cannot be mounted.");
         try
         {
             var ballast = Path.Combine(folder.Path, "ballast");
-            await File.WriteAllBytesAsync(ballast, new byte[4 << 20], TestContext.Current.CancellationToken);
+            await File.WriteAllBytesAsync(ballast, new byte[8 << 20], TestContext.Current.CancellationToken);
             var options = new StorageOptions
             {
                 DataDirectory = Path.Combine(folder.Path, "data"),
