@@ -21,8 +21,8 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
 
     private readonly CoordinatorClient _anyBroker = new(access, string.Empty);
 
-    /// <summary>Makes the records age from the restore, not from when they were first appended.</summary>
-    public bool ResetsAges { get; init; }
+    /// <summary>Makes the records age from when they were first appended, not from the restore.</summary>
+    public bool KeepsAges { get; init; }
 
     /// <summary>Returns what it left out, as sentences.</summary>
     /// <param name="newName">For a manifest that is reduced to one topic; null restores a whole cluster.</param>
@@ -104,7 +104,7 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         {
             var request = new ImportPartitionRequest(
                 topic.Name, partition.Partition, topic.Id, version, batches, new(state), partition.SortedFrom);
-            var response = await CallAsync(leader, request with { ResetsAges = ResetsAges }, cancellationToken);
+            var response = await CallAsync(leader, request with { KeepsAges = KeepsAges }, cancellationToken);
             run.Advance(Math.Max(0, response.NextOffset - Math.Max(next, partition.Start)), bytes);
             (batches, bytes, next) = ([], 0, response.NextOffset);
         }

@@ -1,5 +1,4 @@
 using ClusterLog.Client.Testing.Tests.Transactions;
-using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Testing.Tests;
 

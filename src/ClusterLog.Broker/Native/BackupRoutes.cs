@@ -38,7 +38,7 @@ internal static class BackupRoutes
                 body.Batches,
                 body.State,
                 body.SortedFrom,
-                body.ResetsAges)))),
+                body.KeepsAges)))),
         ApiRoute.Command<ImportOffsetsRequest, ImportOffsetsResponse>((request, body) => import.ImportOffsetsAsync(request, body.Offsets)),
     ];
 }

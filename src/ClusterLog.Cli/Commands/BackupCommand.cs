@@ -50,7 +50,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             Array.ForEach<Option>([flags.KeyFile, flags.Endpoint, flags.Parallel], command.Add);
         }
 
-        restore.Add(flags.ResetAges);
+        restore.Add(flags.KeepAges);
         Array.ForEach([list, verify, restore, prune], command => command.Add(flags.ClusterId));
         create.Details = "Copies only the records that the location lacks. To resume an interrupted backup, run it again.";
         restore.Details = "Verifies the backup first. The topics become available together at the end. To resume an interrupted restore, run it again.";
@@ -127,7 +127,8 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             throw new UsageException(topic is null ? "--as needs --topic." : $"--as must be a valid topic name; found '{newName}'.");
         }
 
-        var file = await Select(repository).ForRestoreAsync(topic is null ? null : Connect, cancellationToken);
+        var file = await Select(repository)
+            .ForRestoreAsync(topic is null ? null : Connect, context.Warn, cancellationToken);
         var (summary, manifest) = (file.ReadSummary(), file.ReadManifest(repository.Cipher));
         if (topic is not null)
         {
@@ -140,7 +141,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         await using var client = Connect();
         var restorer = new BackupRestorer(client.Access, repository, _run)
         {
-            ResetsAges = parse.GetValue(flags.ResetAges),
+            KeepsAges = parse.GetValue(flags.KeepAges),
         };
         var replicas = parse.GetValue(flags.Replicas) ?? 0;
         _notRestored = await restorer.RestoreAsync(manifest, newName ?? topic, replicas, cancellationToken);

@@ -36,9 +36,9 @@ internal sealed class BackupFlags
 
     public Option<int?> Replicas { get; } = Options.Integer("--replicas", "Replicas per partition. Default: as backed up, up to the number of brokers", 1);
 
-    public Option<bool> ResetAges { get; } = new("--reset-ages")
+    public Option<bool> KeepAges { get; } = new("--keep-ages")
     {
-        Description = "Count retention from now, to keep records that have expired since the backup",
+        Description = "Count retention from the original append times, which deletes records that have expired since",
     };
 
     public Option<int?> Keep { get; } =

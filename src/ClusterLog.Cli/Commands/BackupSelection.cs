@@ -11,7 +11,7 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
     /// <summary>Takes the newest of any cluster, and says whose it is.</summary>
     public async Task<ManifestFile> ForVerifyAsync(Action<string> warn, CancellationToken cancellationToken)
     {
-        if (await FindCandidatesAsync(cancellationToken) is [_, .., var newest] candidates)
+        if (NewestOfEach(await ListAsync(cancellationToken)) is [_, .., var newest] candidates)
         {
             warn($"{Describe(candidates)} Only that of cluster {newest.ClusterId} is verified; "
                 + "use --cluster-id for another.");
@@ -20,11 +20,16 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
         return await repository.FindAsync(id, clusterId, cancellationToken);
     }
 
-    /// <summary>Never guesses between clusters.</summary>
+    /// <summary>
+    /// Takes the newest if its cluster has replaced the others, as a restored one does. Never guesses between clusters
+    /// that ran at the same time.
+    /// </summary>
     /// <param name="target">For a single topic: the cluster to restore into, whose own backups are then meant.</param>
-    public async Task<ManifestFile> ForRestoreAsync(Func<ClusterLogClient>? target, CancellationToken cancellationToken)
+    public async Task<ManifestFile> ForRestoreAsync(
+        Func<ClusterLogClient>? target, Action<string> warn, CancellationToken cancellationToken)
     {
-        var candidates = await FindCandidatesAsync(cancellationToken);
+        var all = await ListAsync(cancellationToken);
+        var candidates = NewestOfEach(all);
         if (candidates.Count <= 1)
         {
             return await repository.FindAsync(id, clusterId, cancellationToken);
@@ -40,16 +45,25 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
             }
         }
 
-        throw new InvalidDataException($"{Describe(candidates)} Choose one with --cluster-id or --id.");
+        var newest = candidates[^1].ClusterId;
+        if (all.SkipWhile(one => one.ClusterId != newest).Any(one => one.ClusterId != newest))
+        {
+            throw new InvalidDataException($"{Describe(candidates)} Choose one with --cluster-id or --id.");
+        }
+
+        warn($"{Describe(candidates)} Restoring that of cluster {newest}; use --cluster-id for another.");
+        return await repository.FindAsync(id, clusterId, cancellationToken);
     }
 
-    // The newest backup of each cluster, oldest first. Empty if the options select one.
-    private async Task<List<StoredBackup>> FindCandidatesAsync(CancellationToken cancellationToken)
+    // The backups whose cluster is known, oldest first. Empty if the options select one.
+    private async Task<List<StoredBackup>> ListAsync(CancellationToken cancellationToken)
     {
         var all = id is null && clusterId is null ? await repository.ListWithClustersAsync(cancellationToken) : [];
-        var known = all.Where(static one => one.ClusterId is not null);
-        return [.. known.Reverse().DistinctBy(static one => one.ClusterId).Reverse()];
+        return all.FindAll(static one => one.ClusterId is not null);
     }
+
+    private static List<StoredBackup> NewestOfEach(IEnumerable<StoredBackup> all) =>
+        [.. all.Reverse().DistinctBy(static one => one.ClusterId).Reverse()];
 
     private string Describe(List<StoredBackup> candidates) =>
         $"{repository.Store} holds backups of {candidates.Count} clusters. The newest are "

@@ -14,7 +14,7 @@ namespace ClusterLog.Protocol.Messages;
 /// batches          array of bin  without gaps
 /// state            bin           from ExportPartition after the last batch, otherwise empty
 /// sortedFrom       i64           from ExportPartition, with the state
-/// resetsAges       bool          optional; ignores the append times in the state
+/// keepsAges        bool          optional; installs the append times in the state
 /// </code>
 /// </remarks>
 internal sealed record ImportPartitionRequest(
@@ -27,9 +27,9 @@ internal sealed record ImportPartitionRequest(
 
     public static int FieldCount => 7;
 
-    public bool ResetsAges { get; init; }
+    public bool KeepsAges { get; init; }
 
-    public int AppendedFieldCount => ResetsAges ? 1 : 0;
+    public int AppendedFieldCount => KeepsAges ? 1 : 0;
 
     public static ImportPartitionRequest Read(ref WireReader reader) =>
         new(reader.ReadString(), reader.ReadInt32(), WireId.Read(ref reader), reader.ReadInt64(), WireList.ReadBinaries(ref reader), reader.ReadBinary(), reader.ReadInt64());
@@ -43,7 +43,7 @@ internal sealed record ImportPartitionRequest(
         }
 
         left--;
-        return fields with { ResetsAges = reader.ReadBoolean() };
+        return fields with { KeepsAges = reader.ReadBoolean() };
     }
 
     public void Write(ref WireWriter writer, FrameBuffer frame)
@@ -55,9 +55,9 @@ internal sealed record ImportPartitionRequest(
         WireList.WriteBulks(ref writer, frame, Batches);
         WireList.WriteBulk(ref writer, frame, State);
         writer.Write(SortedFrom);
-        if (ResetsAges)
+        if (KeepsAges)
         {
-            writer.Write(ResetsAges);
+            writer.Write(KeepsAges);
         }
     }
 }

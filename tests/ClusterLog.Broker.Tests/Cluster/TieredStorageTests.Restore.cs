@@ -13,7 +13,7 @@ public sealed partial class TieredStorageTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Import_WithALongLocalRetention_WaitsForTheStoreAndKeepsNothingOnDisk(bool resetsAges)
+    public async Task Import_WithALongLocalRetention_WaitsForTheStoreAndKeepsNothingOnDisk(bool keepsAges)
     {
         await StartMountedAsync(brokers: 1);
         await _cluster.WaitUntilLevelAsync(FeatureLevel.Resilience, Token);
@@ -46,13 +46,13 @@ public sealed partial class TieredStorageTests
         _mounts[1].Root = Store;
         await CallAsync<ImportPartitionRequest, ImportPartitionResponse>(import);
         await CallAsync<ImportPartitionRequest, ImportPartitionResponse>(
-            import with { State = state, ResetsAges = resetsAges });
+            import with { State = state, KeepsAges = keepsAges });
         await UntilAsync(static partition => partition.Replica.Log.FirstOffset == 2);
         await CallAsync<RestoreClusterRequest, RestoreClusterResponse>(restore with { Finish = true });
 
         long? restoredAt = null;
         await UntilAsync(partition => (restoredAt = partition.Ages.TimeAt(0)) is not null);
-        Assert.Equal(resetsAges ? 1 : 0, Nullable.Compare(restoredAt, appendedAt));
+        Assert.Equal(keepsAges ? 0 : 1, Nullable.Compare(restoredAt, appendedAt));
         Assert.Equal([Value(0).PadRight(20_000), Value(1).PadRight(20_000)], await ReadAsync("t"));
     }
 

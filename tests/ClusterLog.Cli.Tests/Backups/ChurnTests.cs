@@ -1,5 +1,4 @@
 using ClusterLog.Backup;
-using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Tests.Backups;
 

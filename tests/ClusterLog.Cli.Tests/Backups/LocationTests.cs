@@ -32,7 +32,9 @@ public sealed class LocationTests : BackupTestBase
         await BackupAsync("prune", "--keep", "1");
         Assert.Equal([first, second], await ListAsync());
 
+        var alternating = await repository.BeginAsync(first, DateTimeOffset.UnixEpoch, Token);
         await AssertFailsAsync("Choose one with --cluster-id", "restore");
+        await repository.AbandonAsync(alternating, Token);
         var verified = await RunAsync(0, "verify");
         Assert.Contains($"Only that of cluster {second}", verified.Error, StringComparison.Ordinal);
         await BackupAsync("restore", "--topic", "t", "--as", "own");
@@ -44,6 +46,23 @@ public sealed class LocationTests : BackupTestBase
         Assert.Contains(second, Assert.Single(Files("*.segment")), StringComparison.Ordinal);
         await AssertFailsAsync($"no backup of cluster {first}", "verify", "--cluster-id", first);
         await RunAsync(2, "list", "--cluster-id", "prod");
+    }
+
+    [Fact]
+    public async Task Restore_AfterASuccessorTookBackups_TakesTheNewest()
+    {
+        await ProduceAsync(Record("a"));
+        await BackupAsync("create");
+        await ReplaceClusterAsync();
+        await BackupAsync("restore");
+        await ProduceAsync(Record("b"));
+        var successor = ClusterOf(await BackupAsync("create"));
+        await ReplaceClusterAsync();
+
+        var (_, error) = await RunAsync(0, "restore");
+
+        Assert.Contains($"Restoring that of cluster {successor}", error, StringComparison.Ordinal);
+        Assert.Equal("0a 1b", await ReadAsync("t"));
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class RestoreTests : BackupTestBase
         await Client.Admin.CreateSubscriptionAsync("q", "t", cancellationToken: Token);
         await BackupAsync("create");
 
-        var (output, error) = await RunAsync(0, "restore", "--topic", "t", "--as", "u", "--reset-ages");
+        var (output, error) = await RunAsync(0, "restore", "--topic", "t", "--as", "u", "--keep-ages");
 
         var named = JsonElement.Parse(output).GetProperty("notRestored").EnumerateArray();
         Assert.Contains(Omission, named.Select(static one => one.GetString()));

@@ -70,7 +70,7 @@ internal sealed class ImportService(ClientServices services)
         IReadOnlyList<ReadOnlySequence<byte>> batches,
         ReadOnlySequence<byte> state,
         long sortedFrom,
-        bool resetsAges)
+        bool keepsAges)
     {
         BackupCalls.Authorize(request);
         var topic = FindRestoring(key, version);
@@ -83,7 +83,7 @@ internal sealed class ImportService(ClientServices services)
         var command = state.IsEmpty ? null
             : PartitionCommandCodec.Decode(state.ToArray(), out var error) is ImportCommand read && sortedFrom >= 0 ? read.For(topic) with { SortedFrom = sortedFrom }
             : throw new BrokerException(ErrorCode.InvalidArgument, $"The state of {target} is invalid. {error}");
-        if (command is not null && (resetsAges || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Resilience))
+        if (command is not null && (!keepsAges || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Resilience))
         {
             command = command with { Times = null };
         }

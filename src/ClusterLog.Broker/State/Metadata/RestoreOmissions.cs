@@ -116,7 +116,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return "Users, access keys, ACLs and quotas are restored only with the whole cluster.";
         }
 
-        if (Source.Catalog.Entries.Any())
+        if (!Source.Catalog.Entries.IsEmpty)
         {
             yield return "Gateway definitions and push endpoints are restored only with the whole cluster.";
         }
