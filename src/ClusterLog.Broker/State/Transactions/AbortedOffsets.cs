@@ -10,11 +10,16 @@ namespace ClusterLog.Broker.State.Transactions;
 /// readers off the shard can keep one. The default is empty.
 /// <code>[gap, count ...]</code>
 /// </summary>
-internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int rangeCount)
+internal readonly struct AbortedOffsets
 {
-    public int RangeCount => rangeCount;
+    // One reference, because every read of a partition carries a copy of this struct.
+    private readonly Content? _content;
 
-    private ImmutableList<AbortedBlock> Blocks => blocks ?? [];
+    private AbortedOffsets(ImmutableList<AbortedBlock> blocks, int rangeCount) => _content = new(blocks, rangeCount);
+
+    public int RangeCount => _content?.RangeCount ?? 0;
+
+    private ImmutableList<AbortedBlock> Blocks => _content?.Blocks ?? [];
 
     /// <summary>Reads ranges that end at or before an offset. The reader fails if they do not.</summary>
     public static AbortedOffsets Read(ref WireReader reader, long end)
@@ -44,7 +49,7 @@ internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int
 
     public void Write(ref WireWriter writer)
     {
-        writer.WriteArrayHeader(2 * rangeCount);
+        writer.WriteArrayHeader(2 * RangeCount);
         var previousEnd = 0L;
         foreach (var block in Blocks)
         {
@@ -56,7 +61,8 @@ internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int
     public bool Contains(long offset) => Overlaps(offset, offset + 1);
 
     public bool Overlaps(long first, long end) =>
-        blocks is not null && IndexOf(first) is var index && index < blocks.Count && blocks[index].Overlaps(first, end);
+        _content is not null && IndexOf(first) is var index && index < Blocks.Count
+        && Blocks[index].Overlaps(first, end);
 
     public long CountIn(long first, long end)
     {
@@ -81,7 +87,7 @@ internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int
         var from = Math.Max(0, Math.Min(IndexOf(aborted[0].First), Blocks.Count - 1));
         var replaced = Blocks.GetRange(from, Blocks.Count - from);
         var rebuilt = Pack(replaced.SelectMany(static block => block.Decode()).Concat(aborted).Order());
-        return new(Blocks.RemoveRange(from, replaced.Count).AddRange(rebuilt), rangeCount + aborted.Count);
+        return new(Blocks.RemoveRange(from, replaced.Count).AddRange(rebuilt), RangeCount + aborted.Count);
     }
 
     /// <summary>Without the ranges that lie wholly below an offset.</summary>
@@ -95,7 +101,7 @@ internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int
 
         var kept = Array.FindAll(Blocks[index].Decode(), range => range.End > start);
         var removed = Blocks.Take(index + 1).Sum(static block => block.RangeCount) - kept.Length;
-        return removed == 0 ? this : new(Blocks.RemoveRange(0, index).SetItem(0, new(kept)), rangeCount - removed);
+        return removed == 0 ? this : new(Blocks.RemoveRange(0, index).SetItem(0, new(kept)), RangeCount - removed);
     }
 
     /// <summary>A batch as consumers get it: markers and aborted batches are empty, like the holes that compaction leaves.</summary>
@@ -117,4 +123,6 @@ internal readonly struct AbortedOffsets(ImmutableList<AbortedBlock>? blocks, int
 
         return low;
     }
+
+    private sealed record Content(ImmutableList<AbortedBlock> Blocks, int RangeCount);
 }
