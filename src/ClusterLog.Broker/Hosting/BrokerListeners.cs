@@ -99,6 +99,8 @@ internal sealed class BrokerListeners : IAsyncDisposable
         }
         catch
         {
+            // Otherwise a background service that is cancelled before it has run is logged as a crash.
+            application.Lifetime.StopApplication();
             DescriptorBudget.Process.Release(descriptors);
             await application.DisposeAsync();
             throw;
