@@ -86,6 +86,10 @@ internal static partial class GoldenMessages
         new GoldenRequest<RestoreClusterRequest>("RestoreClusterRequest", 60, new(7, new(new byte[] { 1 }), ["t"], "u", 3, true)),
         Response(ApiKey.RestoreCluster, 60, new RestoreClusterResponse(1, 12, [new("t", default, 9, 3, 1)], ["w"])),
         new GoldenRequest<ImportPartitionRequest>("ImportPartitionRequest", 61, new("t", 2, default, 12, [Batch("Batch.One")], new(new byte[] { 1 }), 20)),
+        new GoldenRequest<ImportPartitionRequest>(
+            "ImportPartitionRequest.KeepsAges",
+            61,
+            new("t", 2, default, 12, [], new(new byte[] { 1 }), 20) { KeepsAges = true }),
         Response(ApiKey.ImportPartition, 61, new ImportPartitionResponse(50)),
         new GoldenRequest<ImportOffsetsRequest>("ImportOffsetsRequest", 62, new([new("g", "t", 9, 2, 40, "m")])),
         Response(ApiKey.ImportOffsets, 62, new ImportOffsetsResponse()),

@@ -212,6 +212,7 @@ FRAMES = {
     "RestoreClusterRequest": [60, 1, 60, 7, b"\1", ["t"], "u", 3, True],
     "RestoreClusterResponse": [60, 0, 1, 12, [["t", bytes(16), 9, 3, 1]], ["w"]],
     "ImportPartitionRequest": [61, 1, 61, "t", 2, bytes(16), 12, [ONE], b"\1", 20],
+    "ImportPartitionRequest.KeepsAges": [61, 1, 61, "t", 2, bytes(16), 12, [], b"\1", 20, True],
     "ImportPartitionResponse": [61, 0, 50],
     "ImportOffsetsRequest": [62, 1, 62, [["g", "t", 9, 2, 40, "m"]]],
     "ImportOffsetsResponse": [62, 0],

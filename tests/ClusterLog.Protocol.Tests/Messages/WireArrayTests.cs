@@ -21,7 +21,7 @@ public class WireArrayTests
         HoldAppended(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]), plain => plain with { Follower = 2 });
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id });
         Hold(new ListedOffset("t", 1, ErrorCode.None, 2, 3));
-        Hold(new StatusFollower(1, true, false, 2, 3));
+        HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
         Hold(new StatusHealth(false, ["r"], 2));
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
