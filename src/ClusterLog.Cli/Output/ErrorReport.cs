@@ -16,6 +16,8 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
 
     private static string? HintFor(ClusterLogException exception) => exception.Code switch
     {
+        ErrorCode.RequestTimedOut
+            when exception.InnerException is ClusterLogException { Code: ErrorCode.StorageFull } full => HintFor(full),
         ErrorCode.UnknownTopic => "See `clusterlog topic list`, or create it: `clusterlog topic create NAME`.",
         ErrorCode.UnknownPartition => "See `clusterlog topic describe NAME`.",
         ErrorCode.TopicAlreadyExists => "See `clusterlog topic describe NAME`.",
