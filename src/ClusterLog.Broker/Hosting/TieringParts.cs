@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Storage.Directories;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -20,7 +21,12 @@ internal sealed class TieringParts : IAsyncDisposable
         // A recovery changes the cluster id, but the objects stay where they are.
         _store = new RemoteStore(options.Open(options), () => metadata() is var known && known.Recoveries is [var first, ..] ? first.FormerClusterId : known.ClusterId, parts.Metrics.Tiering, parts.Time, logger);
         Log = new RemoteLog(_store, options.CacheBytes);
-        var guard = new StoreGuard(_store, parts.Options.BrokerId, parts.Shards, metadata);
+        var disk = parts.Storage.Engines[0].Disk;
+        var guard = new StoreGuard(_store, parts.Options.BrokerId, parts.Shards, metadata)
+        {
+            WasUsed = TieredStoreFile.Names(disk, options.Location),
+            RecordUse = () => TieredStoreFile.Save(disk, options.Location),
+        };
         Quorum = new UploadQuorum(_store, parts.Options.BrokerId, parts.Mesh, metadata);
         var collector = new OrphanCollector(_store, guard, parts.Shards, metadata);
         var uploader = new SegmentUploader(

@@ -38,4 +38,7 @@ internal static class StorageLayout
 
     /// <summary>The id of the cluster that the directory belongs to.</summary>
     public const string ClusterIdFile = "CLUSTER";
+
+    /// <summary>The object store location that the broker has used.</summary>
+    public const string TieredStoreFile = "TIERED";
 }

@@ -39,6 +39,28 @@ public sealed partial class TieredStorageTests
     }
 
     [Fact]
+    public async Task Upload_UnmountedAtARestartBeforeTheFirstObject_WaitsForTheStore()
+    {
+        await StartMountedAsync(brokers: 1);
+        while (!File.Exists(Path.Combine(_cluster[1].Options.DataDirectory, "TIERED")))
+        {
+            await Task.Delay(20, Token);
+        }
+
+        await AlterAsync(Offload);
+        await _cluster.StopBrokerAsync(1);
+        _mounts[1].Root = Elsewhere;
+        await _cluster.StartBrokerAsync(1, Token);
+        await ProduceOneAsync(0);
+        await _mounts[1].WaitForMissesAsync("/adopted", Token);
+
+        Assert.Equal(0, _mounts[1].Uploads);
+        _mounts[1].Root = Store;
+        await UntilAsync(static partition => partition.Replica.Log.FirstOffset == 1);
+        Assert.Equal([Value(0)], await ReadAsync("t"));
+    }
+
+    [Fact]
     public async Task Upload_ToALeadersCopyOfTheStore_IsNotCommitted()
     {
         await StartMountedAsync(brokers: 2);

@@ -36,6 +36,12 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     /// <summary>Whether the latest check passed.</summary>
     public bool IsValid => _isValid;
 
+    /// <summary>Whether an earlier process of this broker wrote its marker to this location.</summary>
+    public bool WasUsed { get; init; }
+
+    /// <summary>Records what <see cref="WasUsed"/> tells the next process. If it throws, the check fails.</summary>
+    public Action RecordUse { get; init; } = static () => { };
+
     private string Owner => store.Folder + "owner";
 
     private string Shared => store.Folder + "shared";
@@ -176,7 +182,8 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     {
         var key = MarkerOf(brokerId);
         var found = await ReadAsync(key, cancellationToken);
-        if (found is null && _announced is not null && !hasObjects && !await HasAnyMarkerAsync(key, cancellationToken))
+        var isNew = _announced is null && !WasUsed;
+        if (found is null && !isNew && !hasObjects && !await HasAnyMarkerAsync(key, cancellationToken))
         {
             throw NotTheStore(key);
         }
@@ -193,13 +200,18 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
             await WriteAsync(key, TextOf(StartedAt), cancellationToken);
         }
 
+        if (isNew)
+        {
+            RecordUse();
+        }
+
         _announced = key;
     }
 
     private async Task<bool> HasAnyMarkerAsync(string own, CancellationToken cancellationToken)
     {
         // The key changes when the broker registers a new data directory.
-        foreach (var key in metadata().Brokers.Keys.Select(MarkerOf).Append(_announced!).Where(key => key != own))
+        foreach (var key in metadata().Brokers.Keys.Select(MarkerOf).Append(_announced ?? own).Except([own]))
         {
             if (await ReadAsync(key, cancellationToken) is not null)
             {
