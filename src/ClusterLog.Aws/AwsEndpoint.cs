@@ -95,7 +95,8 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
         {
             try
             {
-                return await action(new(request, http.Path.Value ?? "", names, lease, broker, broker.Clock.GetUtcNow(), aborted.Token));
+                return await action(
+                    new(request, http.Path.Value ?? "", names, lease, broker, broker.Clock.GetUtcNow(), aborted.Token));
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)
             {

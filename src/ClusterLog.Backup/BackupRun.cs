@@ -43,7 +43,9 @@ internal sealed class BackupRun(int transfers, Action<string> warn)
         }
     }
 
-    /// <summary>The current phase, the completed share of it from 0 to 1, and the bytes that it has transferred.</summary>
+    /// <summary>
+    /// The current phase, the completed share of it from 0 to 1, and the bytes that it has transferred.
+    /// </summary>
     public (string Phase, double Share, long Bytes) Progress()
     {
         lock (_gate)

@@ -50,7 +50,8 @@ internal sealed class BackupWriter(ClusterAccess access, BackupRepository reposi
             manifest.TopicNames().Count(),
             manifest.Partitions.Count,
             manifest.Segments().Sum(static segment => segment.SizeBytes),
-            manifest.Segments().Where(segment => segment.Key.Contains(id, StringComparison.Ordinal)).Sum(static segment => segment.SizeBytes),
+            manifest.Segments().Where(segment => segment.Key.Contains(id, StringComparison.Ordinal))
+                .Sum(static segment => segment.SizeBytes),
             clusterId,
             clusterName,
             ScheduledAt);

@@ -36,7 +36,9 @@ internal sealed partial class StorageSet : IAsyncDisposable
     /// <summary>Whether the disk of any working directory is full.</summary>
     public bool HasFullDirectory => Engines.Any(static engine => engine.State == StorageState.Full);
 
-    /// <summary>The groups whose directories are not full. Empty with a single directory, which keeps no such list.</summary>
+    /// <summary>
+    /// The groups whose directories are not full. Empty with a single directory, which keeps no such list.
+    /// </summary>
     public IEnumerable<GroupId> GroupsWithSpace =>
         _homes.Where(static home => home.Value.State == StorageState.Ok).Select(static home => home.Key);
 

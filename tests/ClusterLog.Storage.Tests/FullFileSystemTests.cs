@@ -15,7 +15,8 @@ public abstract class FullFileSystemTests(bool portable)
     {
         Assert.SkipUnless(Environment.UserName == "root", "Mounting a tmpfs takes root.");
         using var folder = new TemporaryFolder();
-        Assert.SkipUnless(Run("mount", "-t", "tmpfs", "-o", "size=12m", "none", folder.Path), "A tmpfs cannot be mounted.");
+        Assert.SkipUnless(
+            Run("mount", "-t", "tmpfs", "-o", "size=12m", "none", folder.Path), "A tmpfs cannot be mounted.");
         try
         {
             var ballast = Path.Combine(folder.Path, "ballast");

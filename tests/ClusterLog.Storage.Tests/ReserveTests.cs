@@ -174,7 +174,8 @@ public sealed class ReserveTests
     {
         var machine = new Machine(
             seed,
-            static options => (options.WalFileBytes, options.MinFreeBytes, options.SegmentFlushBytes) = (FileBytes, 1 << 20, 1),
+            static options => (options.WalFileBytes, options.MinFreeBytes, options.SegmentFlushBytes) =
+                (FileBytes, 1 << 20, 1),
             keepsRecordsInWal: true);
         machine.RunAll();
         machine.Disk.Capacity -= machine.Disk.FreeBytes - freeBytes;
@@ -187,7 +188,8 @@ public sealed class ReserveTests
     {
         var log = machine.Engine.FindLog(Group) ?? machine.Engine.OpenLog(Group);
         var entry = Entries.Make(log.LastIndex.Next.Value, 1, log.NextOffset, bytes: 100);
-        var submission = Submissions.Of(machine.Completion, Group.Value, new HardState(new Term(1), default, 0, default), entry);
+        var submission =
+            Submissions.Of(machine.Completion, Group.Value, new HardState(new Term(1), default, 0, default), entry);
         log.Append([entry]);
         machine.Engine.Submit(submission);
         machine.RunAll();

@@ -206,7 +206,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Storage.OnDamageFound((group, damage) => Shards.Post(group, new DamageWork(group, damage)));
         Metadata = new MetadataGroup(new MetadataState(loggers.CreateLogger(LogCategories.MetadataState)), Time);
         MetadataService = new MetadataService(
-            NewMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(), loggers.CreateLogger(LogCategories.MetadataService));
+            NewMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(),
+            loggers.CreateLogger(LogCategories.MetadataService));
         Groups = NewGroupServices();
         Health = NewHealthMonitor(logger);
         Compactor = NewCompactor(loggers);

@@ -104,7 +104,9 @@ internal sealed class ClientServices
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>The time of day for records and queues. Certificates and tokens use the local <see cref="Time"/>.</summary>
+    /// <summary>
+    /// The time of day for records and queues. Certificates and tokens use the local <see cref="Time"/>.
+    /// </summary>
     public ClusterClock Clock { get => field ??= ClusterClock.Of(Time); init; }
 
     public required ILogger Logger { get; init; }

@@ -7,8 +7,8 @@ using ClusterLog.Storage.Foundation;
 namespace ClusterLog.Broker.Services;
 
 /// <summary>
-/// Decides whether a partition's leader accepts a write, by its own disk and those of the other replicas. Each method returns
-/// the error for the client, or null. Metadata changes, trims and transaction markers are never refused.
+/// Decides whether a partition's leader accepts a write, by its own disk and those of the other replicas. Each method
+/// returns the error for the client, or null. Metadata changes, trims and transaction markers are never refused.
 /// </summary>
 internal static class WriteCheck
 {
@@ -22,7 +22,9 @@ internal static class WriteCheck
     public static BrokerException? RefuseRecords(ShardServices services, PartitionInfo partition, int broker) =>
         Refuse(services, partition, broker, DiskSpace.Ok);
 
-    /// <summary>For dead letters and audit events: a queue cannot drain past a record whose letter is not written.</summary>
+    /// <summary>
+    /// For dead letters and audit events: a queue cannot drain past a record whose letter is not written.
+    /// </summary>
     public static BrokerException? RefuseLetters(ShardServices services, PartitionInfo partition, int broker) =>
         Refuse(services, partition, broker, DiskSpace.Full);
 
@@ -30,7 +32,8 @@ internal static class WriteCheck
     public static BrokerException? RefuseProgress(ShardServices services, PartitionInfo partition, int broker) =>
         Refuse(services, partition, broker, DiskSpace.ReserveLow);
 
-    private static BrokerException? Refuse(ShardServices services, PartitionInfo partition, int broker, DiskSpace atMost)
+    private static BrokerException? Refuse(
+        ShardServices services, PartitionInfo partition, int broker, DiskSpace atMost)
     {
         if (services.Storage.HomeOf(partition.Group) is not { } home)
         {

@@ -216,7 +216,8 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     }
 
     private static BackupJson ToJson(string id, string state, BackupSummary? summary = null) =>
-        new(id, BackupRepository.TimeOf(id), state, summary?.KeyId, summary?.Topics, summary?.Partitions, summary?.SizeBytes, summary?.NewBytes)
+        new(id, BackupRepository.TimeOf(id), state, summary?.KeyId, summary?.Topics, summary?.Partitions,
+            summary?.SizeBytes, summary?.NewBytes)
         {
             ClusterId = summary?.ClusterId,
             ClusterName = summary?.ClusterName,

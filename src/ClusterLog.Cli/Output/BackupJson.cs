@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 namespace ClusterLog.Cli.Output;
 
 /// <summary>One backup. Its state is complete, incomplete or corrupt; only a complete one has the fields after it.</summary>
-internal sealed record BackupJson(string Id, DateTimeOffset? StartedAt, string State, string? KeyId, int? Topics, int? Partitions, long? SizeBytes, long? NewBytes)
+internal sealed record BackupJson(string Id, DateTimeOffset? StartedAt, string State, string? KeyId, int? Topics,
+    int? Partitions, long? SizeBytes, long? NewBytes)
 {
     /// <summary>Only for `backup restore`: what it left out, as sentences.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -24,7 +24,9 @@ internal interface ILocalBroker
 
     CatalogSnapshot Catalog { get; }
 
-    /// <summary>The cluster time, for the timestamps, delays and expiry times of records. This machine's clock may be wrong.</summary>
+    /// <summary>
+    /// The cluster time, for the timestamps, delays and expiry times of records. This machine's clock may be wrong.
+    /// </summary>
     TimeProvider Clock { get; }
 
     /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>

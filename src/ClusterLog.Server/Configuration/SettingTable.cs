@@ -174,7 +174,8 @@ internal static partial class SettingTable
             o => o.Storage.SegmentFlushInterval, (o, v) => o.Storage.SegmentFlushInterval = v),
         Setting.Bytes("Storage.TailBytesMax", "Memory for caching the newest records of all partitions.",
             o => o.Storage.TailBytesMax, (o, v) => o.Storage.TailBytesMax = v),
-        Setting.Bytes("Storage.MinFreeBytes", "Free disk space below which records are refused; a reserve for freeing space.",
+        Setting.Bytes(
+            "Storage.MinFreeBytes", "Free disk space below which records are refused; a reserve for freeing space.",
             o => o.Storage.MinFreeBytes, (o, v) => o.Storage.MinFreeBytes = v),
         Setting.Bytes(
             "Storage.ScrubBytesPerSecond", "Read rate of the background scrub that detects corruption. 0 disables it.",

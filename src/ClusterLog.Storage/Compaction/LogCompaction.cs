@@ -38,8 +38,8 @@ internal sealed class LogCompaction
     public object Life => _progress.Life;
 
     /// <summary>
-    /// Estimates which share of a segment stays, from its first and next offset. If set, a rewrite needs space only for that,
-    /// and may take it from <see cref="StorageOptions.MinFreeBytes"/>.
+    /// Estimates which share of a segment stays, from its first and next offset. If set, a rewrite needs space only for
+    /// that, and may take it from <see cref="StorageOptions.MinFreeBytes"/>.
     /// </summary>
     public Func<long, long, double>? KeptShare { get; set; }
 

@@ -15,7 +15,9 @@ namespace ClusterLog.Storage.Flushing;
 /// <param name="Step">A step of repair, done again after a second where the disk is full.</param>
 /// <param name="Replacement">A compacted segment that is to take the place of others.</param>
 /// <param name="IsRemoval">The group is gone: so is its folder.</param>
-/// <param name="EndsSegment">The step seals the last segment for a rewrite, and so may pass writes that wait for space.</param>
+/// <param name="EndsSegment">
+/// The step seals the last segment for a rewrite, and so may pass writes that wait for space.
+/// </param>
 internal readonly record struct SegmentWrite(
     GroupProgress Progress,
     HeldEntries? Entries = null,

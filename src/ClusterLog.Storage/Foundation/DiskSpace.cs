@@ -15,6 +15,8 @@ internal enum DiskSpace : byte
     /// <summary>Below half of that, or no next WAL file. Dead letters and audit events wait too.</summary>
     ReserveLow = 2,
 
-    /// <summary>Half of the last WAL file is used. Leases, acknowledgements and offset commits are refused too.</summary>
+    /// <summary>
+    /// Half of the last WAL file is used. Leases, acknowledgements and offset commits are refused too.
+    /// </summary>
     Exhausted = 3,
 }

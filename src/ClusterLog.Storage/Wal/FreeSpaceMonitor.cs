@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
 
-/// <summary>Tracks a directory's <see cref="DiskSpace"/>, and logs when it fills or recovers. Used on the lane's thread.</summary>
+/// <summary>
+/// Tracks a directory's <see cref="DiskSpace"/>, and logs when it fills or recovers. Used on the lane's thread.
+/// </summary>
 internal sealed class FreeSpaceMonitor(
     IStorageDisk disk,
     StorageOptions options,

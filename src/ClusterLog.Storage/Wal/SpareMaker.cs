@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
 
-/// <summary>Creates spare WAL files. On a full disk it retries once a second. Used on the thread of <see cref="WalFiles"/>.</summary>
+/// <summary>
+/// Creates spare WAL files. On a full disk it retries once a second. Used on the thread of <see cref="WalFiles"/>.
+/// </summary>
 /// <param name="outOfSpace">Called after each attempt that found no space.</param>
 internal sealed class SpareMaker(
     IStorageDisk disk, StorageOptions options, WalFiller filler, Action outOfSpace, TimeProvider time, ILogger logger)
@@ -18,14 +20,18 @@ internal sealed class SpareMaker(
     /// <summary>The last attempt found no space. Thread-safe.</summary>
     public bool IsFull => _isFull;
 
-    /// <summary>The WAL is running out, so a file may take the space that is otherwise kept free. Thread-safe.</summary>
+    /// <summary>
+    /// The WAL is running out, so a file may take the space that is otherwise kept free. Thread-safe.
+    /// </summary>
     public bool IsUrgent
     {
         get => _isUrgent;
         set => _isUrgent = value;
     }
 
-    /// <summary>Returns the new file's path and whether it was only reserved, not written; null without space.</summary>
+    /// <summary>
+    /// Returns the new file's path and whether it was only reserved, not written; null without space.
+    /// </summary>
     public (string Path, bool IsOnlyReserved)? TryMake(bool mayReserve, bool isNext)
     {
         if (time.GetTimestamp() < _nextAttemptAt)

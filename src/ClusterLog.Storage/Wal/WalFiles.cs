@@ -112,7 +112,9 @@ internal sealed class WalFiles
         Wake();
     }
 
-    /// <summary>Deletes a spare file, if there is one, for a segment or checkpoint that found no space. Any thread.</summary>
+    /// <summary>
+    /// Deletes a spare file, if there is one, for a segment or checkpoint that found no space. Any thread.
+    /// </summary>
     /// <param name="orNext">Without a spare, the next file goes. Only for a write that will free space in turn.</param>
     public void ReleaseSpare(bool orNext)
     {

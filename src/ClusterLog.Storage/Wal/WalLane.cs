@@ -117,8 +117,8 @@ internal sealed class WalLane : IDisposable
         Add(new WalWork(null, blank.Segments.Group, null, 0, Remade: blank, Readmits: true));
 
     /// <summary>
-    /// Asks for space for a write that will free more than it takes, such as the checkpoint behind a trim. If the disk lacks
-    /// it, an unused WAL file is deleted, even the next one while the current one can stand in. Any thread.
+    /// Asks for space for a write that will free more than it takes, such as the checkpoint behind a trim. If the disk
+    /// lacks it, an unused WAL file is deleted, even the next one while the current one can stand in. Any thread.
     /// </summary>
     /// <returns>Whether the space was there at the last poll.</returns>
     public bool RequestSpace(long bytes)
@@ -251,7 +251,9 @@ internal sealed class WalLane : IDisposable
         return _isBlocked && !wasBlocked;
     }
 
-    /// <summary>Lays out as much of what waits as one block and the file take; returns why the rest does not fit.</summary>
+    /// <summary>
+    /// Lays out as much of what waits as one block and the file take; returns why the rest does not fit.
+    /// </summary>
     private Fit BuildBlock()
     {
         _writer.Begin(mustSync: false);

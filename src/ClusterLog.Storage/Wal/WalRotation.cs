@@ -73,8 +73,8 @@ internal sealed class WalRotation(
     }
 
     /// <summary>
-    /// After a start with no space for a next file, continues in the newest recovered one; false if that is not possible.
-    /// Otherwise a few restarts on a full disk would use up all files, and nothing could be deleted any more.
+    /// After a start with no space for a next file, continues in the newest recovered one; false if that is not
+    /// possible. Otherwise a few restarts on a full disk would use up all files, and nothing could be deleted any more.
     /// </summary>
     public bool TryResume()
     {
@@ -84,7 +84,8 @@ internal sealed class WalRotation(
         }
 
         var headBytes = WalBlockHeader.SizeBytes + groups.HeadBytesMax + FileListRecord.RecordBytes(_sealed.Count);
-        if (newest.FileBytes != files.FileBytes || newest.Position + AlignedBuffer.RoundUp(headBytes) > newest.FileBytes)
+        if (newest.FileBytes != files.FileBytes
+            || newest.Position + AlignedBuffer.RoundUp(headBytes) > newest.FileBytes)
         {
             return false;
         }

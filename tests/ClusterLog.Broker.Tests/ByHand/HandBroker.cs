@@ -155,7 +155,9 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
 
     public bool IsConnected(ReplicaId peer) => _cluster.IsConnected(Id, peer.Value);
 
-    /// <summary>Sets the cluster time. The manual wall clock equals the monotonic one, so the right offset is 0.</summary>
+    /// <summary>
+    /// Sets the cluster time. The manual wall clock equals the monotonic one, so the right offset is 0.
+    /// </summary>
     public void Estimate(ClockEstimate estimate)
     {
         (_comparesClocks, Shard.Services.Clock.Estimate) = (true, estimate);

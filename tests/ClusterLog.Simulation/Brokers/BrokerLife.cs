@@ -101,7 +101,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
-        Questions = new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
+        Questions =
+            new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
         {
             Clocks = _clocks,
             Uploads = store is null ? null : new(store, broker.Id, Mesh, () => Metadata.Snapshot),

@@ -8,7 +8,8 @@ internal sealed class RunVerb : IVerb
 {
     public string Name => "run";
 
-    public string Usage => "--seeds A..B [--jobs N] [--world transactions|tiered|disks|clocks]: runs each seed, prints each that breaks a promise, and the totals";
+    public string Usage => "--seeds A..B [--jobs N] [--world transactions|tiered|disks|clocks]: "
+        + "runs each seed, prints each that breaks a promise, and the totals";
 
     public int Run(IReadOnlyList<string> arguments)
     {

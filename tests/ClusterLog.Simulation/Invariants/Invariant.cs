@@ -87,10 +87,14 @@ internal enum Invariant
     /// <summary>When a subscription went back, workers got every record from there on again, or it has a dead letter.</summary>
     SoughtComesAgain,
 
-    /// <summary>No worker is given a record before it is due by the cluster time of the leader that leased it.</summary>
+    /// <summary>
+    /// No worker is given a record before it is due by the cluster time of the leader that leased it.
+    /// </summary>
     NeverEarly,
 
-    /// <summary>While a minority's clocks are wrong, nothing is deleted, expired or delivered early by true time.</summary>
+    /// <summary>
+    /// While a minority's clocks are wrong, nothing is deleted, expired or delivered early by true time.
+    /// </summary>
     NothingEndsEarly,
 
     /// <summary>No worker is given a record that its subscription excludes, and none of these dies.</summary>

@@ -27,7 +27,8 @@ internal sealed class SimulatedObjectStore(
     public async Task<int> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         await travel();
-        using var content = new MemoryStream(mounted().GetValueOrDefault(key) ?? throw new FileNotFoundException(key)) { Position = position };
+        var bytes = mounted().GetValueOrDefault(key) ?? throw new FileNotFoundException(key);
+        using var content = new MemoryStream(bytes) { Position = position };
         await travel();
         return content.Read(buffer.Span);
     }
@@ -35,7 +36,8 @@ internal sealed class SimulatedObjectStore(
     public async IAsyncEnumerable<StoredObject> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await travel();
-        foreach (var (key, content) in mounted().Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal)).ToArray())
+        foreach (var (key, content) in mounted().Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal))
+            .ToArray())
         {
             yield return new(key, content.Length);
         }

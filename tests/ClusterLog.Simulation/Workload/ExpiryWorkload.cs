@@ -147,7 +147,8 @@ internal sealed class ExpiryWorkload : IWorkload
         var (received, records) = (await work.Answer, new Dictionary<long, WorkloadRecord>());
         using var memory = life.Leases.NewBuffers();
         var read = await life.Leases.ReadAsync(partition, received.Leases, 4 << 10, memory);
-        read = new UndeliveredLeases(life, life.Clock, _ => _random).RemoveExpired(new(partition, subscription), read, received.Expiry);
+        read = new UndeliveredLeases(life, life.Clock, _ => _random)
+            .RemoveExpired(new(partition, subscription), read, received.Expiry);
         read.Batches.ToList().ForEach(batch => WorkloadRecord.Read(batch.First, records));
         foreach (var (offset, token) in read.Leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token))))
         {

@@ -15,9 +15,9 @@ using ClusterLog.Storage.Foundation;
 namespace ClusterLog.Simulation.Workload;
 
 /// <summary>
-/// A short world that checks <see cref="Invariant.SpaceCanBeFreed"/>. One disk, a majority or all of them fill up under load,
-/// and their brokers restart. Then a topic is deleted, trimmed or given a retention limit. The disks never grow again, so
-/// writes resume only if that frees space on every broker.
+/// A short world that checks <see cref="Invariant.SpaceCanBeFreed"/>. One disk, a majority or all of them fill up under
+/// load, and their brokers restart. Then a topic is deleted, trimmed or given a retention limit. The disks never grow
+/// again, so writes resume only if that frees space on every broker.
 /// </summary>
 internal sealed class FullDiskWorkload(World world) : IWorkload
 {
@@ -85,7 +85,8 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
         }
 
         await FreeAsync();
-        await UntilAsync("all disks have space", () => world.Brokers.All(static one => StateOf(one) == StorageState.Ok));
+        await UntilAsync(
+            "all disks have space", () => world.Brokers.All(static one => StateOf(one) == StorageState.Ok));
         await WriteAsync(Small);
         await CheckAcknowledgedAsync();
         _step = null;
@@ -100,7 +101,9 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
 
     private static StorageState? StateOf(SimulatedBroker broker) => broker.Life?.Storage.State;
 
-    /// <summary>Either the topic itself uses up the space, or another program takes it, down to the last byte.</summary>
+    /// <summary>
+    /// Either the topic itself uses up the space, or another program takes it, down to the last byte.
+    /// </summary>
     private async Task FillAsync(SimulatedBroker[] full)
     {
         Begin($"disks of {string.Join(", ", full.Select(static broker => broker.Id))} fill up");

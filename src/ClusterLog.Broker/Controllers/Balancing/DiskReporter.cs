@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 /// <see cref="PeerDisks"/>.
 /// </summary>
 /// <remarks>
-/// A full follower takes no records, so it never reaches a trim that is behind them in the log. Instead it cuts its log up to
-/// where the leader's starts. That is safe because a leader cuts its log only by committed state.
+/// A full follower takes no records, so it never reaches a trim that is behind them in the log. Instead it cuts its log
+/// up to where the leader's starts. That is safe because a leader cuts its log only by committed state.
 /// </remarks>
 /// <param name="receivers">The connected peers that understand reports.</param>
 /// <param name="groups">The groups that this broker may lead.</param>
@@ -74,7 +74,8 @@ internal sealed class DiskReporter(
     /// <summary>The index after which a leader's log starts, if the peer's replica is behind; else zero.</summary>
     private static LogIndex StartFor(ReplicaId peer, Replica? replica) =>
         replica is { Leads: true }
-        && replica.Followers.Any(follower => follower.IsSameBroker(peer) && replica.Progress(follower).Match < replica.Commit)
+        && replica.Followers.Any(
+            follower => follower.IsSameBroker(peer) && replica.Progress(follower).Match < replica.Commit)
             ? replica.Log.FirstIndex.Previous
             : LogIndex.Zero;
 

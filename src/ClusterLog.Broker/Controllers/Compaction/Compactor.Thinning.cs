@@ -12,7 +12,9 @@ namespace ClusterLog.Broker.Controllers.Compaction;
 /// <content>Gives back the space of deleted records where the log cannot be cut.</content>
 internal sealed partial class Compactor
 {
-    /// <summary>How long the segment writer gets to seal segments. Those that it misses are thinned in the next round.</summary>
+    /// <summary>
+    /// How long the segment writer gets to seal segments. Those that it misses are thinned in the next round.
+    /// </summary>
     private static readonly TimeSpan SealTime = TimeSpan.FromMilliseconds(200);
 
     private Dictionary<GroupId, LogThinner> _thinners = [];

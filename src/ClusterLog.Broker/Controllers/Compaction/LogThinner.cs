@@ -18,7 +18,9 @@ internal sealed class LogThinner(object life)
     /// <summary>Of which log all of this is said.</summary>
     public object Life => life;
 
-    /// <summary>The disk is full, so a rewrite needs space only for the records that stay, and may take it from the reserve.</summary>
+    /// <summary>
+    /// The disk is full, so a rewrite needs space only for the records that stay, and may take it from the reserve.
+    /// </summary>
     public bool MayUseReserve { get; set; }
 
     /// <summary>Rewrites the segments that are worth it.</summary>

@@ -83,7 +83,8 @@ internal sealed class LeasedLetters(
         return output.WrittenMemory;
     }
 
-    private static ReadOnlyMemory<byte> Encode(GroupId letters, string subscription, PartitionInfo source, long[] offsets)
+    private static ReadOnlyMemory<byte> Encode(
+        GroupId letters, string subscription, PartitionInfo source, long[] offsets)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);

@@ -31,8 +31,9 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 18     tiered storage, online backup and restore, and recovery from a lost majority
 /// 19     the catalog, record expiry, temporary topics, push subscriptions and access keys
 /// 20     followers serve fetches; partitions remember more large batches of a producer
-/// 21     evicted producers continue (partition command 42); archived transactional ids (transaction verb 9); more aborted
-///        ranges; append times in imports; token epochs of subscriptions; peer questions 20 to 28 and snapshots in parts
+/// 21     evicted producers continue (partition command 42); archived transactional ids (transaction verb 9); more
+///        aborted ranges; append times in imports; token epochs of subscriptions; peer questions 20 to 28; snapshots
+///        in parts
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.

@@ -3,7 +3,9 @@ using static ClusterLog.Broker.Foundation.Options.TieredStorageOptions;
 
 namespace ClusterLog.Broker.Foundation.Options;
 
-/// <summary>Scheduled backups, which the server runs. Every broker that has a location needs the same settings.</summary>
+/// <summary>
+/// Scheduled backups, which the server runs. Every broker that has a location needs the same settings.
+/// </summary>
 internal sealed class BackupOptions
 {
     private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(30);
@@ -41,7 +43,8 @@ internal sealed class BackupOptions
         OptionRule.Time("Backup.Interval", o => o.Backup.Interval, TimeSpan.FromSeconds(10), IntervalMax),
         OptionRule.Time("Backup.Offset", o => o.Backup.Offset, TimeSpan.Zero, IntervalMax),
         OptionRule.Number("Backup.Keep", o => o.Backup.Keep, 1, 1000),
-        new("Backup.KeyFile", o => o.Backup.KeyFile, _ => "a key file; required with Backup.Location and Encryption.KeyFile",
+        new("Backup.KeyFile", o => o.Backup.KeyFile,
+            _ => "a key file; required with Backup.Location and Encryption.KeyFile",
             o => o.Backup.KeyFile.Length > 0 || o.Backup.Location.Length == 0 || o.Encryption.KeyFile.Length == 0),
     ];
 }

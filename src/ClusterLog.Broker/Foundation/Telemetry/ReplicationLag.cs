@@ -1,7 +1,9 @@
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <summary>How far followers are behind this broker's leaders, as the leaders know.</summary>
-/// <param name="UnderReplicated">Groups led here with a voter that is not in sync, or a replica that is being refilled.</param>
+/// <param name="UnderReplicated">
+/// Groups led here with a voter that is not in sync, or a replica that is being refilled.
+/// </param>
 /// <param name="EntriesByBroker">The most entries that a follower on each broker lacks of one group.</param>
 internal sealed record ReplicationLag(int UnderReplicated, IReadOnlyDictionary<int, long> EntriesByBroker)
 {

@@ -6,8 +6,8 @@ using ClusterLog.Storage.Foundation;
 namespace ClusterLog.Broker.Replication.Peers;
 
 /// <summary>
-/// What a broker with a full disk tells its peers. The answer says where the peer's logs start, for the groups that it leads
-/// and in which the sender is behind. A reader skips trailing fields.
+/// What a broker with a full disk tells its peers. The answer says where the peer's logs start, for the groups that it
+/// leads and in which the sender is behind. A reader skips trailing fields.
 /// <code>
 /// request   [20, space, [group ...]]
 /// response  [[group, index, group, index ...]]

@@ -12,7 +12,9 @@ internal sealed class PeerDisks
     /// <summary>Whether any data directory of a peer is full.</summary>
     public bool IsFull(ReplicaId peer) => _reports.ContainsKey(peer.Value);
 
-    /// <summary>The space of the directory in which a peer keeps a group. Ok if the peer has reported nothing.</summary>
+    /// <summary>
+    /// The space of the directory in which a peer keeps a group. Ok if the peer has reported nothing.
+    /// </summary>
     public DiskSpace SpaceOf(ReplicaId peer, GroupId group) =>
         _reports.TryGetValue(peer.Value, out var entry) && !entry.Report.GroupsWithSpace.Contains(group)
             ? entry.Report.Space

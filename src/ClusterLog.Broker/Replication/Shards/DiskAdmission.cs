@@ -6,13 +6,15 @@ using ClusterLog.Storage.Foundation;
 namespace ClusterLog.Broker.Replication.Shards;
 
 /// <summary>
-/// Decides which entries a follower takes when its disk is full. It spends its reserve on records only if the group cannot
-/// commit without it: a trim or an acknowledgement would otherwise wait behind those records forever. That is bounded,
-/// because a leader refuses new records once no majority has space.
+/// Decides which entries a follower takes when its disk is full. It spends its reserve on records only if the group
+/// cannot commit without it: a trim or an acknowledgement would otherwise wait behind those records forever. That is
+/// bounded, because a leader refuses new records once no majority has space.
 /// </summary>
 internal static class DiskAdmission
 {
-    /// <summary>What a checkpoint file may take beyond its state: its header, a folder and rounding to blocks.</summary>
+    /// <summary>
+    /// What a checkpoint file may take beyond its state: its header, a folder and rounding to blocks.
+    /// </summary>
     public const int CheckpointOverheadBytes = 16 << 10;
 
     /// <summary>False if the message is to be dropped. The leader repeats it.</summary>
@@ -48,7 +50,9 @@ internal static class DiskAdmission
             && IsNeeded(follower);
     }
 
-    /// <summary>Whether the other connected voters with space are too few to commit. A full one may be behind.</summary>
+    /// <summary>
+    /// Whether the other connected voters with space are too few to commit. A full one may be behind.
+    /// </summary>
     private static bool IsNeeded(Replica follower) =>
         follower.Configuration.IsVoter(follower.Identity)
         && follower.Configuration.Quorum.Result(new OthersWithSpace(follower)) != VoteResult.Won;

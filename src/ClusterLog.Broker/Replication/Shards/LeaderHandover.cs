@@ -3,7 +3,9 @@ using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Shards;
 
-/// <summary>Moves a group's leadership: to the preferred leader, or away from a full disk or a stopping broker.</summary>
+/// <summary>
+/// Moves a group's leadership: to the preferred leader, or away from a full disk or a stopping broker.
+/// </summary>
 /// <param name="isSecondChoice">Whether the replica campaigns first when the preferred leader's broker is down.</param>
 internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSecondChoice)
 {
@@ -108,7 +110,9 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         }
     }
 
-    /// <summary>Hands over to a voter with more disk space. With none, as when all disks are full, the leader stays.</summary>
+    /// <summary>
+    /// Hands over to a voter with more disk space. With none, as when all disks are full, the leader stays.
+    /// </summary>
     /// <returns>Whether a transfer has begun.</returns>
     public bool LeaveFullDisk()
     {

@@ -46,7 +46,9 @@ internal sealed partial class Shard
         }
     }
 
-    /// <summary>Hands over the leaderships on full disks, a limited number at a time. Called about once a second.</summary>
+    /// <summary>
+    /// Hands over the leaderships on full disks, a limited number at a time. Called about once a second.
+    /// </summary>
     public void LeaveFullDisks()
     {
         _fullSeconds = Services.Storage.HasFullDirectory ? Math.Min(_fullSeconds + 1, FullSecondsBeforeHandover) : 0;

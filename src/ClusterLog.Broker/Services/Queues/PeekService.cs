@@ -29,7 +29,8 @@ internal sealed class PeekService(ClientServices services)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"A peek reaches the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; cannot skip {skip}.");
+                $"A peek reaches the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; "
+                + $"cannot skip {skip}.");
         }
 
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition, writes: false);
@@ -106,7 +107,8 @@ internal sealed class PeekService(ClientServices services)
             {
                 // The scan continues, so a retry gets further.
                 throw new BrokerException(
-                    ErrorCode.LeaderNotAvailable, $"The leader is still scanning {found.Partition} for matching records.");
+                    ErrorCode.LeaderNotAvailable,
+                    $"The leader is still scanning {found.Partition} for matching records.");
             }
 
             await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);

@@ -42,7 +42,8 @@ internal sealed class ExpiryIndex(IRetentionHost partition)
         _covered = (first, Table.ExpiriesEnd);
         Expired.Remove(0, first);
         _reads = _reads.Second == second ? _reads : (second, 0);
-        while (!_isReading && _reads.Count < ReadsPerSecondMax && NextDue <= partition.ConfirmedNow && _spans.TryDequeue(out var span, out var dueAt))
+        while (!_isReading && _reads.Count < ReadsPerSecondMax && NextDue <= partition.ConfirmedNow
+            && _spans.TryDequeue(out var span, out var dueAt))
         {
             // Records that only the object store holds are checked when they are received.
             if (partition.Freed.Pass(Math.Max(Math.Max(first, span.First), partition.Replica.Log.FirstOffset)) is var start && start < span.End)
@@ -56,7 +57,8 @@ internal sealed class ExpiryIndex(IRetentionHost partition)
 
     private void Read(long first, long end, long dueAt)
     {
-        var (replica, found, entries) = (partition.Replica, new ExpiredRecords(partition.ConfirmedNow), new List<LogEntry>());
+        var (replica, found, entries) =
+            (partition.Replica, new ExpiredRecords(partition.ConfirmedNow), new List<LogEntry>());
         var (upTo, bytes) = (replica.Applied, (int)Math.Min(ReadBytesMax, (end - first) * ReadBytesPerRecord));
         _isReading = !replica.Log.TryReadFrom(first, upTo, bytes, entries);
         if (_isReading)

@@ -6,7 +6,9 @@ namespace ClusterLog.Broker.State.Retention;
 /// <summary>What retention needs of its partition. Used on the group's shard only.</summary>
 internal interface IRetentionHost : IQueueHost
 {
-    /// <summary>The time for deleting and expiring records, in Unix milliseconds. A majority of clocks has reached it.</summary>
+    /// <summary>
+    /// The time for deleting and expiring records, in Unix milliseconds. A majority of clocks has reached it.
+    /// </summary>
     long ConfirmedNow { get; }
 
     RecordAges Ages { get; }

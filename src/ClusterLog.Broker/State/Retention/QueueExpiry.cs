@@ -51,7 +51,9 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         }
 
         var cutoff = Excess.CutoffOf(ttl, Now);
-        var end = _commits.SkipOlder(partition.Ages.SkipOlder(Queues.QueueOf(subscription).LowWatermark, Excess.CutoffOf(ttl, partition.ConfirmedNow)), cutoff, Now);
+        var aged = partition.Ages.SkipOlder(
+            Queues.QueueOf(subscription).LowWatermark, Excess.CutoffOf(ttl, partition.ConfirmedNow));
+        var end = _commits.SkipOlder(aged, cutoff, Now);
         return _lastCommit.At < cutoff ? Math.Max(end, _lastCommit.End) : end;
     }
 
@@ -73,7 +75,8 @@ internal sealed class QueueExpiry(IRetentionHost partition)
             var expired = _index.Expired.RangesIn(Math.Max(first, ttlEnd), end);
             if (ttlEnd > first || _index.Expired.FirstFrom(first) < end)
             {
-                var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.ConfirmedNow).Select(static run => (run.First, run.End));
+                var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.ConfirmedNow)
+                    .Select(static run => (run.First, run.End));
                 var heldOrDone = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Queues.WaitingRanges(subscription, end)), lapsed.Order());
                 Queues.AddDiscard(subscription, OffsetRanges.Except(expired.Prepend((0, ttlEnd)), heldOrDone), DiscardReason.Expired, changes);
             }

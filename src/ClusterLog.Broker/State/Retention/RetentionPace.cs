@@ -33,7 +33,9 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
 
     private const long SegmentAgeMillisecondsMax = 30L * 86_400_000;
 
-    /// <summary>Keeps everything, and a checkpoint per segment: a later trim or retention limit can only cut at one.</summary>
+    /// <summary>
+    /// Keeps everything, and a checkpoint per segment: a later trim or retention limit can only cut at one.
+    /// </summary>
     public static RetentionPace None { get; } = new(
         LogPace.Default with { KeepsCheckpoints = true }, CheckpointPace.Default, long.MaxValue, long.MaxValue);
 

@@ -57,7 +57,8 @@ internal static class ScheduledWork
             return [];
         }
 
-        var (isOfTopic, isForDeletion, now) = (subscription == LogIndex.Zero, rule != Rule.BlockByAge, partition.ConfirmedNow);
+        var (isOfTopic, isForDeletion, now) =
+            (subscription == LogIndex.Zero, rule != Rule.BlockByAge, partition.ConfirmedNow);
         List<(long First, long End)> found = [.. partition.Delays.DueSince(first, end, cutoff)];
         if (found.Count > 0)
         {

@@ -93,7 +93,8 @@ public sealed partial class RecordBrowser
         }
 
         var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
-        spans = isNewestFirst ? spans : await reader.FromAsync(spans, FormInput.Position("From", query.From, Client.Options.TimeProvider), cancellationToken);
+        spans = isNewestFirst ? spans : await reader.FromAsync(
+            spans, FormInput.Position("From", query.From, Client.Options.TimeProvider), cancellationToken);
         _search = new(reader.ReadAsync, spans, filter, isNewestFirst, Time);
     }
 

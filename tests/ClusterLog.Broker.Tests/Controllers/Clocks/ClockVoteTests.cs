@@ -117,7 +117,8 @@ public sealed class ClockVoteTests
                 estimate = ClockVote.Decide(estimate, 0, ClockOf(0), samples, new(members, peers, 0, false));
 
                 var isRight = estimate.Trust != ClockTrust.Agreed || Math.Abs(estimate.EarliestOffset - Right) <= Error;
-                Assert.True(isRight && Confirmed(estimate) <= Right + ClockVote.ConfirmationMs, $"Seed {seed}: {estimate}");
+                Assert.True(isRight
+                    && Confirmed(estimate) <= Right + ClockVote.ConfirmationMs, $"Seed {seed}: {estimate}");
             }
         }
     }

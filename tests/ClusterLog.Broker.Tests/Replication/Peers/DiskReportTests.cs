@@ -14,7 +14,8 @@ public sealed class DiskReportTests
         for (var seed = 0; seed < 100; seed++)
         {
             var random = new Random(seed);
-            var groups = Enumerable.Range(0, random.Next(5)).Select(_ => new GroupId((ulong)random.NextInt64())).ToHashSet();
+            var groups = Enumerable.Range(0, random.Next(5)).Select(_ => new GroupId((ulong)random.NextInt64()))
+                .ToHashSet();
             var report = new DiskReport((DiskSpace)random.Next(4), groups);
             var starts = groups.Select(group => (group, new LogIndex((ulong)random.NextInt64()))).ToArray();
             var (request, response) = (report.Encode(), DiskReport.EncodeResponse(starts));
@@ -22,8 +23,10 @@ public sealed class DiskReportTests
             var decoded = DiskReport.Decode(request)!;
             Assert.True(decoded.Space == report.Space && groups.SetEquals(decoded.GroupsWithSpace), $"seed {seed}");
             Assert.Equal(starts, DiskReport.DecodeResponse(response));
-            Assert.All(Enumerable.Range(0, request.Length), length => Assert.Null(DiskReport.Decode(request[..length])));
-            Assert.All(Enumerable.Range(0, response.Length), length => Assert.Empty(DiskReport.DecodeResponse(response[..length])));
+            Assert.All(
+                Enumerable.Range(0, request.Length), length => Assert.Null(DiskReport.Decode(request[..length])));
+            Assert.All(Enumerable.Range(0, response.Length),
+                length => Assert.Empty(DiskReport.DecodeResponse(response[..length])));
         }
     }
 
