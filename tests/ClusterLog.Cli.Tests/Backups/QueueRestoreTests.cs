@@ -32,6 +32,34 @@ public sealed class QueueRestoreTests : BackupTestBase
         Assert.Empty(await Client.Admin.Catalog.ListAsync(cancellationToken: Token));
     }
 
+    [Fact]
+    public async Task Restore_OfOneQueue_BringsItsDefinitionOnlyUnderItsOwnName()
+    {
+        await CliAsync("queue create jobs");
+        string[] kinds = ["amqp.binding", "amqp.queue", "sqs.queue"];
+        var entries = kinds.Select(static kind =>
+            new CatalogEntry(new(kind, AclResourceType.Subscription, "jobs"), default) { OwnerSubscription = "jobs" });
+        await Client.Admin.Catalog.ChangeAsync([.. entries.Select(static one => CatalogChange.Put(one))], Token);
+        await BackupAsync("create");
+        await CliAsync("queue delete jobs --yes");
+
+        var renamed = await RunAsync(0, "restore", "--topic", "jobs", "--as", "copy");
+        Assert.Contains("Topic 'copy' is not a queue", renamed.Error, StringComparison.Ordinal);
+        var taken = await RunAsync(0, "restore", "--topic", "jobs");
+        Assert.Contains("Subscription 'jobs' exists", taken.Error, StringComparison.Ordinal);
+        Assert.Empty(await Client.Admin.Catalog.ListAsync(cancellationToken: Token));
+        await CliAsync("topic delete copy --yes");
+        await CliAsync("topic delete jobs --yes");
+
+        var restored = await RunAsync(0, "restore", "--topic", "jobs");
+        Assert.Contains("such as bindings", restored.Error, StringComparison.Ordinal);
+        Assert.Equal(
+            ["amqp.queue", "clusterlog.topic-owner", "sqs.queue"],
+            (await Client.Admin.Catalog.ListAsync(cancellationToken: Token)).Select(static one => one.Key.Kind));
+        await CliAsync("queue delete jobs --yes");
+        Assert.DoesNotContain(await Client.Admin.ListTopicsAsync(Token), static topic => topic.Name == "jobs");
+    }
+
     private async Task<JsonElement> CliAsync(string arguments, string input = "")
     {
         using var output = new MemoryStream();

@@ -116,9 +116,18 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return "Users, access keys, ACLs and quotas are restored only with the whole cluster.";
         }
 
-        if (!Source.Catalog.Entries.IsEmpty)
+        var isQueue = Source.Catalog.Entries.ToLookup(RestorePlan.DefinesQueue);
+        if (!plan.Names.Contains(plan.NewName)
+            && isQueue[true].FirstOrDefault(entry => plan.Names.Contains(entry.OwnerSubscription)) is { } queue)
         {
-            yield return "Gateway definitions and push endpoints are restored only with the whole cluster.";
+            yield return $"Topic '{plan.NewName}' is not a queue: '{queue.OwnerSubscription}' is restored as one "
+                + "only under its own name.";
+        }
+
+        if (isQueue[false].Any())
+        {
+            yield return "Catalog entries such as bindings, dead-letter routes and push endpoints are restored "
+                + "only with the whole cluster.";
         }
     }
 

@@ -32,6 +32,11 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     /// <summary>The id that a restored subscription had in the backup.</summary>
     public static LogIndex OriginalId(TopicInfo topic, SubscriptionInfo subscription) => new((ulong)(subscription.CreationId ^ topic.CreationId));
 
+    /// <summary>Whether the entry makes its subscription a queue of a protocol, or the owner of its topic.</summary>
+    public static bool DefinesQueue(CatalogEntry entry) =>
+        entry.Key.Kind is QueueRules.OwnershipKind or "amqp.queue" or "sqs.queue"
+        && entry.Key.Resource == entry.OwnerSubscription;
+
     public IEnumerable<TopicInfo> Created(MetadataSnapshot target) =>
         Topics.Select(topic => target.Topics.GetValueOrDefault(NameOf(topic.Name))).OfType<TopicInfo>().Where(topic => topic.CreationId == Id);
 
@@ -75,7 +80,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             .Select(one => new CreateTopicCommand(one.Settings.DeadLetterTopic, 1, Replicas, Id, []));
         return topics.Concat(deadLetters).DistinctBy(static topic => topic.Name).Where(topic => !target.Topics.ContainsKey(topic.Name))
             .Concat(subscriptions.Select(Recreate))
-            .Concat(IsWhole ? PendingCatalog(target) : []);
+            .Concat(PendingCatalog(target));
     }
 
     public long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
@@ -84,8 +89,9 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
 
     private IEnumerable<MetadataCommand> PendingCatalog(MetadataSnapshot target)
     {
-        var (queues, bytes) = (Subscriptions.Select(static one => one.Name).ToHashSet(), 0);
+        var (queues, bytes) = (Subscriptions.Where(TakesEntries).Select(static one => one.Name).ToHashSet(), 0);
         return Source.Catalog.Entries
+            .Where(entry => IsWhole || (DefinesQueue(entry) && queues.Contains(entry.OwnerSubscription)))
             .Where(entry => target.Catalog.Find(entry.Key) is null
                 && (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))
                 && (entry.OwnerSubscription.Length == 0 || queues.Contains(entry.OwnerSubscription)))
@@ -94,6 +100,10 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             .Select(entry => Source.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version ? entry with { Writer = "" } : entry)
             .ToLookup(entry => (bytes += CatalogSnapshot.SizeOf(entry)) / CatalogBytesPerCommand, static entry => CatalogChange.Put(entry))
             .Select(part => new AlterCatalogCommand(Id ^ ((long)target.Version.Value << 16) ^ part.Key, [.. part]));
+
+        // A queue and its topic have one name. A subscription that this restore did not create stays as it is.
+        bool TakesEntries(SubscriptionInfo one) => IsWhole || (one.Topic == NewName
+            && (!target.Subscriptions.TryGetValue(one.Name, out var same) || same.CreationId == CreationIdOf(one)));
     }
 
     private MetadataCommand Recreate(SubscriptionInfo one) => one.Patterns is null

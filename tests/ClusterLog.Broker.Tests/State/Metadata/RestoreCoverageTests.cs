@@ -79,7 +79,8 @@ public sealed class RestoreCoverageTests
             [
                 "The dead letters of subscription 'q' are not restored: they are in 'gone'.",
                 "Users, access keys, ACLs and quotas are restored only with the whole cluster.",
-                "Gateway definitions and push endpoints are restored only with the whole cluster.",
+                "Catalog entries such as bindings, dead-letter routes and push endpoints are restored "
+                + "only with the whole cluster.",
             ],
             Restore(plan, Cluster(brokers: 3))[..^1]);
     }
