@@ -128,7 +128,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         }
 
         var file = await Select(repository)
-            .ForRestoreAsync(topic is null ? null : Connect, context.Warn, cancellationToken);
+            .ForRestoreAsync(Connect, isWhole: topic is null, context.Warn, cancellationToken);
         var (summary, manifest) = (file.ReadSummary(), file.ReadManifest(repository.Cipher));
         if (topic is not null)
         {

@@ -24,9 +24,11 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
     /// Takes the newest if its cluster has replaced the others, as a restored one does. Never guesses between clusters
     /// that ran at the same time.
     /// </summary>
-    /// <param name="target">For a single topic: the cluster to restore into, whose own backups are then meant.</param>
+    /// <param name="target">
+    /// The cluster to restore into. A single topic comes from its own backups, and a whole restore from another's.
+    /// </param>
     public async Task<ManifestFile> ForRestoreAsync(
-        Func<ClusterLogClient>? target, Action<string> warn, CancellationToken cancellationToken)
+        Func<ClusterLogClient> target, bool isWhole, Action<string> warn, CancellationToken cancellationToken)
     {
         var all = await ListAsync(cancellationToken);
         var candidates = NewestOfEach(all);
@@ -35,25 +37,58 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
             return await repository.FindAsync(id, clusterId, cancellationToken);
         }
 
-        if (target is not null)
+        await using var client = target();
+        var own = (await ClusterIdentity.ReadAsync(client.Access, cancellationToken)).Id;
+        if (!isWhole && candidates.Exists(one => one.ClusterId == own))
         {
-            await using var client = target();
-            var own = (await ClusterIdentity.ReadAsync(client.Access, cancellationToken)).Id;
-            if (candidates.Exists(one => one.ClusterId == own))
+            return await repository.FindAsync(id, own, cancellationToken);
+        }
+
+        foreach (var candidate in candidates)
+        {
+            var summary = await TryReadSummaryAsync(candidate, cancellationToken);
+            if (candidate.ClusterId == own && summary is { SizeBytes: > 0 })
             {
-                return await repository.FindAsync(id, own, cancellationToken);
+                // It may have lost its topics, and then another cluster's backup would bring back outdated records.
+                throw Ambiguous(candidates, $" Cluster {own} is the one to restore into.");
+            }
+
+            if (candidate.ClusterId == own || summary is { Topics: 0 })
+            {
+                all.RemoveAll(one => one.ClusterId == candidate.ClusterId);
             }
         }
 
-        var newest = candidates[^1].ClusterId;
+        var newest = all.LastOrDefault()?.ClusterId
+            ?? throw Ambiguous(candidates, " Each has no topics or is of the cluster to restore into.");
         if (all.SkipWhile(one => one.ClusterId != newest).Any(one => one.ClusterId != newest))
         {
-            throw new InvalidDataException($"{Describe(candidates)} Choose one with --cluster-id or --id.");
+            throw Ambiguous(candidates);
         }
 
         warn($"{Describe(candidates)} Restoring that of cluster {newest}; use --cluster-id for another.");
-        return await repository.FindAsync(id, clusterId, cancellationToken);
+
+        // Without the filter, a newer backup whose cluster is unknown is reported instead of passed over.
+        return await repository.FindAsync(id, newest == candidates[^1].ClusterId ? null : newest, cancellationToken);
     }
+
+    private async Task<BackupSummary?> TryReadSummaryAsync(StoredBackup backup, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return backup.ManifestBytes is { } bytes
+                ? (await repository.LoadAsync(backup.Id, bytes, cancellationToken)).ReadSummary()
+                : null;
+        }
+        catch (Exception error) when (error is InvalidDataException or FileNotFoundException)
+        {
+            // The restore reports it if this backup is chosen.
+            return null;
+        }
+    }
+
+    private InvalidDataException Ambiguous(List<StoredBackup> candidates, string detail = "") =>
+        new($"{Describe(candidates)}{detail} Choose one with --cluster-id or --id.");
 
     // The backups whose cluster is known, oldest first. Empty if the options select one.
     private async Task<List<StoredBackup>> ListAsync(CancellationToken cancellationToken)

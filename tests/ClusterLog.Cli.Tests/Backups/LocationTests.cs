@@ -35,6 +35,7 @@ public sealed class LocationTests : BackupTestBase
         var alternating = await repository.BeginAsync(first, DateTimeOffset.UnixEpoch, Token);
         await AssertFailsAsync("Choose one with --cluster-id", "restore");
         await repository.AbandonAsync(alternating, Token);
+        await AssertFailsAsync($"Cluster {second} is the one to restore into", "restore");
         var verified = await RunAsync(0, "verify");
         Assert.Contains($"Only that of cluster {second}", verified.Error, StringComparison.Ordinal);
         await BackupAsync("restore", "--topic", "t", "--as", "own");
@@ -63,6 +64,30 @@ public sealed class LocationTests : BackupTestBase
 
         Assert.Contains($"Restoring that of cluster {successor}", error, StringComparison.Ordinal);
         Assert.Equal("0a 1b", await ReadAsync("t"));
+    }
+
+    [Fact]
+    public async Task Restore_OfAWholeCluster_PassesOverEmptyBackupsAndItsOwn()
+    {
+        await ProduceAsync(Record("a"));
+        var lost = ClusterOf(await BackupAsync("create"));
+        await ReplaceClusterAsync();
+        var empty = ClusterOf(await BackupAsync("create"));
+        await ReplaceClusterAsync();
+        await Client.Admin.CreateTopicAsync("smoke", cancellationToken: Token);
+        await BackupAsync("create");
+        await Client.Admin.DeleteTopicAsync("smoke", cancellationToken: Token);
+
+        Assert.Equal(lost, ClusterOf(await BackupAsync("restore")));
+        Assert.Equal("0a", await ReadAsync("t"));
+
+        using var repository = Intercept(static _ => Task.CompletedTask);
+        await repository.BeginAsync(empty, DateTimeOffset.UnixEpoch, Token);
+        await repository.BeginAsync(lost, DateTimeOffset.UnixEpoch, Token);
+        await AssertFailsAsync("Choose one with --cluster-id", "restore");
+        await BackupAsync("prune", "--keep", "0", "--cluster-id", lost);
+        await repository.AbandonAsync((await repository.ListAsync(Token))[^1].Id, Token);
+        await AssertFailsAsync("Each has no topics or is of the cluster to restore into", "restore");
     }
 
     [Fact]
