@@ -29,10 +29,20 @@ internal sealed class BackupPruner(BackupRepository repository, Action<string> w
         await (keep > 0 ? RequireKeyAsync(selected, cancellationToken) : Task.CompletedTask);
         var hasShared = files.Any(static file => SegmentCatalog.SegmentOf(file.Key) is not null && IsShared(file));
         var remaining = all.FindAll(one => !expired.Contains(one));
+
+        // Newest first, so that the remedy for a damaged backup covers the older ones too.
+        remaining.Reverse();
         foreach (var kept in remaining.Where(one => one.IsComplete && (hasShared || clusters.Contains(one.ClusterId))))
         {
             var isChecked = kept.ClusterId is not null && clusters.Contains(kept.ClusterId);
-            await ProtectAsync(kept, isChecked ? files : null, cancellationToken);
+            try
+            {
+                await ProtectAsync(kept, isChecked ? files : null, cancellationToken);
+            }
+            catch (InvalidDataException error)
+            {
+                throw Damaged(kept, remaining, error);
+            }
         }
 
         await BackupRun.CallEachAsync(expired, (one, token) => new(DeleteAsync(one, token)), cancellationToken);
@@ -54,6 +64,17 @@ internal sealed class BackupPruner(BackupRepository repository, Action<string> w
         await DeleteAsync(segments, cancellationToken);
         string[] deleted = [.. all.Where(expired.Contains).Select(static one => one.Id)];
         return (deleted, segments.Sum(static file => file.SizeBytes));
+    }
+
+    private static InvalidDataException Damaged(StoredBackup backup, List<StoredBackup> newestFirst, Exception error)
+    {
+        var newer = newestFirst.TakeWhile(one => one != backup).Count(one => one.ClusterId == backup.ClusterId);
+        var remedy = newer == 0 ? "create a backup and prune with --keep 1" : $"prune with --keep {newer}";
+        return new(
+            $"Nothing is deleted, because backup {backup.Id} is damaged: {error.Message} "
+            + "Pruning works again once it is too old to be kept. "
+            + $"To delete it and all older ones now, {remedy} --cluster-id {backup.ClusterId}.",
+            error);
     }
 
     // The segments of release 0.2.0 name no cluster, so a backup of any cluster may use them.
@@ -133,8 +154,7 @@ internal sealed class BackupPruner(BackupRepository repository, Action<string> w
             {
                 _needed.Add(files?.Contains(new(segment.Key, segment.SizeBytes)) != false
                     ? segment.Key
-                    : throw new InvalidDataException($"Nothing is deleted, because backup {backup.Id} is incomplete: "
-                        + $"{segment.Key} is missing or truncated."));
+                    : throw new InvalidDataException($"{segment.Key} is missing or truncated."));
             }
         }
         catch (Exception error) when (files is null && error is InvalidDataException or FileNotFoundException)

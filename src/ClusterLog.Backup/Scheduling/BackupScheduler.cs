@@ -27,6 +27,11 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
     private volatile int _localFailures;
     private long _failedAt;
 
+    // Whether the state has had this broker's settings since it started. Until then it runs outside the periods. These
+    // are never reset, so brokers with different settings do not keep replacing each other's state.
+    private volatile bool _hasSeenLocation;
+    private bool _hasSeenSchedule;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(CheckInterval, time);
@@ -48,7 +53,8 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
         }
 
         var state = ScheduleState.Decode(cluster.Entry, cluster.ClusterId);
-        var age = state.LastGood?.AgeAt(cluster.Now).TotalSeconds ?? double.PositiveInfinity;
+        var good = _hasSeenLocation || state.Location == options.Location ? state.LastGood : null;
+        var age = good?.AgeAt(cluster.Now).TotalSeconds ?? double.PositiveInfinity;
         return IsWaitingForTopics(cluster, state) ? null : (age, Math.Max(state.Failures, _localFailures));
     }
 
@@ -68,6 +74,7 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
             _localFailures = state.Runner == options.BrokerId ? _localFailures : 0;
         }
 
+        NoteSettings(state);
         if (!IsMyTurn(cluster, state))
         {
             return;
@@ -94,6 +101,12 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
     private static bool IsWaitingForTopics(IBackupHost.ClusterSnapshot cluster, ScheduleState state) =>
         state is { LastGood: null, Runner: 0 } && !cluster.HasTopics;
 
+    private void NoteSettings(ScheduleState state)
+    {
+        _hasSeenLocation |= state.Location == options.Location;
+        _hasSeenSchedule |= state.Schedule == options.Schedule;
+    }
+
     private bool IsMyTurn(IBackupHost.ClusterSnapshot cluster, ScheduleState state)
     {
         if (IsWaitingForTopics(cluster, state) || time.GetElapsedTime(_failedAt) < RetryDelay(_localFailures))
@@ -116,7 +129,10 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
 
         // The brokers take turns after failures, because the cause may be one broker's mount or credentials.
         var turn = Array.IndexOf(state.FailedBrokers ?? [], options.BrokerId) + 1;
-        return options.Schedule.IsDue(state.LastGood?.StartedAt, cluster.Now)
+
+        // A run outside the periods creates a backup only if the location lacks one of the current period.
+        var hasWork = turn > 0 || !_hasSeenLocation || !_hasSeenSchedule;
+        return (hasWork || options.Schedule.IsDue(state.LastGood?.StartedAt, cluster.Now))
             && unchangedFor >= RetryDelay(state.Failures) + (turn * TurnDelay);
     }
 
@@ -149,7 +165,9 @@ internal sealed class BackupScheduler(SchedulerOptions options, IBackupHost host
             await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await SaveAsync(await running);
+        var result = await running;
+        await SaveAsync(result);
+        NoteSettings(result);
 
         async Task SaveAsync(ScheduleState next) => version =
             await client.Admin.Catalog.ChangeAsync([CatalogChange.Put(next.Encode(), version)], cancellationToken);

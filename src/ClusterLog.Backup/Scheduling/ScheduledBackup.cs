@@ -18,6 +18,7 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
     public async Task<ScheduleState> RunAsync(
         ScheduleState state, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        var isPruning = false;
         try
         {
             logger.BackupStarting(options.Location);
@@ -31,8 +32,9 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
                 ?? await writer.CreateAsync(isFull: false, cancellationToken);
             logger.BackupComplete(summary.Id, summary.SizeBytes, summary.NewBytes);
             var good = new GoodBackup(summary.Id, summary.ScheduledAt!.Value, summary.SizeBytes);
-            state = new(state.ClusterId, options.Schedule, options.Location, locationId, good);
+            state = state with { Location = options.Location, LocationId = locationId, LastGood = good };
 
+            isPruning = true;
             var (deleted, freedBytes) = await new BackupPruner(repository, logger.BackupWarning)
                 .PruneAsync(options.Keep, state.ClusterId, cancellationToken);
             if (deleted.Length > 0)
@@ -40,12 +42,11 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
                 logger.BackupsPruned(deleted.Length, freedBytes);
             }
 
-            return state;
+            return new(state.ClusterId, options.Schedule, options.Location, locationId, good);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             // No failure of a backup may stop the broker. The state reports it.
-            var isPruning = !options.Schedule.IsDue(state.LastGood?.StartedAt, now);
             var reason = isPruning ? $"Old backups were not pruned: {error.Message}" : error.Message;
             logger.BackupFailed(state.LastGood?.Id ?? "none", reason);
             return state with

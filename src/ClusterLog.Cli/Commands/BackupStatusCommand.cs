@@ -65,7 +65,7 @@ internal static class BackupStatusCommand
                 + $"{HumanFormat.Bytes(good.SizeBytes)}, in {state.Location}"
             : "none");
         var overdue = age / 2 > schedule.Interval ? ", overdue" : "";
-        Add("Schedule", $"every {HumanFormat.Duration(schedule.Interval)}{overdue}");
+        Add("Schedule", $"every {HumanFormat.Duration(schedule.Interval)} as of the last run{overdue}");
         Add("Running", state.Runner == 0 ? "no" : $"on broker {state.Runner}");
         if (state.Failures > 0)
         {

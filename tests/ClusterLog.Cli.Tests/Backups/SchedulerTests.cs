@@ -4,6 +4,7 @@ using ClusterLog.Backup.Scheduling;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Storage.Objects;
 using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -141,6 +142,60 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
     }
 
     [Fact]
+    public async Task Schedule_WithANewLocation_BacksUpAtOnceAndOnlyOnce()
+    {
+        var old = Start(1);
+        await CheckAsync(old);
+        var location = Directory.CreateDirectory(Path.Combine(Folder, "new")).FullName;
+        var host = new OtherLocation(this, location);
+        var moved = new BackupScheduler(new(2, Daily, location, Keep: 2), host, _monotonic, NullLogger.Instance);
+        Assert.Equal((double.PositiveInfinity, 0), moved.Report());
+
+        await CheckAsync(moved);
+        var version = _snapshot!.Entry!.Version;
+        await CheckAsync(old, moved, old);
+        Assert.Equal((location, 2, version), (State.Location, Ids().Length, _snapshot.Entry!.Version));
+        Assert.Equal((0, 0), moved.Report());
+
+        // The first location still has this period's backup.
+        await CheckAsync(Start(2), moved);
+        Assert.Equal((Folder, 2), (State.Location, Ids().Length));
+        var weekly = Daily with { Interval = TimeSpan.FromDays(7) };
+        await CheckAsync(new BackupScheduler(new(2, weekly, Folder, Keep: 2), this, _monotonic, NullLogger.Instance));
+        Assert.Equal((weekly, 2), (State.Schedule, Ids().Length));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Schedule_WithADamagedOlderBackup_RecoversByTheRemedyOrWithTime(bool prunes)
+    {
+        await ProduceAsync(Record("a"));
+        var scheduler = Start(1);
+        await CheckAsync(scheduler);
+        await File.WriteAllBytesAsync(Files("*.segment").Single(), [0], Token);
+        _now = _now.AddDays(1);
+        await CheckAsync(scheduler, scheduler);
+        _monotonic.Advance(TimeSpan.FromHours(1));
+        await CheckAsync(scheduler, scheduler);
+        Assert.Equal((2, 2), (State.Failures, Ids().Length));
+        Assert.EndsWith($"prune with --keep 1 --cluster-id {State.ClusterId}.", State.Error, StringComparison.Ordinal);
+
+        if (prunes)
+        {
+            await BackupAsync("prune", "--keep", "1", "--cluster-id", State.ClusterId);
+        }
+        else
+        {
+            _now = _now.AddDays(1);
+        }
+
+        _monotonic.Advance(TimeSpan.FromHours(1));
+        await CheckAsync(scheduler);
+        Assert.Equal((0, prunes ? 1 : 2, 1), (State.Failures, Ids().Length, Files("*.segment").Length));
+    }
+
+    [Fact]
     public void Decode_DamagedEntry_GivesAUsableState()
     {
         var intact = new ScheduleState("c", Daily, "l", "i", new("b", _now, 1), 1, 1, [1], "e").Encode();
@@ -196,5 +251,14 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
         string[] arguments = ["backup", "status", "--bootstrap", Cluster.Bootstrap[0], "-o", "json"];
         Assert.Equal(exitCode, await new CommandLine(new CliHost { Console = console }).RunAsync(arguments, Token));
         return JsonElement.Parse(output.ToArray());
+    }
+
+    private sealed class OtherLocation(IBackupHost host, string folder) : IBackupHost
+    {
+        public IBackupHost.ClusterSnapshot? Read() => host.Read();
+
+        public ClusterLogClient Connect() => host.Connect();
+
+        public BackupRepository OpenRepository() => new(new DirectoryObjectStore(folder), cipher: null);
     }
 }
