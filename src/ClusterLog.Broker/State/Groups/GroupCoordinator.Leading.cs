@@ -48,6 +48,13 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
+        if (command is KafkaCommitCommand commit && _fence.IsFenced(commit.Group, commit.Claim.MemberId))
+        {
+            proposal.Fail(
+                ErrorCode.UnknownMember, $"Member '{commit.Claim.MemberId}' must rejoin: its topic was re-created.");
+            return;
+        }
+
         var payload = GroupCommandCodec.Encode(command);
         if (payload.Length > _services.CommandBytesMax)
         {
@@ -86,6 +93,7 @@ internal sealed partial class GroupCoordinator
     {
         if (_serves)
         {
+            _fence.OnMetadata();
             _planner.OnMetadata();
             CallIfDue();
         }
@@ -114,6 +122,7 @@ internal sealed partial class GroupCoordinator
             Forget(nowMilliseconds);
         }
 
+        _fence.Run(nowMilliseconds);
         Classic.Run(nowMilliseconds);
         _planner.Run(nowMilliseconds);
         CallIfDue();
@@ -130,6 +139,7 @@ internal sealed partial class GroupCoordinator
             Classic.Follow(group.Name, group);
         }
 
+        _fence.Begin();
         _planner.Begin();
         _forgetAt = now;
         CallIfDue();
@@ -139,6 +149,7 @@ internal sealed partial class GroupCoordinator
     {
         _serves = false;
         _sessions.Clear();
+        _fence.Clear();
         _planner.Clear();
         Classic.Clear();
     }
@@ -216,6 +227,7 @@ internal sealed partial class GroupCoordinator
         }
 
         var next = Math.Min(Math.Min(_sessions.LookAt, _forgetAt), Math.Min(_planner.LookAt, Classic.LookAt));
+        next = Math.Min(next, _fence.LookAt);
         if (next < long.MaxValue)
         {
             Replica.CallAt(next);

@@ -19,6 +19,7 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
     private readonly GroupServices _services;
     private readonly SessionTable _sessions = new();
     private readonly GroupPlanner _planner;
+    private readonly RecreatedTopicFence _fence;
     private readonly Parking<GroupWork> _parked;
     private GroupTable _table = new();
     private CoordinatorFigures _figures;
@@ -29,6 +30,7 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
         Address = address;
         _services = services;
         _planner = new GroupPlanner(this, services);
+        _fence = new RecreatedTopicFence(this, _sessions);
         _parked = new Parking<GroupWork>(Serve);
         Classic = new ClassicCoordinator(this, _sessions, services.Options);
         Consumers = new ConsumerHeartbeats(this, _sessions);

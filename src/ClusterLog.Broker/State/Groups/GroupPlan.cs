@@ -44,7 +44,8 @@ internal static class GroupPlan
     }
 
     /// <summary>Topics that are not there any more. One that the metadata here does not know yet is not among them.</summary>
-    private static IEnumerable<(string Topic, long CreatedAt)> FindDeleted(ConsumerGroup group, MetadataSnapshot snapshot) =>
+    public static IEnumerable<(string Topic, long CreatedAt)> FindDeleted(
+        ConsumerGroup group, MetadataSnapshot snapshot) =>
         group.Topics.Values
             .Where(topic => topic.CreatedAt <= (long)snapshot.Version.Value
                 && (!snapshot.Topics.TryGetValue(topic.Name, out var known) || known.CreatedAt != new LogIndex((ulong)topic.CreatedAt)))

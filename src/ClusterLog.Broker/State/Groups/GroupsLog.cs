@@ -16,4 +16,10 @@ internal static partial class GroupsLog
 
     [LoggerMessage(5703, LogLevel.Information, "The cluster has {Coordinators} coordinators of consumer groups, on {Replicas} brokers each")]
     public static partial void CoordinatorsMade(this ILogger logger, int coordinators, int replicas);
+
+    [LoggerMessage(
+        5704,
+        LogLevel.Information,
+        "Group {Group}: removing {Count} Kafka members because a subscribed topic was re-created; they will rejoin")]
+    public static partial void MembersFenced(this ILogger logger, string group, int count);
 }
