@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 
@@ -27,16 +28,31 @@ internal static class DeadLetterRoutes
         return new(records, await RecordJson.FillAsync(records, letters, Require.Limit(limit)) ? $"{records[^1].Offset + 1}" : null);
     }
 
-    private static Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
+    private static async Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
     {
         var offsets = body.Offsets is null ? null : Require.Items(body.Offsets, "offsets").ToHashSet();
+        SortedSet<long> missing = [.. offsets ?? []];
         var options = new RedriveOptions
         {
-            Where = letter => offsets?.Contains(letter.Offset.Value) != false && (body.Reason is null || letter.GetHeader(LetterHeaders.Reason) == body.Reason),
+            Where = letter =>
+            {
+                missing.Remove(letter.Offset.Value);
+                return offsets?.Contains(letter.Offset.Value) != false
+                    && (body.Reason is null || letter.GetHeader(LetterHeaders.Reason) == body.Reason);
+            },
             RecordsMax = body.Limit ?? offsets?.Count ?? long.MaxValue,
             Copies = body.Copies,
         };
-        return call.Admin.RedriveAsync(subscription, options, call.Aborted);
+        var result = await call.Admin.RedriveAsync(subscription, options, call.Aborted);
+
+        // A run that stopped at its limit has not seen all letters.
+        return missing.Count == 0 || result.Redriven >= options.RecordsMax
+            ? result
+            : throw new ClusterLogException(
+                ErrorCode.OffsetOutOfRange,
+                $"No dead letter of '{subscription}' was found at these offsets: {string.Join(", ", missing)}. "
+                + "They do not exist, were already redriven or purged, or another client is holding them. "
+                + $"Of the others, {result.Redriven} were redriven and {result.Gone} have no original.");
     }
 
     internal sealed record RedriveBody(long[]? Offsets = null, string? Reason = null, long? Limit = null, bool Copies = false);

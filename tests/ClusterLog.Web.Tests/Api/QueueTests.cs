@@ -57,6 +57,23 @@ public sealed class QueueTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task Redrive_OffsetWithoutALetter_FailsAndRedrivesTheOthers()
+    {
+        var queue = await CreateAsync("named", 1, "{'value':'a'},{'value':'b'},{'value':'c'}");
+        var receipts = Receipts(await ReceiveAsync(queue, ",'limit':3"));
+        await _admin.OkAsync($"POST {queue}/nack", $"{{{receipts},'action':'reject'}}");
+        await WebCluster.UntilAsync(async () => (await _admin.OkAsync($"GET {queue}"))["deadLetters"] == "3");
+        var redrive = $"POST {queue}/dead-letters/redrive";
+
+        (await _admin.OkAsync(redrive, "{'offsets':[0,1],'limit':1}")).Has("redriven", "1");
+        (await _admin.SendAsync(redrive, "{'offsets':[0]}")).IsProblem(409, "OffsetOutOfRange");
+        var partial = await _admin.SendAsync(redrive, "{'offsets':[1,77]}");
+        partial.IsProblem(409, "OffsetOutOfRange");
+        Assert.Matches("offsets: 77\\..* 1 were redriven", partial["detail"]);
+        (await _admin.OkAsync($"GET {queue}/dead-letters")).Has("items/value", "c");
+    }
+
+    [Fact]
     public async Task Receive_SeveralLeaders_ReturnsAfterTheFirstWithRecords()
     {
         await _admin.OkAsync("POST topics", "{'name':'pinned','partitions':2,'replicas':1}");
