@@ -21,7 +21,8 @@ internal static class SubscriptionAlterCommand
             subscription, config,
         };
         command.Details = "Only the named settings change. " + SubscriptionConfigOption.Settings
-            + ". The value 'default' resets a setting. dead.letter.topic cannot be changed.";
+            + ". The value 'default' resets a setting. "
+            + "dead.letter.topic can be changed to an existing topic, except on a subscription to a pattern.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),
