@@ -209,6 +209,7 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         Progress.Find(group) is { Removed: false } progress
             ? new LogCompaction(Disk, Options, SegmentWriter, new SegmentRewriter(Disk, pace, IsByHand), progress, Lane.Fail)
             {
+                IsDiskFull = State == StorageState.Full,
                 RequestSpace = bytes => Lane.RequestSpace(bytes),
             }
             : null;

@@ -38,12 +38,11 @@ internal sealed class LogCompaction
     public object Life => _progress.Life;
 
     /// <summary>
-    /// Estimates which share of a segment stays, from its first and next offset. If set, a rewrite needs space only for
-    /// that, and may take it from <see cref="StorageOptions.MinFreeBytes"/>.
+    /// The disk was full when this object was made, so a rewrite may use <see cref="StorageOptions.MinFreeBytes"/>.
     /// </summary>
-    public Func<long, long, double>? KeptShare { get; set; }
+    public bool IsDiskFull { get; init; }
 
-    /// <summary>Called with the bytes that such a rewrite needs, if they are not free.</summary>
+    /// <summary>Called with the bytes that a rewrite on a full disk needs, if they are not free.</summary>
     public Action<long> RequestSpace { get; init; } = static _ => { };
 
     /// <summary>The offset behind the last record in sealed segments.</summary>
@@ -53,6 +52,10 @@ internal sealed class LogCompaction
 
     /// <summary>The bytes of the segment that grows; 0 when none does.</summary>
     public long GrowingBytes => _progress.Segments is { HasEnded: false, Items: [.., var last] } ? last.Length : 0;
+
+    /// <summary>Whether the segment that grows holds records, and not just commands.</summary>
+    public bool HasUnsealedRecords => _progress.Segments is { HasEnded: false, Items: [.., var last] }
+        && last.NextOffset > last.BaseOffset;
 
     /// <summary>The bytes of sealed segments that hold records at or behind an offset, and of all.</summary>
     public (long Behind, long All) SealedBytes(long offset)
@@ -99,7 +102,8 @@ internal sealed class LogCompaction
 
     /// <summary>
     /// Rewrites the sealed segments that begin before an offset, in order, and merges small neighbours. Each is in place,
-    /// durably, before the next is begun.
+    /// durably, before the next is begun. When space is short, nothing is merged and a segment needs space only for
+    /// what stays. One that does not fit is skipped, and <see cref="DiskFullException"/> is thrown after the others.
     /// </summary>
     /// <param name="offset">What begins at or behind it stays as it is.</param>
     /// <param name="rewrite">The payload that an entry is to have; null where it stays.</param>
@@ -117,6 +121,7 @@ internal sealed class LogCompaction
         CancellationToken cancellationToken)
     {
         var segments = Sealed().Where(segment => segment.BaseOffset < offset).ToList();
+        DiskFullException? skipped = null;
         for (var next = 0; next < segments.Count;)
         {
             if (concerns?.Invoke(segments[next].BaseOffset, segments[next].NextOffset) == false)
@@ -126,6 +131,8 @@ internal sealed class LogCompaction
             }
 
             var run = concerns is null ? RunFrom(segments, next) : [segments[next]];
+            var fitsWhole = _disk.FreeBytes >= run.Sum(segment => segment.Length) + _options.MinFreeBytes;
+            run = fitsWhole ? run : [segments[next]];
             next += run.Count;
             try
             {
@@ -134,7 +141,11 @@ internal sealed class LogCompaction
                     continue;
                 }
 
-                RequireRoom(run);
+                if (!fitsWhole)
+                {
+                    RequireRoom(await _rewriter.MeasureAsync(run[0], rewrite, cancellationToken));
+                }
+
                 var replacement = await _rewriter.WriteAsync(run, rewrite, cancellationToken);
                 _writer.Enqueue(new SegmentWrite(_progress, Replacement: replacement));
                 if (!await replacement.Done.WaitAsync(cancellationToken))
@@ -146,7 +157,12 @@ internal sealed class LogCompaction
             {
                 return false;
             }
-            catch (IOException error) when (error is not DiskFullException)
+            catch (DiskFullException full)
+            {
+                // A later segment may shrink more, and free the space for this one.
+                skipped ??= full;
+            }
+            catch (IOException error)
             {
                 // A failed write or sync is not tried again, here as elsewhere: the disk cannot be believed any more.
                 _fail(error);
@@ -154,7 +170,7 @@ internal sealed class LogCompaction
             }
         }
 
-        return true;
+        return skipped is null ? true : throw skipped;
     }
 
     /// <summary>Has the segment ended that grows, a little later: then it is sealed too.</summary>
@@ -168,14 +184,12 @@ internal sealed class LogCompaction
         || (error is CorruptLogException && !segments.All(_progress.Segments.Holds));
 
     // Old and new files lie side by side for a while, and what was acknowledged already needs its room too.
-    private void RequireRoom(List<SegmentSnapshot> run)
+    private void RequireRoom(long bytes)
     {
-        var needed = KeptShare is { } share
-            ? (long)run.Sum(segment => segment.Length * share(segment.BaseOffset, segment.NextOffset))
-            : run.Sum(segment => segment.Length) + _options.MinFreeBytes;
+        var needed = IsDiskFull ? bytes : bytes + _options.MinFreeBytes;
         if (_disk.FreeBytes < needed)
         {
-            if (KeptShare is not null)
+            if (IsDiskFull)
             {
                 RequestSpace(needed);
             }

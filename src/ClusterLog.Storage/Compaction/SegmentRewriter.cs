@@ -43,6 +43,24 @@ internal sealed class SegmentRewriter
         return changes;
     }
 
+    /// <summary>The length that a segment would have after a rewrite. Writes nothing.</summary>
+    /// <inheritdoc cref="WriteAsync" path="/exception"/>
+    public async Task<long> MeasureAsync(
+        SegmentSnapshot source, Func<LogEntry, byte[]?> rewrite, CancellationToken cancellationToken)
+    {
+        long bytes = SegmentHeader.SizeBytes;
+        await ReadAsync(
+            source,
+            (header, payload) =>
+            {
+                var length = rewrite(header.ToEntry(payload))?.Length ?? payload.Length;
+                bytes += RecordHeader.RecordBytes(length, _disk.Cipher);
+                return true;
+            },
+            cancellationToken);
+        return bytes;
+    }
+
     /// <summary>Writes the new file. Where this throws, the file is deleted, by the next start at the latest.</summary>
     /// <param name="sources">Neighbours, in order; at least one.</param>
     /// <param name="rewrite">The payload that an entry is to have; null where it stays.</param>

@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
 using ClusterLog.Storage.Tests.Support;
@@ -162,6 +163,33 @@ public class LogCompactionTests
         log.Check(log.Log.ColdView());
         machine.Disk.Capacity = 1L << 40;
         Assert.True(log.Compact());
+        log.Check(log.Log.ColdView());
+    }
+
+    [Fact]
+    public void Rewrite_InTheReserve_SkipsWhatDoesNotFitAndFreesTheRest()
+    {
+        var machine = new Machine(
+            seed: 8,
+            options => (options.TailBytesMax, options.MinFreeBytes, options.Encryption) =
+                (0, 1 << 20, TestKeys.Options(IsEncrypted)));
+        var log = new KeyedLog(machine, new Random(8));
+
+        // The first segment loses one record, and the later ones nearly all.
+        log.Append(1, keys: 1);
+        log.Append(50, keys: int.MaxValue);
+        log.Append(400, keys: 3);
+        var before = SegmentBytes(machine);
+        machine.Disk.Capacity -= machine.Disk.FreeBytes - 100_000;
+        machine.Time.Advance(TimeSpan.FromSeconds(2));
+        machine.RunAll();
+        Assert.Equal(StorageState.Full, machine.Engine.State);
+        machine.Disk.Capacity -= machine.Disk.FreeBytes - 8_000;
+
+        Assert.Throws<DiskFullException>(() => log.Compact());
+        Assert.InRange(SegmentBytes(machine), 1, before / 2);
+        Assert.True(log.Compact());
+        Assert.Equal(log.CountSuperseded(SealedThrough(machine)), log.CountDead());
         log.Check(log.Log.ColdView());
     }
 

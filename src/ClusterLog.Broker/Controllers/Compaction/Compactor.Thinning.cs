@@ -84,9 +84,7 @@ internal sealed partial class Compactor
     private async Task ThinAsync(PartitionInfo partition, LogCompaction log, Thinning thinning, CancellationToken cancellationToken)
     {
         var before = log.SealedBytes(0).All;
-        var thinner = _thinners[partition.Group];
-        thinner.MayUseReserve = thinning.IsUrgent;
-        await thinner.RunAsync(log, thinning.Freed, thinning.Until, cancellationToken);
+        await _thinners[partition.Group].RunAsync(log, thinning.Freed, thinning.Until, cancellationToken);
         var after = log.SealedBytes(0).All;
         if (after < before)
         {

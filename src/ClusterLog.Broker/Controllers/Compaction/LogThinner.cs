@@ -18,11 +18,6 @@ internal sealed class LogThinner(object life)
     /// <summary>Of which log all of this is said.</summary>
     public object Life => life;
 
-    /// <summary>
-    /// The disk is full, so a rewrite needs space only for the records that stay, and may take it from the reserve.
-    /// </summary>
-    public bool MayUseReserve { get; set; }
-
     /// <summary>Rewrites the segments that are worth it.</summary>
     /// <param name="log">The partition's log.</param>
     /// <param name="freed">As of any committed entry: what is freed stays so.</param>
@@ -33,14 +28,10 @@ internal sealed class LogThinner(object life)
     public async Task RunAsync(LogCompaction log, FreedOffsets freed, long until, CancellationToken cancellationToken)
     {
         Dictionary<(long First, long End), long> left = [];
-        log.KeptShare = MayUseReserve ? KeptShare : null;
         if (await log.RewriteAsync(until, entry => Thin(entry, freed), IsWorthIt, cancellationToken))
         {
             _left = left;
         }
-
-        double KeptShare(long first, long end) =>
-            (double)freed.CountKept(first, end) / Math.Max(1, _left.GetValueOrDefault((first, end), end - first));
 
         bool IsWorthIt(long first, long end)
         {

@@ -39,7 +39,7 @@ internal sealed class PartitionProgress
     /// <summary>
     /// What to do next. A run is due at once when as much is dirty as <see cref="CompactionOptions.DirtyPercentMin"/> says,
     /// and with less after a while that is longer the less it is: so everything comes to be compacted, and a run never reads
-    /// much for little.
+    /// much for little. On a full disk nothing waits.
     /// </summary>
     /// <param name="horizon">Tombstones below it may go.</param>
     /// <param name="now">By a monotonic clock.</param>
@@ -47,6 +47,11 @@ internal sealed class PartitionProgress
     {
         _dirtySince = dirt.Dirty + dirt.Growing == 0 ? null : _dirtySince ?? now;
         var waited = now - (_dirtySince ?? now);
+        if (dirt.IsUrgent)
+        {
+            return dirt.Dirty > 0 ? CompactionStep.Compact : CompactionStep.EndSegment;
+        }
+
         if (IsDue(dirt.Dirty, dirt.Sealed, waited, options))
         {
             return CompactionStep.Compact;

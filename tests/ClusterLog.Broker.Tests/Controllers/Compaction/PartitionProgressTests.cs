@@ -52,6 +52,13 @@ public sealed class PartitionProgressTests
     }
 
     [Fact]
+    public void Next_OnAFullDisk_DoesNotWaitForMoreDirt()
+    {
+        Assert.Equal(CompactionStep.Compact, Next(new LogDirt(MiB, 100 * MiB, 10, IsUrgent: true), minutes: 0));
+        Assert.Equal(CompactionStep.EndSegment, Next(new LogDirt(0, 100 * MiB, 10, IsUrgent: true), minutes: 0));
+    }
+
+    [Fact]
     public void Next_OnceTheHorizonHasPassedATombstone_IsARunOverThose()
     {
         var left = new TombstoneMap(1_000);

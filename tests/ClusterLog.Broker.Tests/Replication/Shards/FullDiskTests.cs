@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.Replication.Shards;
@@ -90,6 +91,38 @@ public sealed class FullDiskTests
         var change = new TopicConfigChange { RetentionBytes = 1 << 20 };
         await cluster[1].MetadataService.AlterTopicAsync("t", change, TimeSpan.FromMinutes(1), Cancelled);
         await ProduceUntilTakenAsync(client, "t", 0, "room again");
+    }
+
+    [Fact]
+    public async Task Compaction_OnAFullDisk_FreesSpaceForNewRecords()
+    {
+        await using var disk = await SmallDisk.MountAsync(megabytes: 32);
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled, options =>
+        {
+            Configure(options, disk);
+            options.Compaction.Interval = TimeSpan.FromMilliseconds(100);
+        });
+        await cluster.CreateTopicAsync("t", partitions: 1, replicas: 1, Cancelled);
+        await using var client = await cluster.OpenRawAsync(1, Cancelled);
+        using var builder = new RecordBatchBuilder();
+        builder.Append(1_700_000_000_000, "key"u8.ToArray(), new byte[30 << 10]);
+        var batch = builder.Build(-1, -1, -1).ToArray();
+        await ProduceUntilAsync(ErrorCode.StorageFull);
+        disk.Fill(2 << 20);
+        await WaitUntilFullAsync(cluster[1]);
+
+        var change = new TopicConfigChange { Cleanup = CleanupPolicy.Compact };
+        await cluster[1].MetadataService.AlterTopicAsync("t", change, TimeSpan.FromMinutes(1), Cancelled);
+        await ProduceUntilAsync(ErrorCode.None);
+
+        async Task ProduceUntilAsync(ErrorCode wanted)
+        {
+            while ((await client.TryAskAsync(RawFrames.Produce("t", 0, batch))).Error is var error && error != wanted)
+            {
+                Assert.True(error == ErrorCode.None || ErrorCodes.IsTransient(error), $"{error}");
+                await (error == ErrorCode.None ? Task.CompletedTask : cluster[1].Health.NextLook.WaitAsync(Cancelled));
+            }
+        }
     }
 
     [Fact]
