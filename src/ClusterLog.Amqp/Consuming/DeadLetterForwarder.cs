@@ -8,11 +8,17 @@ using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Amqp.Consuming;
 
 /// <summary>Publishes a queue's dead letters to its dead-letter exchange, at least once, as the user who declared the queue.</summary>
-internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker broker, TopologyCache cache, TimeProvider time) : IBackgroundJob
+internal sealed class DeadLetterForwarder(
+    AmqpOptions options,
+    ILocalBroker broker,
+    TopologyCache cache,
+    TimeProvider time,
+    ILogger<DeadLetterForwarder> logger) : IBackgroundJob
 {
     private const int BatchRecordsMax = 256;
     private const int RetryMs = 10_000;
@@ -33,6 +39,7 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
         TemporaryTopics.Add(host.Access, broker, topic);
         await host.ResolveAsync(leases.Queue, cancellationToken);
         using var poller = new QueuePoller(host, leases);
+        var warning = new DeadLetterWarning(route.VirtualHost, route.Queue, time, logger);
 
         // The buffer is created before its queue, which therefore gets time to appear.
         var start = time.GetTimestamp();
@@ -62,6 +69,7 @@ internal sealed class DeadLetterForwarder(AmqpOptions options, ILocalBroker brok
             foreach (var failed in letters.Zip(errors).Where(static pair => pair.Second is not null).GroupBy(static pair => pair.Second!.Code))
             {
                 leases.Settle([.. failed.Select(static pair => pair.First)], SettleVerb.Fail, RetryMs, failed.Key.ToString());
+                warning.Report(failed.First().Second!.Message);
             }
         }
 
