@@ -20,7 +20,7 @@ internal static class StatusText
         var text = new StringBuilder();
         text.Append("Cluster ").Append(palette.Paint(Tone.Strong, status.ClusterId)).Append(": ")
             .Append(health.IsHealthy
-                ? palette.Paint(Tone.Good, "healthy")
+                ? palette.Paint(Tone.Good, "healthy") + UnderReplicationWarning(status.Totals, palette)
                 : palette.Paint(Tone.Bad, string.Join(", ", health.Problems)))
             .Append(status.UniqueId is { } id ? $"\nId: {id}" : string.Empty)
             .Append("\n\n");
@@ -39,6 +39,10 @@ internal static class StatusText
 
     /// <summary>A checksum, as everywhere: eight hexadecimal digits.</summary>
     public static string Checksum(uint checksum) => checksum.ToString("x8", CultureInfo.InvariantCulture);
+
+    private static string UnderReplicationWarning(ClusterTotals totals, Palette palette) => totals.UnderReplicated > 0
+        ? palette.Paint(Tone.Warning, ", but under-replicated: do not stop a broker")
+        : string.Empty;
 
     private static TextTable Brokers(ClusterStatus status)
     {

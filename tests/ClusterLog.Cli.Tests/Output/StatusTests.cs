@@ -152,6 +152,7 @@ public sealed class StatusTests
         };
         var (exitCode, output) = await RunAsync(NewStatus(group));
         Assert.Equal(ExitCode.Success, exitCode);
+        Assert.StartsWith("Cluster test: healthy, but under-replicated: do not stop", output, StringComparison.Ordinal);
         Assert.Contains("under-replicated: 1, ", output, StringComparison.Ordinal);
         Assert.Contains("the furthest follower lacks 1,234 entries, 5.60 MB", output, StringComparison.Ordinal);
         Assert.Matches(@"2 silent .* 1234 +5.60 MB", output);
