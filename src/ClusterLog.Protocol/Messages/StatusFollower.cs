@@ -8,7 +8,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <code>
 /// brokerId       int
 /// isVoter        bool  false for one that is coming in, or leaving
-/// isFed          bool  it is connected, and lags by at most ten election timeouts
+/// isFed          bool  it is connected, lags by at most ten election timeouts, and is not in a full minority
 /// entriesBehind  i64   entries that it is not known to have on disk
 /// bytesBehind    i64   about how many bytes these are
 /// isRefilling    bool  appended if true: it does not vote yet, and the group has too few voters until it does

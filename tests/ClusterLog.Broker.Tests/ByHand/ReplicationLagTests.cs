@@ -1,8 +1,10 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 
@@ -40,6 +42,40 @@ public sealed class ReplicationLagTests : IDisposable
 
         _cluster.Heal(3);
         _cluster.TickUntil(() => ReplicationSurvey.Of(leader.Shard) is { UnderReplicated: 0 } now && now.EntriesByBroker[3] == 0);
+    }
+
+    [Theory]
+    [InlineData(3, new[] { 2 }, new int[0], new[] { 2 })]
+    [InlineData(3, new[] { 2, 3 }, new int[0], new int[0])]
+    [InlineData(3, new int[0], new[] { 2 }, new int[0])]
+    [InlineData(3, new[] { 2 }, new[] { 3 }, new int[0])]
+    [InlineData(2, new[] { 2 }, new int[0], new int[0])]
+    [InlineData(5, new[] { 2, 3 }, new int[0], new[] { 2, 3 })]
+    public void Of_IdleFollowersWithFullDisks_AreOutOfSyncWhileAMajorityOfBrokersHasSpace(
+        int replicas, int[] full, int[] fullInAnotherDirectory, int[] outOfSync)
+    {
+        int[] ids = [.. Enumerable.Range(1, replicas)];
+        var info = HandCluster.Info(ids);
+        foreach (var id in ids)
+        {
+            _cluster.Start(id).Open(info);
+        }
+
+        _cluster.TickUntil(() => _cluster.AwaitLeader(info.Group).Id == 1);
+        var (shard, leader) = (_cluster[1].Shard, _cluster[1].Replica(info.Group));
+        _cluster.TickUntil(() => FollowerLag.Of(leader).All(lag => lag.IsInSync));
+
+        foreach (var id in full.Concat(fullInAnotherDirectory))
+        {
+            HashSet<GroupId> withSpace = full.Contains(id) ? [] : [info.Group];
+            leader.Services.PeerDisks.Update(new(id), new DiskReport(DiskSpace.Full, withSpace), long.MaxValue);
+        }
+
+        Assert.Equal(outOfSync, SyncReport.Survey(shard).Select(entry => entry.Broker).Order());
+        Assert.Equal(Math.Min(outOfSync.Length, 1), ReplicationSurvey.Of(shard).UnderReplicated);
+
+        leader.Services.PeerDisks.Expire(long.MaxValue);
+        Assert.Empty(SyncReport.Survey(shard));
     }
 
     [Theory]

@@ -22,7 +22,7 @@ internal sealed record SyncReport(BrokerFitness Fitness, IReadOnlyList<SyncRepor
     private const int FieldCount = 3;
     private const int EntryFieldCount = 3;
 
-    /// <summary>A shard's stopped replicas and missing followers. On the shard's thread.</summary>
+    /// <summary>A shard's stopped or full replicas, and missing followers. On the shard's thread.</summary>
     public static List<Entry> Survey(Shard shard)
     {
         var found = new List<Entry>();
@@ -38,6 +38,11 @@ internal sealed record SyncReport(BrokerFitness Fitness, IReadOnlyList<SyncRepor
                 {
                     found.Add(new(replica.Group, lag.Follower.Value, ReplicaHealth.Behind));
                 }
+            }
+            else if (!replica.IsStopped && FullMinority.Contains(replica, replica.Identity))
+            {
+                // After a restart, this broker could otherwise be ready before the leader hears of its full disk.
+                found.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Behind));
             }
         }
 

@@ -8,7 +8,10 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// </summary>
 /// <param name="Follower">The member.</param>
 /// <param name="IsVoter">Whether it votes.</param>
-/// <param name="IsFed">It is connected, and lags by no more than <see cref="RaftOptions.LagTicksMax"/>.</param>
+/// <param name="IsFed">
+/// It is connected, lags by no more than <see cref="RaftOptions.LagTicksMax"/>, and is not in a
+/// <see cref="FullMinority"/>.
+/// </param>
 /// <param name="IsRefilling">It does not vote yet, and the group has too few voters until it does.</param>
 /// <param name="Entries">Entries that it is not known to have on disk.</param>
 /// <param name="Bytes">About how many bytes these are.</param>
@@ -29,10 +32,11 @@ internal readonly record struct FollowerLag(
         {
             var progress = leader.Progress(follower);
             var isVoter = leader.Configuration.IsVoter(follower);
+            var keepsUp = progress.KeepsUp && leader.Services.Peers.IsConnected(follower);
             yield return new FollowerLag(
                 follower,
                 isVoter,
-                progress.KeepsUp && leader.Services.Peers.IsConnected(follower),
+                keepsUp && !FullMinority.Contains(leader, follower),
                 !isVoter && lacksVoters && leader.AssignedVoters.Contains(follower),
                 (long)(leader.Log.LastIndex.Value - progress.Match.Value),
                 leader.Log.BytesBehind(progress.Match));
