@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
@@ -19,6 +18,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     private const long CheckIntervalMs = 500;
     private const long PauseMsMax = 5_000;
 
+    private readonly TransactionTimeouts _timeouts = new();
     private bool _serves;
     private long _pausedUntil = long.MinValue;
     private LogIndex _commitProposed;
@@ -106,7 +106,8 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     {
         foreach (var state in Table.Ids.Values.Where(state => _serves && state.Active is not null))
         {
-            if (state.Active is { IsCommitted: null } open && HasTimedOut(open.StartedAt, state.TimeoutMs))
+            if (state.Active is { IsCommitted: null } open
+                && _timeouts.HasTimedOut(open, state.TimeoutMs, Replica.Services.Clock, nowMilliseconds))
             {
                 var abort = new TransactionCommand(TransactionVerb.ForceAbort, state.Id, Argument: open.Number);
                 Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
@@ -114,6 +115,8 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
             Watch(state);
         }
+
+        _timeouts.ForgetUnchecked();
     }
 
     public void OnLeaderChanged(ReplicaId leader, bool leads) => (_serves, _commitProposed) = (false, default);
@@ -130,11 +133,6 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     public void Restore(RaftSnapshot snapshot) => (Table, _commitApplied) = (TransactionCodec.DecodeTable(snapshot.State), snapshot.Index);
 
     public void TrimLog(PartitionLog log) => log.TrimTo(log.LastIndex);
-
-    // Also if it starts in the future: the clocks may have been set back.
-    private bool HasTimedOut(long startedAt, long timeoutMs) =>
-        Replica.Services.Clock is { Trust: not ClockTrust.None } clock
-        && Math.Max(clock.EarliestMs - startedAt, startedAt - clock.LatestMs) > timeoutMs;
 
     private void Watch(TransactionState state)
     {
