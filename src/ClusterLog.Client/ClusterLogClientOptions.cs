@@ -75,6 +75,9 @@ public sealed class ClusterLogClientOptions
     /// <summary>Set from <see cref="Tls"/> on the client's copy of the options; null for plaintext.</summary>
     internal StreamLayer? Layer { get; set; }
 
+    /// <summary>For gateways: why <see cref="TimeProvider"/> cannot time a delay or an expiry now, or null.</summary>
+    internal Func<string?>? DeadlineRefusal { get; set; }
+
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ClusterLogClientOptions Copy() => (ClusterLogClientOptions)MemberwiseClone();
 

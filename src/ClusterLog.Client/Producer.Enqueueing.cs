@@ -51,8 +51,12 @@ public sealed partial class Producer
         // A delay counts from now, however long the record waits for room.
         return record.DeliverAfter is null && record.ExpireAfter is null
             ? AcceptScheduledAsync(record, handler, cancellationToken)
-            : AcceptScheduledAsync(record.Schedule(_access.Time.GetUtcNow()), handler, cancellationToken);
+            : AcceptScheduledAsync(Schedule(record), handler, cancellationToken);
     }
+
+    private ProducerRecord Schedule(in ProducerRecord record) => _access.Options.DeadlineRefusal?.Invoke() is { } reason
+        ? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, reason)
+        : record.Schedule(_access.Time.GetUtcNow());
 
     private ValueTask AcceptScheduledAsync(in ProducerRecord record, object? handler, CancellationToken cancellationToken)
     {

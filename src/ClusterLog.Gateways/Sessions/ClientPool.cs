@@ -107,6 +107,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         ClientName = GatewayName.For(caller.Address),
         RequestTimeout = options.RequestTimeout,
         TimeProvider = broker.Clock,
+        DeadlineRefusal = () => broker.DeadlineRefusal,
 
         // Each idle AMQP consumer keeps a long poll open. The brokers limit all other requests.
         RequestsInFlightMax = ushort.MaxValue,

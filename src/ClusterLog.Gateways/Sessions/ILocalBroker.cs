@@ -29,6 +29,9 @@ internal interface ILocalBroker
     /// </summary>
     TimeProvider Clock { get; }
 
+    /// <summary>Why <see cref="Clock"/> is too uncertain for delays and expiry times; null if it is not.</summary>
+    string? DeadlineRefusal { get; }
+
     /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>
     Task<bool> TrySyncAsync();
 

@@ -48,7 +48,8 @@ internal sealed class ProduceHandler(ClientServices services)
 
         var batches = new Queue<StartedBatch>();
         var startedAt = services.Time.GetTimestamp();
-        using var importer = new BatchImporter(services.Options.Limits, services.Clock.LatestMs);
+        var deadlineRefusal = services.Clock.DeadlineRefusal;
+        using var importer = new BatchImporter(services.Options.Limits, services.Clock.LatestMs, deadlineRefusal);
         foreach (var topic in body.Topics)
         {
             foreach (var partition in topic.Partitions)

@@ -8,7 +8,8 @@ namespace ClusterLog.Kafka.Records;
 
 /// <summary>Transcodes the Kafka batches of one request into stored batches with the same codec, producer and sequences.</summary>
 /// <param name="now">Unix ms. Delays count from it, and records without a timestamp get it.</param>
-internal sealed class BatchImporter(LimitOptions limits, long now) : IDisposable
+/// <param name="deadlineRefusal">If set, why batches with a relative delay or expiry get a retriable error.</param>
+internal sealed class BatchImporter(LimitOptions limits, long now, string? deadlineRefusal = null) : IDisposable
 {
     private const long NoTimestamp = -1;
 
@@ -69,6 +70,11 @@ internal sealed class BatchImporter(LimitOptions limits, long now) : IDisposable
         for (var left = record.ReadVarint(); left != 0; left--)
         {
             _headers.Add(new(record.TakeText(record.ReadVarint()), record.TakeOrNull(record.ReadVarint())));
+            if (deadlineRefusal is not null && DeliveryHeaders.IsRelativeTime(_headers[^1]))
+            {
+                throw new KafkaErrorException(KafkaError.NotEnoughReplicas, deadlineRefusal);
+            }
+
             delivery = DeliveryHeaders.Apply(_headers[^1], delivery, now);
         }
 

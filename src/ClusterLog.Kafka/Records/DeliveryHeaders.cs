@@ -8,13 +8,18 @@ namespace ClusterLog.Kafka.Records;
 /// <summary>The headers with which a Kafka producer sets a record's priority, delay, expiry and routing key. They stay in the record.</summary>
 internal static class DeliveryHeaders
 {
+    private const string Delay = "clusterlog.delay.ms";
+    private const string Ttl = "clusterlog.ttl.ms";
+
+    public static bool IsRelativeTime(in RecordHeader header) => header.Key is Delay or Ttl;
+
     /// <exception cref="InvalidDataException">The value is invalid.</exception>
     public static DeliveryAttributes Apply(in RecordHeader header, in DeliveryAttributes delivery, long now) => header.Key switch
     {
         "clusterlog.priority" => delivery with { Priority = (byte)Number(header, DeliveryAttributes.PriorityMax) },
-        "clusterlog.delay.ms" => delivery with { NotBefore = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
+        Delay => delivery with { NotBefore = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
         "clusterlog.deliver.at.ms" => delivery with { NotBefore = Number(header, DeliveryAttributes.NotBeforeMax) },
-        "clusterlog.ttl.ms" => delivery with { ExpiresAt = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
+        Ttl => delivery with { ExpiresAt = now + Number(header, DeliveryAttributes.NotBeforeMax - now) },
         "clusterlog.routing.key" => delivery with { RoutingKey = Text(header, DeliveryAttributes.RoutingKeyBytesMax) },
         _ => delivery,
     };

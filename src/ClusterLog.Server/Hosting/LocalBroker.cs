@@ -32,6 +32,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public TimeProvider Clock => Services.Clock;
 
+    public string? DeadlineRefusal => Services.Clock.DeadlineRefusal;
+
     private ClientServices Services => broker.Services;
 
     private SecuritySnapshot Security => Services.Metadata.Snapshot.Security;

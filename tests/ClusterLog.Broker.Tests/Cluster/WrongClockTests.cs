@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Controllers.Clocks;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -62,6 +63,36 @@ public sealed class WrongClockTests
             var records = client.ConsumeAsync(new ConsumeOptions { Topic = "t", UntilEnd = true }, Cancelled);
             return (await records.LastAsync(Cancelled)).DeliverAt!.Value;
         }
+    }
+
+    [Fact]
+    public async Task GatewaysProducer_AfterAColdStartWithAWrongClock_RefusesDelaysUntilTheTimeIsAgreed()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var admin = cluster.CreateClient();
+        await admin.Admin.CreateTopicAsync("t", partitions: 1, cancellationToken: Cancelled);
+        for (var id = 1; id <= 3; id++)
+        {
+            await cluster.StopBrokerAsync(id);
+        }
+
+        await cluster.StartBrokerAsync(1, new SkewedTime(TimeProvider.System) { Days = 30 }, Cancelled);
+        await cluster.StartBrokerAsync(2, Cancelled);
+        var clock = await cluster[2].Shards.AskAsync(GroupId.Metadata, static shard => shard.Services.Clock);
+        await UntilAsync(() => clock.Trust == ClockTrust.Bounded);
+        await using var client = cluster.CreateClient();
+        client.Access.Options.DeadlineRefusal = () => clock.DeadlineRefusal;
+        await using var producer = client.CreateProducer();
+        var delayed = new ProducerRecord("t", new byte[1]) { DeliverAfter = TimeSpan.FromDays(1) };
+
+        await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Cancelled);
+        var error = await Assert.ThrowsAsync<ClusterLogException>(
+            async () => await producer.ProduceAsync(delayed, Cancelled));
+        Assert.Equal((ErrorCode.LeaderNotAvailable, true), (error.Code, error.IsTransient));
+
+        await cluster.StartBrokerAsync(3, Cancelled);
+        await UntilAsync(() => clock.Trust == ClockTrust.Agreed);
+        await producer.ProduceAsync(delayed, Cancelled);
     }
 
     private static bool IsAboutSkew(string text) =>

@@ -4,6 +4,7 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Compression;
+using DotNext.Buffers;
 
 namespace ClusterLog.Kafka.Tests.Records;
 
@@ -49,6 +50,24 @@ public sealed class BatchImporterTests
         var errors = Enumerable.Range(0, 6).Select(i => (Record.Exception(() => importer.Import(batch, out _)) as KafkaErrorException)?.Error);
 
         Assert.Equal([null, null, null, null, KafkaError.MessageTooLarge, KafkaError.MessageTooLarge], errors.ToArray());
+    }
+
+    [Theory]
+    [InlineData("clusterlog.delay.ms", true)]
+    [InlineData("clusterlog.ttl.ms", true)]
+    [InlineData("clusterlog.deliver.at.ms", false)]
+    public void Import_WhileClocksDisagree_RefusesOnlyRelativeTimes(string header, bool isRefused)
+    {
+        using var builder = new RecordBatchBuilder();
+        using var output = new PoolingArrayBufferWriter<byte>();
+        builder.Append(1000, default(ReadOnlyMemory<byte>?), new byte[1], [new(header, "12000"u8.ToArray())]);
+        Assert.True(BatchExporter.TryExport(builder.Build(), 0, output));
+        using var importer = new BatchImporter(new(), now: 0, deadlineRefusal: "The clocks disagree.");
+
+        var error = Record.Exception(() => importer.Import(output.WrittenMemory, out _));
+
+        Assert.Equal(isRefused ? "The clocks disagree." : null, error?.Message);
+        Assert.Equal(isRefused, error is KafkaErrorException { Error: KafkaError.NotEnoughReplicas });
     }
 
     private static int ImportAndCount(byte[] batch)

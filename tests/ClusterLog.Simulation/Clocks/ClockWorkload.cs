@@ -90,10 +90,9 @@ internal sealed class ClockWorkload : IWorkload
             {
                 CheckRecords(partition);
 
-                // The stated limit: with no agreed time since its start, a leader uses the earliest clock that it has
-                // read.
+                // The stated limit: a leader that must serve before it has read another clock uses its own.
                 _leasesMayEndEarly |= replica.Leads
-                    && replica.Services.Clock.Trust is ClockTrust.Bounded or ClockTrust.Local
+                    && replica.Services.Clock.Trust == ClockTrust.Local
                     && partition.UnixNow < TrueNow - (LifetimeMs / 2);
             }
             else if (replica.Machine is GroupCoordinator groups)

@@ -53,7 +53,7 @@ internal sealed class ClockReporter(ILogger logger)
 
         var amount = HumanFormat.Duration(TimeSpan.FromMilliseconds(Math.Abs(skew)));
         var text = $"the clock is {amount} {(skew > 0 ? "ahead of" : "behind")}";
-        return isUndecided ? $"{text} another broker's; {Waiting}"
+        return isUndecided ? $"{text} another broker's; {Waiting}, and leases and delays may be refused"
             : lacksMajority ? $"{text} the cluster time, which is used instead; {Waiting}"
             : $"{text} the cluster time, which is used instead";
     }

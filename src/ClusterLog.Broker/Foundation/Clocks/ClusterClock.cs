@@ -12,6 +12,9 @@ internal sealed class ClusterClock(TimeProvider local, Func<bool> isOnlyBroker) 
     /// <summary>A wall clock this close to the estimate is read directly, which avoids rounding differences.</summary>
     private const long RoundingMs = 100;
 
+    /// <summary>Deadlines may be this far off, so two brokers a few seconds apart keep working.</summary>
+    private const long UncertaintyMsMax = 10_000;
+
     private volatile ClockEstimate _estimate = ClockEstimate.None;
 
     /// <summary>This machine's clocks.</summary>
@@ -24,6 +27,18 @@ internal sealed class ClusterClock(TimeProvider local, Func<bool> isOnlyBroker) 
     }
 
     public ClockTrust Trust => isOnlyBroker() ? ClockTrust.Agreed : _estimate.Trust;
+
+    /// <summary>
+    /// Why no lease, delay or expiry time may start now; null if one may. Between distant bounds, a deadline from
+    /// either bound could be far too early or too late once the time is agreed.
+    /// </summary>
+    public string? DeadlineRefusal =>
+        _estimate is { Trust: ClockTrust.Bounded } estimate
+        && estimate.LatestOffset - estimate.EarliestOffset > UncertaintyMsMax
+        && !isOnlyBroker()
+            ? "The brokers' clocks disagree, so leases, delays and expiry times cannot be set. "
+                + "Correct the clocks, or start the brokers that are down."
+            : null;
 
     /// <summary>For ending delays, leases and timeouts: they may end late, but not early.</summary>
     public long EarliestMs => Read(_estimate, isLatest: false);

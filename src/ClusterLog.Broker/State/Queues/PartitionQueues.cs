@@ -150,6 +150,10 @@ internal sealed partial class PartitionQueues
         {
             work.Fail(ErrorCode.LeaderNotAvailable, $"{work.Address} waits for the brokers to compare clocks.");
         }
+        else if (IsServing && Replica.Services.Clock.DeadlineRefusal is { } refusal && work.SetsDeadline)
+        {
+            work.Fail(ErrorCode.LeaderNotAvailable, refusal);
+        }
         else if (IsServing)
         {
             if (work.Begin(this))

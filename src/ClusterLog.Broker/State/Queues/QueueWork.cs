@@ -20,6 +20,9 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     /// <summary>Whether no other request's changes may stand in the same entry.</summary>
     public virtual bool NeedsOwnEntry => false;
 
+    /// <summary>Whether it stores a time in the future, such as the end of a lease or of a backoff.</summary>
+    public virtual bool SetsDeadline => false;
+
     /// <summary>Whether this ends leases whose records a receive did not deliver.</summary>
     public bool EndsUndelivered { get; init; }
 

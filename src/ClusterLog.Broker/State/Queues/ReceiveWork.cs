@@ -62,6 +62,9 @@ internal sealed class ReceiveWork(
 
     public ReceiveWaiter? Waiter => waiter;
 
+    /// <inheritdoc/>
+    public override bool SetsDeadline => true;
+
     /// <summary>How many records of this size it has room for, at least 1.</summary>
     public int RoomFor(long recordBytes) => (int)Math.Clamp(bytesMax / recordBytes, 1, recordsMax);
 

@@ -38,6 +38,10 @@ internal sealed class SettleWork(
     public bool KeepsReasons { get; init; } = true;
 
     /// <inheritdoc/>
+    public override bool SetsDeadline => items.Any(static item =>
+        item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
+
+    /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         var queue = queues.Table.Find(subscription.Id);

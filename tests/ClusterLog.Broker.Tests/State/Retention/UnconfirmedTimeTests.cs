@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
@@ -60,12 +61,12 @@ public sealed class UnconfirmedTimeTests : IDisposable
     }
 
     [Fact]
-    public void Receive_BetweenTwoClocks_DeliversWhatIsDueByBoth()
+    public void Receive_BetweenTwoCloseClocks_DeliversWhatIsDueByBoth()
     {
-        _topic.Send(delay: Hour);
+        _topic.Send(delay: 8 * Second);
         _topic.Send();
 
-        Leader.Estimate(new(ClockTrust.Bounded, 0, Year));
+        Leader.Estimate(new(ClockTrust.Bounded, 0, 10 * Second));
 
         Assert.Equal([1], _topic.Receive().Select(static lease => lease.First));
     }
@@ -79,6 +80,40 @@ public sealed class UnconfirmedTimeTests : IDisposable
 
         Leader.Estimate(new(ClockTrust.Local, 0, 0));
         Assert.Single(_topic.Receive());
+    }
+
+    [Theory]
+    [InlineData(-Year, 0)]
+    [InlineData(0, Year)]
+    public void Receive_BetweenDistantClocks_WaitsForAnAgreedTime(long earliest, long latest)
+    {
+        Leader.Estimate(new(ClockTrust.Bounded, earliest, latest));
+        Assert.Equal(ErrorCode.None, _topic.Send().Code);
+
+        var refused = _topic.Hand.Queue.Receive(Leader.Id);
+        Assert.Equal(ErrorCode.LeaderNotAvailable, refused.Code);
+        Assert.Contains("clocks disagree", refused.Message, StringComparison.Ordinal);
+
+        Leader.Estimate(new(ClockTrust.Agreed, 0, 0));
+        Assert.Equal(1, Assert.Single(_topic.Receive()).Deliveries);
+    }
+
+    [Theory]
+    [InlineData((int)SettleVerb.Extend, 1_000)]
+    [InlineData((int)SettleVerb.Release, 1_000)]
+    [InlineData((int)SettleVerb.Fail, -1)]
+    public void Settle_BetweenDistantClocks_RefusesADeadlineButAcknowledges(int verb, int delayMs)
+    {
+        _topic.Send();
+        var lease = Assert.Single(_topic.Receive());
+        Leader.Estimate(new(ClockTrust.Bounded, -Year, 0));
+
+        var answer = _topic.Hand.Queue.BeginSettle(Leader.Id, HandQueue.Item(lease, (SettleVerb)verb, delayMs));
+        _topic.Hand.Cluster.Settle();
+
+        var error = Assert.IsType<BrokerException>(answer.Exception?.InnerException);
+        Assert.Equal(ErrorCode.LeaderNotAvailable, error.Code);
+        _topic.Settle(lease, SettleVerb.Ack);
     }
 
     public void Dispose() => _topic.Dispose();
