@@ -63,7 +63,7 @@ internal sealed class BrokerRegistration(
             }
 
             var withKafka = self with { KafkaAddress = kafka?.ToString() ?? string.Empty };
-            await metadataService.RegisterBrokerAsync(metadata.Snapshot.FeatureLevel >= FeatureLevel.Kafka ? withKafka : self, cancellationToken);
+            await AnnounceAsync(withKafka, cancellationToken);
             health.IsRegistered = true;
             await Task.WhenAll(leaving, CatchUpAsync(withKafka, cancellationToken), admin.RunAsync(cancellationToken));
         }
@@ -78,10 +78,17 @@ internal sealed class BrokerRegistration(
         }
     }
 
+    /// <summary>Registers unless the metadata is up to date. The Kafka address waits for its feature level.</summary>
+    private Task AnnounceAsync(BrokerInfo self, CancellationToken cancellationToken) =>
+        metadataService.RegisterBrokerAsync(
+            metadata.Snapshot.FeatureLevel >= FeatureLevel.Kafka ? self : self with { KafkaAddress = string.Empty },
+            cancellationToken);
+
     /// <summary>Registers the Kafka address once every broker can store it.</summary>
     private async Task CatchUpAsync(BrokerInfo self, CancellationToken cancellationToken)
     {
-        await health.CatchUp.RunAsync(cancellationToken);
+        // The first attempt may have seen metadata from before the last start, with this very version and address.
+        await health.CatchUp.RunAsync(cancellationToken, () => AnnounceAsync(self, cancellationToken));
         if (self.KafkaAddress.Length > 0)
         {
             await metadata.WaitForFeatureLevelAsync(FeatureLevel.Kafka, cancellationToken);

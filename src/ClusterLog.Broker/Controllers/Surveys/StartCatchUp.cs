@@ -29,10 +29,12 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     public bool IsDone => _isDone;
 
     /// <summary>Waits. Once, when this broker takes part in the metadata.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <param name="onMetadata">Runs when the metadata has caught up, before the other groups are waited for.</param>
+    public async Task RunAsync(CancellationToken cancellationToken, Func<Task>? onMetadata = null)
     {
         // Which replicas this broker has, the metadata says.
         await ReachAsync([GroupId.Metadata], cancellationToken);
+        await (onMetadata?.Invoke() ?? Task.CompletedTask);
         await ReachAsync([.. await running()], cancellationToken);
         _behind = 0;
         _isDone = true;
