@@ -14,7 +14,6 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
