@@ -12,8 +12,11 @@ internal sealed record ClockVoters(int Members, IReadOnlyList<int> Peers, int Ol
     /// </summary>
     public int Majority => Members == 1 && !LeadsMetadata ? 2 : (Members / 2) + 1;
 
-    /// <summary>Whether the metadata works without any peer, as in a cluster of two with one voter.</summary>
-    public bool LeadsAlone => LeadsMetadata && Peers.Count == 0;
+    /// <summary>
+    /// Whether the metadata works without any peer, as in a cluster of two with one voter. In a larger cluster, such a
+    /// leader is cut off and has yet to step down.
+    /// </summary>
+    public bool LeadsAlone => LeadsMetadata && Peers.Count == 0 && Members <= 2;
 
     /// <summary>
     /// How many clocks must have reached a time. Old versions abstain, or an upgrade would stop retention.

@@ -76,6 +76,7 @@ public sealed class ClockVoteTests
     [InlineData(3, 0, false, (int)ClockTrust.None, false)] // Just started.
     [InlineData(1, 0, false, (int)ClockTrust.None, false)] // Not joined yet.
     [InlineData(2, 0, true, (int)ClockTrust.Local, false)] // The only voter, and the other broker is down.
+    [InlineData(3, 0, true, (int)ClockTrust.None, false)] // A leader that is cut off and has yet to step down.
     [InlineData(1, 0, true, (int)ClockTrust.Agreed, true)] // A cluster of one.
     [InlineData(3, 1, false, (int)ClockTrust.Bounded, true)] // The first broker of a rolling upgrade.
     public void Decide_NoPeerAnswers_ConfirmsOnlyIfNoneCould(int members, int old, bool leads, int trust, bool confirms)
