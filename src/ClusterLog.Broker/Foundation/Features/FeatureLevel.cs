@@ -34,6 +34,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 21     evicted producers continue (partition command 42); archived transactional ids (transaction verb 9); more
 ///        aborted ranges; append times in imports; token epochs of subscriptions; peer questions 20 to 28; snapshots
 ///        in parts
+/// 22     one queue model for all protocols
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
@@ -109,6 +110,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state that keeps a cluster running when a resource runs out.</summary>
     public const int Resilience = 21;
 
+    /// <summary>Enables the replicated state for dispatch, settlement, redrive and routes that all protocols share.</summary>
+    public const int QueueModel = 22;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Resilience);
+    public static FeatureLevels Spoken { get; } = new(First, QueueModel);
 }
