@@ -1,5 +1,5 @@
 using ClusterLog.Amqp.Wire;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

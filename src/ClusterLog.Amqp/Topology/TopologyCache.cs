@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using ClusterLog.Gateways.Queues;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Amqp.Topology;

@@ -1,6 +1,5 @@
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;

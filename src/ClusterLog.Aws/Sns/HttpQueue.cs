@@ -1,6 +1,5 @@
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Security;

@@ -2,7 +2,7 @@ using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using Microsoft.Extensions.Logging;
 

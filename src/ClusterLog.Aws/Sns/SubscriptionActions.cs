@@ -4,7 +4,7 @@ using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Gateways.Push;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

@@ -1,6 +1,6 @@
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

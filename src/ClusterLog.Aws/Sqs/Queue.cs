@@ -3,7 +3,7 @@ using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

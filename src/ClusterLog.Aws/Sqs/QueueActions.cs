@@ -2,7 +2,6 @@ using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Aws.Sqs;

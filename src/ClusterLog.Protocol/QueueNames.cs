@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using ClusterLog.Protocol;
 
-namespace ClusterLog.Gateways.Queues;
+namespace ClusterLog.Protocol;
 
 /// <summary>Maps a queue's name to the name of its topic and subscription. Different queues get different names.</summary>
 internal static class QueueNames
@@ -27,6 +26,7 @@ internal static class QueueNames
         }
 
         var readable = name.Take(lengthMax - Marker.Length - (2 * HashBytes)).Select(static c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '-');
-        return string.Concat(readable) + Marker + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, HashBytes);
+        var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, HashBytes);
+        return string.Concat(readable) + Marker + hash.ToLowerInvariant();
     }
 }

@@ -1,7 +1,4 @@
-using ClusterLog.Gateways.Queues;
-using ClusterLog.Protocol;
-
-namespace ClusterLog.Gateways.Tests.Queues;
+namespace ClusterLog.Protocol.Tests;
 
 public class QueueNamesTests
 {
