@@ -17,6 +17,7 @@ namespace ClusterLog.Protocol.Messages;
 /// maxBytes      int                       of batches, about; the first record comes whatever its size
 /// isolates      bool                      appended; the client isolates suspects itself
 /// pollId        i64                       appended; ends the wait of an earlier receive with this id
+/// keyBatches    bool                      appended; with order=key, several records of one key may come
 /// </code>
 /// </remarks>
 internal sealed record ReceiveRequest(
@@ -43,8 +44,11 @@ internal sealed record ReceiveRequest(
     /// <summary>Unless 0, a later receive with the same id on the same connection ends this one's wait.</summary>
     public long PollId { get; init; }
 
+    /// <summary>Whether the answer may hold several records of one key, which the client processes in order.</summary>
+    public bool KeyBatches { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => PollId != 0 ? 2 : Isolates ? 1 : 0;
+    public int AppendedFieldCount => KeyBatches ? 3 : PollId != 0 ? 2 : Isolates ? 1 : 0;
 
     /// <inheritdoc/>
     public static ReceiveRequest Read(ref WireReader reader) => new(
@@ -63,9 +67,14 @@ internal sealed record ReceiveRequest(
             return fields;
         }
 
-        var hasPollId = left > 1;
-        left -= hasPollId ? 2 : 1;
-        return fields with { Isolates = reader.ReadBoolean(), PollId = hasPollId ? reader.ReadInt64() : 0 };
+        var known = Math.Min(left, 3);
+        left -= known;
+        return fields with
+        {
+            Isolates = reader.ReadBoolean(),
+            PollId = known > 1 ? reader.ReadInt64() : 0,
+            KeyBatches = known > 2 && reader.ReadBoolean(),
+        };
     }
 
     /// <inheritdoc/>
@@ -82,9 +91,14 @@ internal sealed record ReceiveRequest(
             writer.Write(Isolates);
         }
 
-        if (PollId != 0)
+        if (AppendedFieldCount > 1)
         {
             writer.Write(PollId);
+        }
+
+        if (AppendedFieldCount > 2)
+        {
+            writer.Write(KeyBatches);
         }
     }
 }
