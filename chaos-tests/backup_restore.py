@@ -8,6 +8,7 @@ With --s3, the backup goes to SeaweedFS, and the clusters and the backup are enc
 """
 import concurrent.futures
 import contextlib
+import datetime
 import json
 import os
 import pathlib
@@ -105,11 +106,22 @@ def is_drained(cluster):
         part["lowWatermark"] == part["highWatermark"] for one in cluster.cli("subscription", "list")["subscriptions"] for part in one["partitions"])
 
 
-def compare(cluster, configured, before, after):
+def split_letters(lines: list[str], destroyed_at: datetime.datetime) -> tuple[list[str], list[str]]:
+    """Separates restored dead letters from those that the new cluster stored, because they were unconfirmed."""
+    def is_restored(line: str) -> bool:
+        return datetime.datetime.fromisoformat(json.loads(line)["timestamp"]) < destroyed_at
+    return [line for line in lines if is_restored(line)], [line for line in lines if not is_restored(line)]
+
+
+def compare(cluster, configured, before, after, destroyed_at):
     require(settings(cluster) == configured, "topics, subscriptions, users, ACLs and quotas are equal")
     restored = read(cluster, *KEPT, "latest")
+    restored["mailing.dead"], resent = split_letters(restored["mailing.dead"], destroyed_at)
+    require(all(order.endswith("00") for order in values(resent)), f"{len(resent)} dead letters were resent")
     for topic in KEPT:
-        require(set(before[topic]) <= set(restored[topic]) <= set(after[topic]), f"{topic}: {len(restored[topic])} identical records")
+        lost, foreign = set(before[topic]) - set(restored[topic]), set(restored[topic]) - set(after[topic])
+        require(not lost and not foreign,
+                f"{topic}: {len(restored[topic])} records; lost {sorted(lost)[:3]}, foreign {sorted(foreign)[:3]}")
     offsets = {one["partition"]: one["committedOffset"] or 0 for one in cluster.cli("group", "describe", "billing")["partitions"]}
     billed = sorted(one["value"] for one in map(json.loads, restored["orders"]) if one["offset"] < offsets.get(one["partition"], 0))
     require(billed == values(restored["debits"]), "the group's offsets match its transactions' records")
@@ -137,13 +149,14 @@ def main():
             (key := folder / "key").write_text(secrets.token_hex(32))
             extra, location = (*extra, "--set", f"Encryption.KeyFile={key}"), [f"s3://{Seaweed.bucket}/prod", "--key-file", str(key)]
         expected = back_up(arguments, extra, folder / "old", location)
+        destroyed_at = datetime.datetime.now(datetime.UTC)
         tiered = len(list(folder.glob("old/**/*.seg")))
         require(tiered > 0, f"the cluster is destroyed, with {tiered} tiered segments")
         shutil.rmtree(folder / "old", ignore_errors=True)
         with Cluster(arguments.brokers, (*extra, "--tiered-storage", str(folder / "new"))) as cluster:
             say(cluster.cli("backup", "prune", "--keep", "1", "--from", *location))
             say(cluster.cli("backup", "restore", "--from", *location))
-            compare(cluster, *expected)
+            compare(cluster, *expected, destroyed_at)
             require(any(folder.glob("new/**/*.seg")), "the restored history is in the new object store")
             if arguments.s3:
                 plain = subprocess.run(cluster.command("backup", "create", "--to", location[0]), capture_output=True, text=True, check=False)
