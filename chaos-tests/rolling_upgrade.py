@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A rolling upgrade that producers do not notice: brokers of an earlier version are replaced by this one, one at a time.
 
-Usage: rolling_upgrade.py [--from COMMIT] [--rate R] [--partitions P]
+Usage: rolling_upgrade.py [--from COMMIT] [--only plain|secure] [--rate R] [--partitions P]
   COMMIT is the earlier version; by default, each release in the file `releases` in turn. It is built from this
   repository's history; where a shallow clone lacks it, the exit code is 77 and nothing has been tested.
 
@@ -193,6 +193,7 @@ def refuse(cluster, earlier, broker, level):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--from", dest="commit", default=None)
+    parser.add_argument("--only", choices=("plain", "secure"), help="upgrade only this kind of cluster")
     parser.add_argument("--rate", type=int, default=600)
     parser.add_argument("--partitions", type=int, default=12)
     arguments = parser.parse_args()
@@ -200,8 +201,9 @@ def main():
     for commit in [arguments.commit] if arguments.commit else versions.releases():
         with tempfile.TemporaryDirectory(prefix="clusterlog-earlier-") as folder:
             release = versions.build(commit, pathlib.Path(folder) / "source")
-            run(commit, release, arguments)
-            if secure_upgrade.applies_to(commit):
+            if arguments.only != "secure":
+                run(commit, release, arguments)
+            if arguments.only != "plain" and secure_upgrade.applies_to(commit):
                 secure_upgrade.run(release)
     print("ok")
 

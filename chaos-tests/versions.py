@@ -1,5 +1,9 @@
-"""An earlier version of the server and its clients, built from this repository's own history."""
+"""An earlier version of the server and its clients, built from this repository's own history.
+
+With RELEASES_DIR, builds are kept in that directory and reused. Running this file builds every release there.
+"""
 import collections
+import os
 import pathlib
 import subprocess
 import sys
@@ -37,11 +41,22 @@ def build(commit, folder):
     if git("cat-file", "-e", f"{commit}^{{commit}}", check=False).returncode != 0:
         say(f"SKIPPED: commit {commit} is not in this clone, which may be shallow: git fetch --unshallow brings it")
         sys.exit(SKIPPED)
-    folder.mkdir()
+    if "RELEASES_DIR" in os.environ:
+        folder = pathlib.Path(os.environ["RELEASES_DIR"]) / git("rev-parse", commit, text=True).stdout.strip()
+    if not (folder / "built").exists():
+        compile_commit(commit, folder)
+    return Release(*(folder / project / f"bin/Release/net10.0/{name}.dll" for project, name in PROGRAMS.items()))
+
+
+def compile_commit(commit: str, folder: pathlib.Path) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit).stdout, check=True)
-    programs = []
-    for project, name in PROGRAMS.items():
-        subprocess.run(["dotnet", "build", "-c", "Release", "-p:RestoreLockedMode=true", "-p:RunAnalyzers=false", "--nologo",
-                        "-v", "quiet", project], cwd=folder, check=True)
-        programs.append(folder / project / f"bin/Release/net10.0/{name}.dll")
-    return Release(*programs)
+    for project in PROGRAMS:
+        subprocess.run(["dotnet", "build", "-c", "Release", "-p:RestoreLockedMode=true", "-p:RunAnalyzers=false",
+                        "--nologo", "-v", "quiet", project], cwd=folder, check=True)
+    (folder / "built").touch()
+
+
+if __name__ == "__main__":
+    for release in releases():
+        build(release, pathlib.Path(os.environ["RELEASES_DIR"]))
