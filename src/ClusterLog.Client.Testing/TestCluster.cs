@@ -136,6 +136,7 @@ public sealed class TestCluster : IAsyncDisposable
             DataDirectory = Path.Combine(_folder.FullName, $"broker-{member.BrokerId}"),
             Shards = 1,
             TieredStorage = { Location = Path.Combine(_folder.FullName, "objects") },
+            Backup = { Location = _options.BackupLocation },
             Topics = { PartitionsDefault = _options.PartitionsDefault },
             Raft = { TickInterval = TimeSpan.FromMilliseconds(members.Length == 1 ? 10 : 50) },
             Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },

@@ -28,6 +28,9 @@ public sealed record TestClusterOptions
     /// </summary>
     public ILoggerFactory? LoggerFactory { get; init; }
 
+    /// <summary>The brokers' Backup.Location. They report it, but only the server program runs the schedule.</summary>
+    internal string BackupLocation { get; init; } = "";
+
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Brokers, 1);

@@ -36,6 +36,9 @@ public sealed record BrokerStatus(
     /// <summary>Partitions whose only replica was on it, and is lost.</summary>
     public int LostPartitions { get; init; }
 
+    /// <summary>Whether it reported that it runs no scheduled backups.</summary>
+    internal bool HasNoBackupSchedule { get; init; }
+
     /// <summary>Its totals; null unless they were requested and its version reports them.</summary>
     internal Protocol.Messages.StatusSummary? Summary { get; init; }
 }

@@ -4,6 +4,7 @@ using System.Text;
 using ClusterLog.Backup;
 using ClusterLog.Backup.Scheduling;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
@@ -20,7 +21,7 @@ internal static class BackupStatusCommand
             new("In a script", "clusterlog backup status -o json | jq .ageSeconds"))
         {
             Details = "Exits with 1 if there is no good scheduled backup, if it is older than two intervals, "
-                + "or if the last run failed.",
+                + "if the last run failed, or if no running broker has Backup.Location.",
         };
         command.SetAction((parse, token) => RunAsync(new(host, parse), token));
         return command;
@@ -34,8 +35,10 @@ internal static class BackupStatusCommand
         var entry = entries.FirstOrDefault(static one => one.Key == ScheduleState.Key);
         var state = ScheduleState.Decode(entry, cluster.Id);
         var age = state.LastGood?.AgeAt(context.Time.GetUtcNow());
+        var isScheduled = state.Schedule is not null && await HasSchedulerAsync(client, cancellationToken);
         var status = new BackupStatusJson(
-            IsHealthy: state.Failures == 0 && age / 2 <= state.Schedule?.Interval,
+            IsHealthy: isScheduled && state.Failures == 0 && age / 2 <= state.Schedule?.Interval,
+            isScheduled,
             cluster.Id,
             state.LastGood is null ? null : state.Location,
             state.Schedule?.Interval.TotalSeconds,
@@ -46,12 +49,19 @@ internal static class BackupStatusCommand
             state.Runner == 0 ? null : state.Runner,
             state.Failures,
             state.Error);
-        var text = context.Format == OutputFormat.Json ? CliJson.Write(status) : Describe(state, age);
+        var text = context.Format == OutputFormat.Json ? CliJson.Write(status) : Describe(state, age, isScheduled);
         await context.Console.WriteAsync(text, cancellationToken);
         return status.IsHealthy ? ExitCode.Success : ExitCode.Failed;
     }
 
-    private static string Describe(ScheduleState state, TimeSpan? age)
+    // The stored schedule outlives the setting, so only the brokers know whether another backup will run.
+    private static async Task<bool> HasSchedulerAsync(ClusterLogClient client, CancellationToken cancellationToken)
+    {
+        var status = await client.Admin.PollStatusAsync([], unhealthyMax: 0, cancellationToken);
+        return status.Brokers.Any(static broker => broker.IsReachable && !broker.HasNoBackupSchedule);
+    }
+
+    private static string Describe(ScheduleState state, TimeSpan? age, bool isScheduled)
     {
         if (state.Schedule is not { } schedule)
         {
@@ -65,7 +75,9 @@ internal static class BackupStatusCommand
                 + $"{HumanFormat.Bytes(good.SizeBytes)}, in {state.Location}"
             : "none");
         var overdue = age / 2 > schedule.Interval ? ", overdue" : "";
-        Add("Schedule", $"every {HumanFormat.Duration(schedule.Interval)} as of the last run{overdue}");
+        Add("Schedule", isScheduled
+            ? $"every {HumanFormat.Duration(schedule.Interval)} as of the last run{overdue}"
+            : "off: no running broker has Backup.Location");
         Add("Running", state.Runner == 0 ? "no" : $"on broker {state.Runner}");
         if (state.Failures > 0)
         {

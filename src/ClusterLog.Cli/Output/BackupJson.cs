@@ -19,6 +19,7 @@ internal sealed record BackupJson(string Id, DateTimeOffset? StartedAt, string S
 /// <summary>`backup status`. The fields about the last good scheduled backup are null if there is none.</summary>
 internal sealed record BackupStatusJson(
     bool IsHealthy,
+    bool IsScheduled,
     string ClusterId,
     string? Location,
     double? IntervalSeconds,

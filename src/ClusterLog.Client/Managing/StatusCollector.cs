@@ -125,6 +125,7 @@ internal static class StatusCollector
                 IsReady = answer.Response?.Health?.IsReady,
                 Reasons = answer.Response?.Health?.Reasons ?? [],
                 LostPartitions = answer.Response?.Health?.Lost ?? 0,
+                HasNoBackupSchedule = answer.Response?.Health?.HasNoBackupSchedule ?? false,
                 Summary = answer.Response?.Summary,
             };
         });

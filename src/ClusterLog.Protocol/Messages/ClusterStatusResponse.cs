@@ -92,7 +92,7 @@ internal sealed record ClusterStatusResponse(
         WireList.Write(ref writer, frame, Replicas);
         if (Health is not null)
         {
-            writer.WriteArrayHeader(StatusHealth.FieldCount);
+            writer.WriteArrayHeader(StatusHealth.FieldCount + Health.AppendedFieldCount);
             Health.Write(ref writer, frame);
             if (AppendedFieldCount > 1)
             {

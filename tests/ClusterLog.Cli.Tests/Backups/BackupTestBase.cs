@@ -21,7 +21,11 @@ public abstract class BackupTestBase : IAsyncLifetime
 
     protected CancellationToken Token => _limit.Token;
 
-    public async ValueTask InitializeAsync() => Client = (Cluster = await TestCluster.StartAsync(new() { Topics = ["t"] }, Token)).CreateClient();
+    public async ValueTask InitializeAsync()
+    {
+        Cluster = await TestCluster.StartAsync(new() { Topics = ["t"], BackupLocation = Folder }, Token);
+        Client = Cluster.CreateClient();
+    }
 
     public async ValueTask DisposeAsync()
     {

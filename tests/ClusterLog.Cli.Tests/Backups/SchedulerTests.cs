@@ -23,6 +23,20 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
     private ScheduleState State => ScheduleState.Decode(_snapshot!.Entry, _snapshot.ClusterId);
 
     [Fact]
+    public async Task Status_NoBrokerHasALocation_FailsAlthoughTheBackupIsFresh()
+    {
+        await ReplaceClusterAsync();
+        await Client.Admin.CreateTopicAsync("t", new(), Token);
+        _now = TimeProvider.System.GetUtcNow();
+        await CheckAsync(Start(1));
+
+        var status = await StatusAsync(exitCode: 1);
+
+        Assert.False(status.GetProperty("isScheduled").GetBoolean());
+        Assert.Equal(Assert.Single(Ids()), status.GetProperty("lastGoodId").GetString());
+    }
+
+    [Fact]
     public async Task Schedule_RunsOncePerPeriod_AcrossBrokersAndRestarts()
     {
         await RefreshAsync();

@@ -19,11 +19,12 @@ internal sealed class StatusService(ClientServices services)
         var selected = topics?.ToHashSet(StringComparer.Ordinal);
         var replicas = await services.Shards.AskAllAsync(shard => Select(shard, selected, unhealthyMax).Select(Describe).ToArray());
         var snapshot = services.Metadata.Snapshot;
+        var health = services.Health?.Describe();
         return new BrokerStatus(
             services.Metadata.Leader.Value,
             [.. snapshot.Brokers.Values.Select(request.Caller.Advertise).Select(Describe)],
             [.. replicas.SelectMany(list => list).OrderBy(replica => replica.GroupId)],
-            services.Health?.Describe(),
+            health is null ? null : health with { HasNoBackupSchedule = services.Options.Backup.Location.Length == 0 },
             [.. ReplicaGrowth.FindLacking(snapshot, services.Options.Topics.ReplicasDefault).Select(static one => one.Topic.Name)]);
     }
 
