@@ -14,7 +14,7 @@ public sealed partial class Admin
 
     /// <summary>
     /// Reads the dead letters of a subscription that are left, and ends. Headers that begin with <c>clusterlog.failed.</c> say what has
-    /// happened. Changes nothing; while it reads, a redrive or a purge may miss what it has read.
+    /// happened. Changes nothing.
     /// </summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Ends the enumeration with <see cref="OperationCanceledException"/>.</param>
@@ -23,7 +23,12 @@ public sealed partial class Admin
         string subscription, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        await foreach (var letter in new DeadLetterQueue(_access, subscription).PeekAsync(cancellationToken).ConfigureAwait(false))
+        var waiting = new WaitingLetters(_access, subscription);
+        var letters = await waiting.FindAsync(cancellationToken).ConfigureAwait(false) is { } topics
+            ? topics.ToAsyncEnumerable().SelectMany(
+                one => waiting.ReadAsync(one.Topic, 0, long.MaxValue, skipsLeased: false, cancellationToken))
+            : new DeadLetterQueue(_access, subscription).PeekAsync(cancellationToken);
+        await foreach (var letter in letters.ConfigureAwait(false))
         {
             yield return letter;
         }
@@ -48,8 +53,8 @@ public sealed partial class Admin
     }
 
     /// <summary>
-    /// Gives up the dead letters of a subscription that are left, and tells how many. They stay in their topic. Records that they held
-    /// back, with <c>dead.keys=park</c>, go on.
+    /// Gives up the dead letters of a subscription that are left, and tells how many. They leave a dead-letter queue, and
+    /// stay in a plain topic. Records that they held back, with <c>dead.keys=park</c>, go on.
     /// </summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Ends the call; what is purged by then stays so.</param>
@@ -62,6 +67,14 @@ public sealed partial class Admin
         string subscription, Func<ConsumedRecord, bool> where, long recordsMax, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
+        var waiting = new WaitingLetters(_access, subscription);
+        if (await waiting.FindAsync(cancellationToken).ConfigureAwait(false) is { } topics)
+        {
+            return await new LetterPurge(waiting, new LetterOriginals(_access, subscription), where, recordsMax)
+                .RunAsync(topics, cancellationToken).ConfigureAwait(false);
+        }
+
+        // Below feature level 22, only leases on the redrive subscription can remove letters.
         var letters = new DeadLetterQueue(_access, subscription);
         var originals = new LetterOriginals(_access, subscription);
         var worker = await letters.OpenAsync(cancellationToken).ConfigureAwait(false);
@@ -93,7 +106,7 @@ public sealed partial class Admin
         var counts = new List<DeadLetterSummary>();
         foreach (var subscription in await SubscriptionCollector.CollectAsync(_access, [], cancellationToken).ConfigureAwait(false))
         {
-            if (DeadLetterQueue.TopicOf(subscription.Settings) is { } topic)
+            if (subscription.LetterTopics is [var topic, ..])
             {
                 counts.Add(new DeadLetterSummary(subscription.Name, topic, subscription.DeadLetters
                     ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"No leader tells of the dead letters in '{topic}' now.")));

@@ -1,4 +1,6 @@
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client;
 
@@ -17,8 +19,16 @@ public sealed record SubscriptionDescription(
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
 
     /// <summary>
-    /// Dead letters that wait in their topic, neither redriven nor purged; with those of others, where subscriptions share the topic. Null
-    /// if its leader does not answer now.
+    /// Its dead letters that were neither redriven, purged nor consumed from their queue. Null if a leader does not answer now.
     /// </summary>
     public long? DeadLetters { get; init; }
+
+    /// <summary>Where they wait, with the leaders' counts. Empty below feature level 22.</summary>
+    internal IReadOnlyList<LetterPlace> LetterPlaces { get; init; } = [];
+
+    /// <summary>The topics in which they can wait, without a buffer unless there is no other.</summary>
+    internal IReadOnlyList<string> LetterTopics =>
+        LetterPlaces.Any(static place => !place.IsBuffer)
+            ? [.. LetterPlaces.Where(static place => !place.IsBuffer).Select(static place => place.Topic)]
+            : DeadLetterQueue.TopicOf(Settings) is { } topic ? [topic] : [];
 }

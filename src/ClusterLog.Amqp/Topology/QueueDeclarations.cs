@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Topology;
@@ -127,7 +128,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         {
             Replicas = definition.Replicas,
             Settings = QueueDefinition.Native.ToSettings(),
-            Entries = [new(new(DeadLetterRoute.Kind, AclResourceType.Subscription, buffer), Definitions.Encode(route)) { OwnerSubscription = buffer }],
+            Entries = [new(DeadLetterRoute.KeyOf(buffer), Definitions.Encode(route)) { OwnerSubscription = buffer }],
         };
         await host.Admin.Queues.CreateAsync(buffer, options, cancellationToken);
         TemporaryTopics.Add(host.Access, host.Broker, buffer);

@@ -30,6 +30,7 @@ internal sealed class ApiTable
             .. Groups(new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),
+            .. LetterRoutes.Of(new(services), new(services)),
             .. Queues(new(services), new(services), new(services), new(services), new(services)),
             .. Topics(new(services), new(services)),
             .. Moves(new(services)),
@@ -135,8 +136,6 @@ internal sealed class ApiTable
             await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs)))),
         ApiRoute.Command<DeleteSubscriptionRequest, DeleteSubscriptionResponse>((request, body) =>
             body.WithTopic ? queues.DeleteAsync(request, body.Name, body.TimeoutMs) : subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
-        ApiRoute.Async<DescribeSubscriptionsRequest>(async (request, body) => request.Succeed(new DescribeSubscriptionsResponse(
-            await subscriptions.DescribeAsync(request, body.Names)))),
     ];
 
     private static ApiRoute[] Queues(ReceiveService receive, SettleService settle, SeekService seek, PeekService peek, TraceService trace) =>

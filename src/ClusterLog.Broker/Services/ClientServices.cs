@@ -82,6 +82,10 @@ internal sealed class ClientServices
     public LeasedLetters LeasedLetters =>
         field ??= new(Options.BrokerId, Metadata, Shards, ColdFetches.Leases, Leaders, Peers, Time);
 
+    /// <summary>First used while the broker is built, on one thread.</summary>
+    public WaitingLetters WaitingLetters =>
+        field ??= new(Options.BrokerId, Shards, ColdFetches.Leases, () => Metadata.Snapshot, Clock);
+
     public MetadataBarrier MetadataBarrier => field ??= new(Shards, Time);
 
     public required ColdFetches ColdFetches { get; init; }

@@ -6,17 +6,25 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Managing;
 
 /// <summary>
-/// Finds out how many dead letters of subscriptions wait in their topics: those that the <see cref="RedriveSubscription"/> has not done, or
-/// without one all that there are.
+/// Sums up the leaders' counts of dead letters. Below feature level 22 it counts the records of the dead-letter topic
+/// that the <see cref="RedriveSubscription"/> has not done.
 /// </summary>
 internal static class LettersLeft
 {
+    /// <summary>Merges the brokers' answers about one subscription: only a topic's leader has its count.</summary>
+    public static LetterPlace[] Merge(IEnumerable<ListedSubscription> answers) =>
+    [
+        .. answers.SelectMany(static answer => answer.Letters)
+            .GroupBy(static place => place.Topic)
+            .Select(static same => same.MaxBy(static place => place.Count)!),
+    ];
+
     /// <summary>Adds that to subscriptions, as far as it can be told now. Those to their letters have to be among them.</summary>
     public static async Task<SubscriptionDescription[]> AddAsync(
         ClusterAccess access, ClusterSnapshot topics, SubscriptionDescription[] subscriptions, CancellationToken cancellationToken)
     {
         var byName = subscriptions.ToDictionary(static one => one.Name);
-        var positions = subscriptions.Where(one => RedriveOf(one) is null)
+        var positions = subscriptions.Where(one => one.LetterPlaces.Count == 0 && RedriveOf(one) is null)
             .Select(static one => DeadLetterQueue.TopicOf(one.Settings)).OfType<string>().Distinct()
             .SelectMany(topic => EndsOf(topics, topic));
         var found = await new OffsetLookup(access).FindEachAsync(topics, positions, cancellationToken).ConfigureAwait(false);
@@ -24,6 +32,7 @@ internal static class LettersLeft
         return Array.ConvertAll(subscriptions, one => one with
         {
             DeadLetters = DeadLetterQueue.TopicOf(one.Settings) is not { } topic ? 0
+                : one.LetterPlaces.Count > 0 ? Sum(one.LetterPlaces)
                 : RedriveOf(one) is { } redrive ? CountUndone(redrive)
                 : CountBetween([.. ends[topic]]),
         });
@@ -41,6 +50,9 @@ internal static class LettersLeft
             yield return new(topic, partition.Partition, OffsetLookup.Latest);
         }
     }
+
+    private static long? Sum(IReadOnlyList<LetterPlace> places) =>
+        places.Any(static place => place.Count < 0) ? null : places.Sum(static place => place.Count);
 
     private static long? CountUndone(SubscriptionDescription redrive) =>
         redrive.Unanswered.Count > 0 ? null : redrive.Partitions.Sum(static one => one.Ready + one.InFlight + one.Waiting);

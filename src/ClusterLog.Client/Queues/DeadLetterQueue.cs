@@ -100,6 +100,18 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
     public async Task<Worker> OpenAsync(CancellationToken cancellationToken)
     {
         var topic = await FindTopicAsync(cancellationToken).ConfigureAwait(false);
+        await TrackAsync(topic, cancellationToken).ConfigureAwait(false);
+
+        // Brokers write all letters to the first partition.
+        var ends = await access.RetryAsync(
+            token => new OffsetLookup(access).FindAsync(topic, [0], OffsetLookup.Latest, token), cancellationToken).ConfigureAwait(false);
+        _end = ends[0].Offset;
+        return new Worker(access, _name, Options);
+    }
+
+    /// <summary>Creates the subscription that tracks the letters in a topic, unless it exists.</summary>
+    public async Task TrackAsync(string topic, CancellationToken cancellationToken)
+    {
         var request = new CreateSubscriptionRequest(
             _name, topic, [], [new(SubscriptionSetting.FailuresMax, "0"), new(SubscriptionSetting.DeadLetterTopic, NoTopic)], access.BrokerTimeoutMs);
         try
@@ -120,12 +132,6 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
                     + $"'{topic}'. Delete it and try again.");
             }
         }
-
-        // Brokers write all letters to the first partition.
-        var ends = await access.RetryAsync(
-            token => new OffsetLookup(access).FindAsync(topic, [0], OffsetLookup.Latest, token), cancellationToken).ConfigureAwait(false);
-        _end = ends[0].Offset;
-        return new Worker(access, _name, Options);
     }
 
     private async Task<List<LeasedRecord>> NextAsync(Worker worker, int recordsMax, CancellationToken cancellationToken)

@@ -171,6 +171,9 @@ internal enum ApiKey : short
     /// <summary>Counts or purges a queue; see <see cref="CountQueueRequest"/>.</summary>
     CountQueue = 68,
 
+    /// <summary>Lists or removes a subscription's dead letters; see <see cref="DeadLettersRequest"/>.</summary>
+    DeadLetters = 112,
+
     /// <summary>
     /// No request of its own: it says which trace the request within it belongs to; see <see cref="Frames.RequestFrame"/>.
     /// </summary>

@@ -67,6 +67,7 @@ internal static class ApiRegistry
         new(ApiKey.CreateQueue, "CreateQueue", 1, 1),
         new(ApiKey.AttachQueue, "AttachQueue", 1, 1),
         new(ApiKey.CountQueue, "CountQueue", 1, 1),
+        new(ApiKey.DeadLetters, "DeadLetters", 1, 1),
     ];
 
     /// <summary>The one version of <see cref="ApiKey.Traced"/>, the form of a request that names its trace.</summary>

@@ -11,6 +11,7 @@ namespace ClusterLog.Protocol.Messages;
 /// settings    map of str to str               all of them
 /// partitions  array of SubscriptionPartition  by number; of patterns none
 /// topics      array of SubscribedTopic        appended, of patterns only: all topics that they describe, by name
+/// letters     array of LetterPlace            appended: where its dead letters wait
 /// </code>
 /// </remarks>
 internal sealed record ListedSubscription(
@@ -26,8 +27,11 @@ internal sealed record ListedSubscription(
     /// <summary>Of patterns: the topics that they describe, with their partitions.</summary>
     public IReadOnlyList<SubscribedTopic> Topics { get; init; } = [];
 
+    /// <summary>Where its dead letters wait. Empty without a dead-letter topic, and below feature level 22.</summary>
+    public IReadOnlyList<LetterPlace> Letters { get; init; } = [];
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Topics.Count == 0 ? 0 : 1;
+    public int AppendedFieldCount => Letters.Count > 0 ? 2 : Topics.Count > 0 ? 1 : 0;
 
     /// <inheritdoc/>
     public static ListedSubscription Read(ref WireReader reader) => new(
@@ -45,7 +49,14 @@ internal sealed record ListedSubscription(
         }
 
         left--;
-        return fields with { Topics = WireList.Read<SubscribedTopic>(ref reader) };
+        fields = fields with { Topics = WireList.Read<SubscribedTopic>(ref reader) };
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Letters = WireList.Read<LetterPlace>(ref reader) };
     }
 
     /// <inheritdoc/>
@@ -55,9 +66,14 @@ internal sealed record ListedSubscription(
         writer.Write(Topic);
         WireMap.Write(ref writer, Settings);
         WireList.Write(ref writer, frame, Partitions);
-        if (Topics.Count > 0)
+        if (AppendedFieldCount > 0)
         {
             WireList.Write(ref writer, frame, Topics);
+        }
+
+        if (Letters.Count > 0)
+        {
+            WireList.Write(ref writer, frame, Letters);
         }
     }
 }

@@ -106,6 +106,13 @@ internal static partial class GoldenMessages
         Response(ApiKey.AttachQueue, 67, new AttachQueueResponse(9)),
         new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
         Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
+        new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),
+        Response(ApiKey.DeadLetters, 112, new DeadLettersResponse([new(1, 3)], 2, 9)),
+        Response(
+            ApiKey.DescribeSubscriptions,
+            30,
+            new DescribeSubscriptionsResponse([new(Mails, Topic, [], []) { Letters = [new("dlq", true, false, 2)] }]),
+            "DescribeSubscriptionsResponse.Letters"),
         new GoldenRequest<AuthenticateRequest>("AuthenticateRequest", 38, new("PLAIN", new("\0a\0b"u8.ToArray()))),
         Response(ApiKey.Authenticate, 38, new AuthenticateResponse(new("v="u8.ToArray()), "a", 60000)),
         new GoldenRequest<AlterSecurityRequest>("AlterSecurityRequest", 40, new(7, new(SecurityAction.CreateUser, "ann")

@@ -30,6 +30,9 @@ internal static class DeadLetter
     public static bool Fits(in BatchRecord record, int encodedBytes, int recordBytesMax) =>
         encodedBytes <= recordBytesMax || (encodedBytes <= recordBytesMax + HeaderBytesMax && Is(record));
 
+    /// <summary>The subscription whose letter a record is; empty for other records.</summary>
+    public static string SourceOf(in BatchRecord record) => Read(record.Headers, "subscription");
+
     /// <summary>The offset of a letter's original; null for other subscriptions and partitions.</summary>
     public static long? OffsetIn(in BatchRecord letter, string subscription, TopicPartition source) =>
         Read(letter.Headers, "subscription") == subscription

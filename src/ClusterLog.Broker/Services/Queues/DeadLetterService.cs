@@ -1,0 +1,91 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Queues;
+
+/// <summary>Counts, lists and removes a subscription's dead letters in the queues that this broker leads.</summary>
+internal sealed class DeadLetterService(ClientServices services)
+{
+    /// <summary>Leaves out the buffers of dead-letter exchanges, which are no users' queues.</summary>
+    public ListedSubscription[] WithoutBuffers(ListedSubscription[] listed) =>
+        Array.FindAll(listed, one => !LetterQueues.IsBuffer(services.Metadata.Snapshot, one.Name));
+
+    /// <summary>Adds where each subscription's letters wait, once every leader is new enough to list them.</summary>
+    public async Task<ListedSubscription[]> AddPlacesAsync(ServiceRequest request, ListedSubscription[] listed)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        for (var i = 0; i < listed.Length && snapshot.FeatureLevel >= FeatureLevel.QueueModel; i++)
+        {
+            if (snapshot.Subscriptions.GetValueOrDefault(listed[i].Name) is not { } source)
+            {
+                continue;
+            }
+
+            List<LetterPlace> places = [];
+            foreach (var queue in LetterQueues.Of(snapshot, source))
+            {
+                var count = await services.WaitingLetters.TryCountAsync(source, queue, request.StartedAt);
+                places.Add(new(queue.Partition.Topic, queue.Queue is not null, queue.IsBuffer, count ?? -1));
+            }
+
+            listed[i] = listed[i] with { Letters = places };
+        }
+
+        return listed;
+    }
+
+    public async Task<(LetterRange[] Ranges, long Count, long End)> ListAsync(
+        ServiceRequest request, string name, string topic, long from, bool skipsLeased)
+    {
+        request.Access.Subscription(name, AclOperation.Describe);
+        var (source, queue) = await FindAsync(name, topic);
+        var (letters, end) = await services.WaitingLetters.FindAsync(source, queue, Math.Max(0, from), skipsLeased);
+        LetterRange[] page = [.. letters.Take(LetterRange.CountMax).Select(static one => new LetterRange(one.First, one.End))];
+        return (page, letters.Sum(static range => range.End - range.First), end);
+    }
+
+    /// <returns>How many letters were removed.</returns>
+    public async Task<long> RemoveAsync(ServiceRequest request, string name, string topic, IReadOnlyList<LetterRange> ranges)
+    {
+        request.Access.Queue(name, topic);
+        var isAscending = ranges.All(static range => range.First >= 0 && range.First < range.End)
+            && ranges.Zip(ranges.Skip(1)).All(static pair => pair.First.End <= pair.Second.First);
+        if (!isAscending || ranges.Count > LetterRange.CountMax)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument, $"Expected up to {LetterRange.CountMax} ascending, non-empty offset ranges.");
+        }
+
+        var (source, queue) = await FindAsync(name, topic);
+        return await services.WaitingLetters.RemoveAsync(source, queue, ranges.Select(static one => (one.First, one.End)));
+    }
+
+    private async Task<(SubscriptionInfo Source, LetterQueue Queue)> FindAsync(string name, string topic)
+    {
+        services.RequireCaughtUp();
+        if (Find(name, topic) is null)
+        {
+            // The client may have asked a broker with newer metadata.
+            await services.MetadataBarrier.TryPassAsync();
+        }
+
+        FeatureGate.Require(FeatureLevel.QueueModel, "listing dead letters", services.Metadata);
+        var found = Find(name, topic) ?? throw new BrokerException(
+            ErrorCode.UnknownSubscription, $"Topic '{topic}' takes no dead letters of a subscription '{name}'.");
+        await LeaderRead.ConfirmAsync(services, found.Queue.Partition);
+        return found;
+    }
+
+    private (SubscriptionInfo Source, LetterQueue Queue)? Find(string name, string topic)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        return snapshot.Subscriptions.GetValueOrDefault(name) is { } source
+            && LetterQueues.Of(snapshot, source).FirstOrDefault(one => one.Partition.Topic == topic) is { } queue
+                ? (source, queue)
+                : null;
+    }
+}

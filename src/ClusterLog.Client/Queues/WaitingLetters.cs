@@ -1,0 +1,137 @@
+using System.Runtime.CompilerServices;
+using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Queues;
+
+/// <summary>
+/// Reads and removes a subscription's dead letters, wherever they wait. It takes no leases, so it disturbs neither a
+/// redrive nor the consumers of a dead-letter queue. Thread safe.
+/// </summary>
+internal sealed class WaitingLetters(ClusterAccess access, string subscription)
+{
+    /// <summary>Other records between two letters are read and skipped up to this many; then a new fetch begins.</summary>
+    private const int GapOffsetsMax = 1_000;
+
+    /// <summary>Where the letters wait. Null without a dead-letter topic, and below feature level 22.</summary>
+    public async Task<IReadOnlyList<LetterTopic>?> FindAsync(CancellationToken cancellationToken)
+    {
+        var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        return found.Letters.Count == 0
+            ? null
+            : [.. found.Letters.Select(static place => new LetterTopic(place.Topic, place.IsQueue, place.IsBuffer))];
+    }
+
+    /// <summary>How many letters wait in a topic, and its end offset.</summary>
+    public async Task<(long Count, long End)> CountAsync(string topic, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(new(subscription, topic, 0, false, []), cancellationToken).ConfigureAwait(false);
+        return (answer.Count, answer.End);
+    }
+
+    /// <summary>Reads the letters between two offsets, in order. Letters that arrive meanwhile are left out.</summary>
+    public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
+        string topic, long from, long end, bool skipsLeased, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (from < end)
+        {
+            var page = await AskAsync(new(subscription, topic, from, skipsLeased, []), cancellationToken)
+                .ConfigureAwait(false);
+            end = Math.Min(end, page.End);
+            from = page.Ranges.Count < LetterRange.CountMax ? end : page.Ranges[^1].End;
+            var ranges = new Queue<LetterRange>(
+                page.Ranges.Where(one => one.First < end).Select(one => one with { End = Math.Min(one.End, end) }));
+            while (ranges.Count > 0)
+            {
+                await foreach (var letter in FetchAsync(topic, ranges, cancellationToken).ConfigureAwait(false))
+                {
+                    yield return letter;
+                }
+            }
+        }
+    }
+
+    /// <summary>Removes letters, except those that a consumer holds. Repeating it does no harm.</summary>
+    /// <returns>How many were removed.</returns>
+    public async Task<long> RemoveAsync(LetterTopic topic, IEnumerable<long> offsets, CancellationToken cancellationToken)
+    {
+        List<LetterRange> ranges = [];
+        foreach (var offset in offsets.Distinct().Order())
+        {
+            if (ranges is [.., var last] && last.End == offset)
+            {
+                ranges[^1] = last with { End = offset + 1 };
+            }
+            else
+            {
+                ranges.Add(new(offset, offset + 1));
+            }
+        }
+
+        if (ranges.Count > 0 && !topic.IsQueue)
+        {
+            await new DeadLetterQueue(access, subscription).TrackAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+        }
+
+        var removed = 0L;
+        foreach (var chunk in ranges.Chunk(LetterRange.CountMax))
+        {
+            var request = new DeadLettersRequest(subscription, topic.Topic, 0, true, chunk);
+            removed += (await AskAsync(request, cancellationToken).ConfigureAwait(false)).Count;
+        }
+
+        return removed;
+    }
+
+    /// <summary>Reads and dequeues ranges until there is a wide gap.</summary>
+    private async IAsyncEnumerable<ConsumedRecord> FetchAsync(
+        string topic, Queue<LetterRange> ranges, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var options = new ConsumeOptions
+        {
+            Topic = topic,
+            Partitions = [0],
+            From = StartPosition.AtOffset(ranges.Peek().First),
+            UntilEnd = true,
+            WhenOutOfRange = OffsetResetPolicy.Earliest,
+        };
+        await foreach (var record in new TopicStream(access, options).ReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var offset = record.Offset.Value;
+            DropBelow(offset);
+            if (ranges.TryPeek(out var range) && range.First <= offset
+                && record.GetHeader(LetterHeaders.Subscription) == subscription)
+            {
+                yield return record;
+            }
+
+            DropBelow(offset + 1);
+            if (!ranges.TryPeek(out var next) || next.First - offset > GapOffsetsMax)
+            {
+                yield break;
+            }
+        }
+
+        // The rest was deleted meanwhile.
+        ranges.Clear();
+
+        void DropBelow(long offset)
+        {
+            while (ranges.TryPeek(out var passed) && passed.End <= offset)
+            {
+                ranges.Dequeue();
+            }
+        }
+    }
+
+    private Task<DeadLettersResponse> AskAsync(DeadLettersRequest request, CancellationToken cancellationToken) =>
+        access.AskLeaderAsync<DeadLettersRequest, DeadLettersResponse>(new(request.Topic, 0), request, cancellationToken);
+}
+
+/// <summary>A topic in whose first partition dead letters wait.</summary>
+/// <param name="Topic">Its name.</param>
+/// <param name="IsQueue">Whether its own subscription tracks the letters, and not the source's redrive subscription.</param>
+/// <param name="IsBuffer">Whether brokers are forwarding its letters to an exchange.</param>
+internal sealed record LetterTopic(string Topic, bool IsQueue, bool IsBuffer);

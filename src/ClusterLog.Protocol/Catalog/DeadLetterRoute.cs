@@ -1,0 +1,38 @@
+using System.Text.Json;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Protocol.Catalog;
+
+/// <summary>
+/// The exchange to which brokers forward a queue's dead letters; without one they are dropped. It is stored as JSON
+/// under the buffer, which is the queue's dead-letter topic.
+/// </summary>
+/// <param name="VirtualHost">That of the queue and the exchange.</param>
+/// <param name="Queue">The name that the user gave the queue.</param>
+/// <param name="Exchange">Empty for the default exchange.</param>
+/// <param name="RoutingKey">Replaces the letter's routing keys, if set.</param>
+internal sealed record DeadLetterRoute(string VirtualHost, string Queue, string? Exchange, string? RoutingKey)
+{
+    public const string Kind = "amqp.dead-letters";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    public static CatalogKey KeyOf(string buffer) => new(Kind, AclResourceType.Subscription, buffer);
+
+    /// <summary>Null for a missing or malformed entry.</summary>
+    public static DeadLetterRoute? Of(CatalogEntry? entry)
+    {
+        try
+        {
+            return entry is null ? null : JsonSerializer.Deserialize<DeadLetterRoute>(entry.Value.Span, Json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
