@@ -27,6 +27,9 @@ public sealed partial class Admin
     /// <summary>Manages push delivery to HTTP endpoints.</summary>
     public PushAdmin Push => new(Catalog);
 
+    /// <summary>Manages AMQP exchanges and bindings, and SNS topics and subscriptions.</summary>
+    public RouteAdmin Routes => new(this);
+
     /// <summary>Manages users, roles, ACLs and quotas.</summary>
     public SecurityAdmin Security { get; }
 

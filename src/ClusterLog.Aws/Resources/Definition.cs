@@ -3,6 +3,7 @@ using System.Text.Json;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Aws.Resources;
 

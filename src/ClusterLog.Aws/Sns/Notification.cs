@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
-using ClusterLog.Aws.Filters;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Aws.Sns;
 
@@ -52,6 +53,14 @@ internal sealed class Notification
         ["Timestamp"] = call.Now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
     };
 
+    /// <summary>Filters do not see binary attributes.</summary>
+    public static JsonElement FilterInputOf(IEnumerable<MessageAttribute> attributes) =>
+        JsonSerializer.SerializeToElement(attributes.Where(static one => !one.IsBinary).ToDictionary(
+            static one => one.Name,
+            static one => one.Type == "String.Array" && JsonText.Parse(one.Text) is { } array
+                ? FilterPolicy.Flatten(array).Where(static item => item.ValueKind != JsonValueKind.Object).ToList()
+                : one.Number ?? (object)one.Text));
+
     public bool IsFor(Subscription subscription) => !subscription.IsPending && subscription.Filter?.Matches(FilterInput(subscription)) != false;
 
     public QueueMessage CopyFor(AwsCall call, Subscription subscription)
@@ -93,7 +102,7 @@ internal sealed class Notification
         {
             _filterInputs[scope] = input = subscription.FiltersBody
                 ? JsonText.Parse(BodyFor(subscription).Span, int.MaxValue).GetValueOrDefault()
-                : FilterPolicy.InputOf(Message.Attributes);
+                : FilterInputOf(Message.Attributes);
         }
 
         return input;

@@ -1,48 +1,69 @@
-using ClusterLog.Aws.Filters;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sns;
 
 /// <summary>An SNS subscription. Its definition has the topic's name. Construction validates the policies.</summary>
-internal sealed record Subscription(CatalogEntry Entry, Definition Definition)
+internal sealed class Subscription
 {
-    /// <summary>The attribute with the hash of the confirmation token.</summary>
-    public const string TokenHash = "TokenHash";
-    public const string Pending = "PendingConfirmation";
-    private const string Kind = "sns.subscription";
+    public const string TokenHash = SnsSubscriptionDefinition.TokenHash;
+    public const string Pending = SnsSubscriptionDefinition.Pending;
+    private const string Kind = SnsSubscriptionDefinition.Kind;
     private static readonly EntryCache<Subscription> Cache = new(static (entry, definition) =>
         KeyOf(definition.Name, entry.Key.Name) == entry.Key ? new(entry, definition) : throw new FormatException("The entry names another topic."));
+
+    public Subscription(CatalogEntry entry, Definition definition)
+    {
+        (Entry, Definition) = (entry, definition);
+        Route = SnsSubscriptionDefinition.Of(definition.Name, definition.Attributes) with { StoredKey = entry.Key };
+        (QueueName, DeadLetterQueue, Destination) = (Route.Queue, Route.DeadLetterQueue, Route.Destination);
+        try
+        {
+            Filter = Route.CompilePolicies();
+        }
+        catch (FormatException error)
+        {
+            throw AwsException.Invalid($"Invalid parameter: {error.Message}");
+        }
+    }
+
+    public CatalogEntry Entry { get; }
+
+    public Definition Definition { get; }
+
+    public SnsSubscriptionDefinition Route { get; }
 
     public string TopicName => Definition.Name;
 
     /// <summary>The resource part of its ARN.</summary>
     public string Name => $"{TopicName}:{Entry.Key.Name}";
 
-    public string Protocol => Definition.Get("Protocol");
-
     /// <summary>Null for an HTTP subscription.</summary>
-    public string? QueueName { get; } = Arn.Resource(Definition.Get("Endpoint"), "sqs");
+    public string? QueueName { get; }
 
-    public bool IsPending => Definition.Get(Pending) == "true";
+    /// <inheritdoc cref="SnsSubscriptionDefinition.Destination"/>
+    public string Destination { get; }
+
+    public string Protocol => Route.Protocol;
+
+    public bool IsPending => Route.IsPending;
 
     public bool IsRaw => Definition.Get("RawMessageDelivery") == "true";
 
-    public bool FiltersBody => Definition.Get("FilterPolicyScope") == "MessageBody";
+    public bool FiltersBody => Route.FiltersBody;
 
-    public FilterPolicy? Filter { get; } = Definition.Get("FilterPolicy") is [_, ..] filter ? FilterPolicy.Parse(filter, Definition.Get("FilterPolicyScope") == "MessageBody") : null;
+    public FilterPolicy? Filter { get; }
 
-    public string? DeadLetterQueue { get; } = Definition.Get("RedrivePolicy") is not ("" or "{}") and var redrive
-        ? Arn.QueueName(Parameters.FromJson("RedrivePolicy", redrive).Only("deadLetterTargetArn")["deadLetterTargetArn"])
-        : null;
+    public string? DeadLetterQueue { get; }
 
     /// <summary>When this broker last logged that it dropped a message.</summary>
     public DateTimeOffset WarnedAt { get; set; }
 
-    public static CatalogKey KeyOf(string topic, string id) => Topic.KeyOf(topic) with { Kind = Kind, Name = id };
+    public static CatalogKey KeyOf(string topic, string id) => SnsSubscriptionDefinition.KeyOf(topic, id);
 
     public static Subscription? Find(CatalogSnapshot catalog, CatalogKey key) => Cache.Get(catalog.Find(key));
 

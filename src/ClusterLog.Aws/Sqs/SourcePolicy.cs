@@ -1,12 +1,12 @@
-using ClusterLog.Aws.Filters;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Aws.Sqs;
 
 /// <summary>Which queues may dead-letter into a queue, or which SNS topics may deliver to it. An empty policy allows all.</summary>
 internal sealed class SourcePolicy(string json, IEnumerable<string> patterns)
 {
-    private readonly List<string[]> _patterns = [.. patterns.Select(static pattern => pattern.Split('*'))];
+    private readonly List<GlobPattern> _patterns = [.. patterns.Select(static pattern => new GlobPattern(pattern))];
 
     public string Json => json;
 
@@ -31,7 +31,7 @@ internal sealed class SourcePolicy(string json, IEnumerable<string> patterns)
     public static SourcePolicy ForTopics(string json) =>
         new(json, json.Length == 0 ? ["*"] : Parameters.FromJson("Policy", json).Only("Version", "Id", "Statement")["Statement"].OneOrMany().SelectMany(Topics));
 
-    public bool Allows(string source) => _patterns.Exists(pattern => Wildcard.Matches(pattern, source));
+    public bool Allows(string source) => _patterns.Exists(pattern => pattern.Matches(source));
 
     private static List<string> Topics(Parameters statement)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.Http;
 
 namespace ClusterLog.Aws.Wire;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Aws.Wire;
 

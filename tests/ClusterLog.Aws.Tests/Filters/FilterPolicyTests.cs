@@ -1,8 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using ClusterLog.Aws.Filters;
-using ClusterLog.Aws.Wire;
+using ClusterLog.Aws.Sns;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Aws.Tests.Filters;
 
@@ -34,7 +33,7 @@ public sealed class FilterPolicyTests
     [InlineData("String", "1", false)]
     [InlineData("Binary", "x", false)]
     public void Matches_Attribute_ByItsType(string type, string value, bool expected) =>
-        Assert.Equal(expected, FilterPolicy.Parse(Json("{'a':['x',1]}"), false).Matches(FilterPolicy.InputOf([new("a", type, Encoding.UTF8.GetBytes(Json(value)))])));
+        Assert.Equal(expected, FilterPolicy.Parse(Json("{'a':['x',1]}"), false).Matches(Notification.FilterInputOf([new("a", type, Encoding.UTF8.GetBytes(Json(value)))])));
 
     [Theory]
     [InlineData("{'a':'x'}")]
@@ -45,15 +44,7 @@ public sealed class FilterPolicyTests
     [InlineData("{'a':['\\ud800']}")]
     [InlineData("{'a':[1],'b':[1],'c':[1],'d':[1],'e':[1],'f':[1]}")]
     [InlineData("{'a':[1,2,3,4,5,6],'b':[1,2,3,4,5,6],'c':[1,2,3,4,5]}")]
-    public void Parse_InvalidForAttributes_Throws(string policy) => Assert.Throws<AwsException>(() => FilterPolicy.Parse(Json(policy), isForBody: false));
-
-    [Fact]
-    public void Wildcard_RandomPatterns_AgreeWithARegularExpression() => Assert.All(Enumerable.Range(0, 2000), static seed =>
-    {
-        var random = new Random(seed);
-        var (pattern, text) = (random.GetString("ab*", random.Next(6)), random.GetString("ab", random.Next(6)));
-        Assert.Equal(Regex.IsMatch(text, $"^{pattern.Replace("*", ".*")}$"), Wildcard.Matches(pattern.Split('*'), text));
-    });
+    public void Parse_InvalidForAttributes_Throws(string policy) => Assert.Throws<FormatException>(() => FilterPolicy.Parse(Json(policy), isForBody: false));
 
     private static string Json(string text) => text.Replace('\'', '"');
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Broker.State.Filters;
 
@@ -46,10 +47,10 @@ internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : Head
             return at + bytes;
         }
 
-        public bool Is(int at, Rune unit)
+        public int Skip(int at, Rune literal)
         {
-            Rune.DecodeFromUtf8(_utf8[at..], out var found, out _);
-            return found == unit;
+            Rune.DecodeFromUtf8(_utf8[at..], out var found, out var bytes);
+            return found == literal ? at + bytes : -1;
         }
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Broker.State.Filters;
 
@@ -9,12 +10,10 @@ namespace ClusterLog.Broker.State.Filters;
 internal sealed class RoutingPatterns
 {
     private const char Separator = ',';
-    private const string One = "*";
-    private const string Many = "#";
 
-    private readonly WildcardPart<string>[][] _patterns;
+    private readonly WordPattern[] _patterns;
 
-    private RoutingPatterns(WildcardPart<string>[][] patterns) => _patterns = patterns;
+    private RoutingPatterns(WordPattern[] patterns) => _patterns = patterns;
 
     /// <summary>Reads patterns that commas part; spaces around them do not count.</summary>
     /// <param name="text">The patterns.</param>
@@ -22,7 +21,7 @@ internal sealed class RoutingPatterns
     /// <exception cref="FilterException">One is empty, or has a wildcard within a word.</exception>
     public static RoutingPatterns Parse(string text, string setting = SubscriptionSetting.RoutingKeys)
     {
-        var patterns = new List<WildcardPart<string>[]>();
+        var patterns = new List<WordPattern>();
         var at = 0;
         foreach (var given in text.Split(Separator))
         {
@@ -32,7 +31,12 @@ internal sealed class RoutingPatterns
                 throw FilterException.At(setting, at, "a pattern", "none");
             }
 
-            patterns.Add([.. pattern.Split('.').Select(word => Read(word, at, setting))]);
+            if (Array.Find(pattern.Split('.'), HasWildcardInside) is { } word)
+            {
+                throw FilterException.At(setting, at, "* and # as words of their own", $"'{word}'");
+            }
+
+            patterns.Add(new(pattern));
             at += given.Length + 1;
         }
 
@@ -44,7 +48,7 @@ internal sealed class RoutingPatterns
     {
         foreach (var pattern in _patterns)
         {
-            if (Wildcards.IsMatch(pattern, new RoutingKey(routingKey)))
+            if (pattern.Matches(routingKey))
             {
                 return true;
             }
@@ -53,12 +57,5 @@ internal sealed class RoutingPatterns
         return false;
     }
 
-    private static WildcardPart<string> Read(string word, int at, string setting) => word switch
-    {
-        One => new(WildcardKind.One, null!),
-        Many => new(WildcardKind.Many, null!),
-        _ when word.AsSpan().ContainsAny('*', '#') =>
-            throw FilterException.At(setting, at, "* and # as words of their own", $"'{word}'"),
-        _ => new(WildcardKind.Literal, word),
-    };
+    private static bool HasWildcardInside(string word) => word.Length > 1 && word.AsSpan().ContainsAny('*', '#');
 }

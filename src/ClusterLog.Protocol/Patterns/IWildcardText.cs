@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Patterns;
 
 /// <summary>A text as the units that a pattern's wildcards stand for: words, or characters. The first unit is at 0.</summary>
 internal interface IWildcardText<T>
@@ -9,6 +9,6 @@ internal interface IWildcardText<T>
     /// <summary>The position of the unit after this one.</summary>
     int Next(int at);
 
-    /// <summary>Whether the unit at a position is this one.</summary>
-    bool Is(int at, T unit);
+    /// <summary>The position after a literal that starts at <paramref name="at"/>; -1 if it is not there.</summary>
+    int Skip(int at, T literal);
 }

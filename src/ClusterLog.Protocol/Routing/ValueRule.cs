@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.Json;
+using ClusterLog.Protocol.Patterns;
 using Rule = System.Func<System.Text.Json.JsonElement, bool>;
 
-namespace ClusterLog.Aws.Filters;
+namespace ClusterLog.Protocol.Routing;
 
 /// <summary>Compiles one item of a filter policy's array. A rule gets an undefined element if the key is absent.</summary>
 internal static class ValueRule
@@ -87,7 +88,7 @@ internal static class ValueRule
             "prefix" => text => text.StartsWith(pattern, StringComparison.Ordinal),
             "suffix" => text => text.EndsWith(pattern, StringComparison.Ordinal),
             "equals-ignore-case" => text => text.Equals(pattern, StringComparison.OrdinalIgnoreCase),
-            "wildcard" => pattern.Split('*') is { Length: <= WildcardsMax + 1 } parts ? text => Wildcard.Matches(parts, text)
+            "wildcard" => pattern.AsSpan().Count('*') <= WildcardsMax ? new GlobPattern(pattern).Matches
                 : throw FilterPolicy.Invalid($"A pattern can have at most {WildcardsMax} wildcards"),
             "cidr" => IPNetwork.TryParse(pattern, out var network) ? text => IsIn(network, text) : throw FilterPolicy.Invalid($"Malformed CIDR {pattern}"),
             _ => throw FilterPolicy.Invalid($"Unrecognized match type {name}"),

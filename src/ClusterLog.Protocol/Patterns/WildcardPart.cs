@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Patterns;
 
 /// <summary>A part of a pattern with wildcards.</summary>
 /// <param name="Kind">What it stands for.</param>

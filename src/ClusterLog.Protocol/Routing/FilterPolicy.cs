@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterLog.Aws.Messages;
-using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Aws.Filters;
+namespace ClusterLog.Protocol.Routing;
 
 /// <summary>A compiled SNS filter policy. It matches a JSON object: the message body, or the attributes in that form. Immutable.</summary>
 internal sealed class FilterPolicy
@@ -32,15 +31,7 @@ internal sealed class FilterPolicy
     public static FilterPolicy Parse(string json, bool isForBody) =>
         new(JsonText.Parse(json) is { ValueKind: JsonValueKind.Object } policy ? policy : throw Invalid("Filter policy must be a JSON object"), isForBody, 1);
 
-    /// <summary>Filters do not see binary attributes.</summary>
-    public static JsonElement InputOf(IEnumerable<MessageAttribute> attributes) => JsonSerializer.SerializeToElement(
-        attributes.Where(static one => !one.IsBinary).ToDictionary(
-            static one => one.Name,
-            static one => one.Type == "String.Array" && JsonText.Parse(one.Text) is { } array
-                ? Flatten(array).Where(static item => item.ValueKind != JsonValueKind.Object).ToList()
-                : one.Number ?? (object)one.Text));
-
-    public static AwsException Invalid(string reason) => AwsException.Invalid($"Invalid parameter: FilterPolicy: {reason}");
+    public static FormatException Invalid(string reason) => new($"FilterPolicy: {reason}");
 
     /// <summary>Only the empty policy matches a message without properties; not even <c>"exists": false</c> does.</summary>
     public bool Matches(JsonElement message) =>
@@ -51,7 +42,7 @@ internal sealed class FilterPolicy
         if (IsPolicy(rule))
         {
             var nested = allowsNesting ? new FilterPolicy(rule, true, depth + 1)
-                : throw AwsException.Invalid("Invalid parameter: Filter policy scope MessageAttributes does not support nested filter policy");
+                : throw new FormatException("Filter policy scope MessageAttributes does not support nested filter policy");
             return (parent => Values(parent, key).DefaultIfEmpty().Any(nested.Holds), nested._keys, nested._combinations);
         }
 
@@ -77,7 +68,8 @@ internal sealed class FilterPolicy
     private static IEnumerable<JsonElement> Values(JsonElement parent, string key) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(key, out var value) ? Flatten(value) : [];
 
-    private static IEnumerable<JsonElement> Flatten(JsonElement value) => value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().SelectMany(Flatten) : [value];
+    public static IEnumerable<JsonElement> Flatten(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().SelectMany(Flatten) : [value];
 
     private bool Holds(JsonElement parent) => _conditions.TrueForAll(condition => condition(parent));
 }

@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
 
-namespace ClusterLog.Aws.Wire;
+namespace ClusterLog.Protocol.Text;
 
 /// <summary>Parses untrusted JSON so that reading its strings later cannot throw.</summary>
 internal static class JsonText

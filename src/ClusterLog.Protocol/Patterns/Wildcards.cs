@@ -1,11 +1,15 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Patterns;
 
 /// <summary>Holds texts against patterns with wildcards. Pure; allocates nothing.</summary>
 internal static class Wildcards
 {
     /// <summary>Whether the whole text is what the pattern describes. Takes at most time in proportion to the one times the other.</summary>
     public static bool IsMatch<T, TText>(ReadOnlySpan<WildcardPart<T>> pattern, TText text)
+#if NET9_0_OR_GREATER
         where TText : IWildcardText<T>, allows ref struct
+#else
+        where TText : IWildcardText<T>
+#endif
     {
         var (at, part) = (0, 0);
 
@@ -18,9 +22,11 @@ internal static class Wildcards
             {
                 (many, rest) = (part++, at);
             }
-            else if (part < pattern.Length && (pattern[part].Kind == WildcardKind.One || text.Is(at, pattern[part].Literal)))
+            else if (part < pattern.Length
+                && (pattern[part].Kind == WildcardKind.One ? text.Next(at) : text.Skip(at, pattern[part].Literal))
+                    is >= 0 and var next)
             {
-                at = text.Next(at);
+                at = next;
                 part++;
             }
             else if (many >= 0)

@@ -1,0 +1,200 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Client;
+
+/// <summary>
+/// Lists, creates and deletes AMQP exchanges and bindings, and SNS topics and subscriptions. These are the ones that
+/// AMQP and SNS clients see. Thread safe.
+/// </summary>
+public sealed class RouteAdmin
+{
+    /// <summary>How often a change is planned again after another client has changed the same routes.</summary>
+    private const int ConflictsMax = 10;
+
+    private static readonly string[] AmqpKinds =
+        [ExchangeDefinition.Kind, ExchangeDefinition.BoundKind, BindingDefinition.Kind];
+
+    private static readonly string[] SnsKinds = [SnsTopicDefinition.Kind, SnsSubscriptionDefinition.Kind];
+
+    private readonly Admin _admin;
+
+    internal RouteAdmin(Admin admin) => _admin = admin;
+
+    /// <summary>
+    /// Lists bindings, exchanges, SNS subscriptions and SNS topics, in this order, where the caller may describe the
+    /// exchange or SNS topic. The built-in exchanges are left out, but their bindings are not.
+    /// </summary>
+    public async Task<IReadOnlyList<RouteDefinition>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        var catalog = await ReadAsync([.. AmqpKinds, .. SnsKinds], cancellationToken).ConfigureAwait(false);
+        return [.. catalog.Entries.Select(entry => Find(catalog, entry.Key)).OfType<RouteDefinition>()];
+    }
+
+    /// <summary>
+    /// Creates a definition. Succeeds if an equal one exists. Needs Describe and Create on the exchange or SNS topic; a
+    /// binding or subscription also needs Read on it, and Write on its destination.
+    /// </summary>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: it is invalid, or it subscribes an HTTP endpoint, which needs the SNS
+    /// API; <see cref="ErrorCode.UnknownTopic"/>: an exchange or SNS topic that it connects does not exist;
+    /// <see cref="ErrorCode.UnknownSubscription"/>: the queue to bind does not exist;
+    /// <see cref="ErrorCode.CatalogConflict"/>: it exists with other settings.
+    /// </exception>
+    public async Task CreateAsync(RouteDefinition route, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(route);
+        route = route with { StoredKey = null };
+        Validate(route);
+        await UpdateAsync(route, catalog => ApplyAsync(Creation(catalog, route), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Deletes a listed definition, or the one that <paramref name="route"/> identifies. An exchange is deleted with
+    /// its bindings, and an SNS topic with its subscriptions. Queues stay, except those behind HTTP subscriptions.
+    /// Needs Delete on the exchange or SNS topic, and to delete only a binding, Write on its destination.
+    /// </summary>
+    /// <returns>False if it does not exist, or the caller may not describe it.</returns>
+    public async Task<bool> DeleteAsync(RouteDefinition route, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(route);
+        var (key, existed) = (route.StoredKey ?? route.Key, false);
+        await UpdateAsync(route, RemoveAsync, cancellationToken).ConfigureAwait(false);
+        return existed;
+
+        async Task RemoveAsync(CatalogSnapshot catalog)
+        {
+            if (catalog.Find(key) is not { } entry)
+            {
+                return;
+            }
+
+            existed = true;
+            if (route is ExchangeDefinition)
+            {
+                await ApplyAsync(ExchangeChanges.Delete(catalog, key.Resource), cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
+            var dependents = route is SnsTopicDefinition ? SnsSubscriptionDefinition.From(catalog, key.Resource) : [];
+            foreach (var one in dependents.Append(entry))
+            {
+                await DeleteEntryAsync(one, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static void Validate(RouteDefinition route)
+    {
+        try
+        {
+            route.Validate();
+        }
+        catch (FormatException error)
+        {
+            throw new ClusterLogException(ErrorCode.InvalidArgument, $"The route is invalid: {error.Message}.", error);
+        }
+
+        if (route is SnsSubscriptionDefinition { Queue: null })
+        {
+            throw new ClusterLogException(
+                ErrorCode.InvalidArgument, "Subscribe an HTTP endpoint through the SNS API, which asks it to confirm.");
+        }
+    }
+
+    private static RouteDefinition? Find(CatalogSnapshot catalog, CatalogKey key) => key.Kind switch
+    {
+        ExchangeDefinition.Kind when ExchangeDefinition.IsAbandoned(catalog, key.Resource) => null,
+        _ => RouteDefinition.IsKind(key.Kind) ? RouteDefinition.Of(catalog.Find(key)) : null,
+    };
+
+    private static IEnumerable<CatalogChange[]> Creation(CatalogSnapshot catalog, RouteDefinition route)
+    {
+        var (entry, existing) = (catalog.Find(route.Key), Find(catalog, route.Key));
+        if (existing is not null && !IsSatisfiedBy(route, existing))
+        {
+            throw new ClusterLogException(
+                ErrorCode.CatalogConflict, $"The route {route.Key} exists with other settings. Delete it first.");
+        }
+
+        // An existing route with a destination is written again, so that the broker records the caller's right to it.
+        var put = CatalogChange.Put(existing is null ? route.ToEntry() : entry!, entry?.Version ?? CatalogChange.Absent);
+        switch (route)
+        {
+            case ExchangeDefinition exchange when existing is null:
+                return ExchangeChanges.Declare(catalog, exchange);
+            case BindingDefinition binding:
+                var source = GetExchange(catalog, binding.VirtualHost, binding.Source);
+                _ = binding.ToExchange ? GetExchange(catalog, binding.VirtualHost, binding.Destination) : null;
+                return [ExchangeChanges.Bind(catalog, source, binding)];
+            case SnsSubscriptionDefinition subscription:
+                var topic = catalog.Find(SnsTopicDefinition.KeyOf(subscription.Topic))
+                    ?? throw Missing($"SNS topic '{subscription.Topic}'");
+                return [[CatalogChange.Check(topic.Key, topic.Version), put]];
+            default:
+                return existing is null or ExchangeDefinition { AlternateExchange: not null } ? [[put]] : [];
+        }
+    }
+
+    /// <summary>As in SNS, attributes and tags that the caller leaves out are not compared.</summary>
+    private static bool IsSatisfiedBy(RouteDefinition wanted, RouteDefinition existing) => (wanted, existing) switch
+    {
+        (ExchangeDefinition a, ExchangeDefinition b) =>
+            a == b with { Name = a.Name, VirtualHost = a.VirtualHost, StoredKey = null },
+        (SnsTopicDefinition a, SnsTopicDefinition b) =>
+            !a.Attributes.Except(b.Attributes).Any() && !a.Tags.Except(b.Tags).Any(),
+        (SnsSubscriptionDefinition a, SnsSubscriptionDefinition b) => !a.Attributes.Except(b.Attributes).Any(),
+        _ => true,
+    };
+
+    private static Exchange GetExchange(CatalogSnapshot catalog, string virtualHost, string name) =>
+        ExchangeTable.Of(catalog).Find(virtualHost, name)
+        ?? throw Missing($"exchange '{name}' in virtual host '{virtualHost}'");
+
+    private static ClusterLogException Missing(string what) =>
+        new(ErrorCode.UnknownTopic, $"There is no {what}, or you may not describe it.");
+
+    // The queue of an HTTP subscription owns the entry.
+    private Task DeleteEntryAsync(CatalogEntry entry, CancellationToken cancellationToken) =>
+        RouteDefinition.Of(entry) is SnsSubscriptionDefinition { Queue: null } http
+        && entry.OwnerSubscription == http.Destination
+            ? _admin.Queues.DeleteAsync(http.Destination, cancellationToken)
+            : _admin.Catalog.ChangeAsync([CatalogChange.Delete(entry.Key, entry.Version)], cancellationToken);
+
+    private async Task UpdateAsync(
+        RouteDefinition route, Func<CatalogSnapshot, Task> update, CancellationToken cancellationToken)
+    {
+        var kinds = route is ExchangeDefinition or BindingDefinition ? AmqpKinds : SnsKinds;
+        for (var conflicts = 0; ; conflicts++)
+        {
+            // Planning fails here, and is not repeated.
+            var applied = update(await ReadAsync(kinds, cancellationToken).ConfigureAwait(false));
+            try
+            {
+                await applied.ConfigureAwait(false);
+                return;
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)
+            {
+                // Another client was faster. The next plan starts from its result.
+            }
+        }
+    }
+
+    private async Task ApplyAsync(IEnumerable<CatalogChange[]> updates, CancellationToken cancellationToken)
+    {
+        foreach (var changes in updates)
+        {
+            await _admin.Catalog.ChangeAsync(changes, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<CatalogSnapshot> ReadAsync(string[] kinds, CancellationToken cancellationToken)
+    {
+        var lists = await Task.WhenAll(kinds.Select(kind => _admin.Catalog.ListAsync(kind, cancellationToken)))
+            .ConfigureAwait(false);
+        return lists.SelectMany(static list => list).Aggregate(CatalogSnapshot.Empty, static (all, one) => all.With(one));
+    }
+}

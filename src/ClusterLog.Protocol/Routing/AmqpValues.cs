@@ -1,0 +1,39 @@
+using System.Text;
+using System.Text.Json;
+using ClusterLog.Protocol.Catalog;
+
+namespace ClusterLog.Protocol.Routing;
+
+/// <summary>The JSON and the names in the catalog entries of AMQP.</summary>
+internal static class AmqpValues
+{
+    /// <summary>Ends the virtual host's part of a resource name.</summary>
+    private const string HostEnd = "._.";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    public static byte[] Encode<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Json);
+
+    /// <exception cref="JsonException">The value is malformed.</exception>
+    public static T Decode<T>(CatalogEntry entry) =>
+        JsonSerializer.Deserialize<T>(entry.Value.Span, Json) ?? throw new JsonException();
+
+    /// <summary>Whether the text fits a short string of the protocol.</summary>
+    public static bool IsShort(string text) => Encoding.UTF8.GetByteCount(text) <= byte.MaxValue;
+
+    /// <summary>The names in a resource name. One that had to be hashed stays hashed.</summary>
+    public static (string VirtualHost, string Name) Split(string resource) =>
+        resource.IndexOf(HostEnd, StringComparison.Ordinal) is >= 0 and var end
+            ? (resource[..end], resource[(end + HostEnd.Length)..])
+            : (QueueNames.DefaultVirtualHost, resource);
+
+    /// <summary>The resource of a name in the virtual host of another resource.</summary>
+    public static string Sibling(string resource, string name) =>
+        resource.IndexOf(HostEnd, StringComparison.Ordinal) is >= 0 and var end
+            ? resource[..end] + HostEnd + Split(QueueNames.Of(name, "any")).Name
+            : QueueNames.Of(name);
+}

@@ -1,0 +1,99 @@
+using System.Text.Json.Serialization;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Protocol.Routing;
+
+/// <summary>An AMQP exchange. The ACLs of a topic with its name guard it.</summary>
+/// <param name="Name">1 to 255 bytes. Names that start with <c>amq.</c> are reserved.</param>
+/// <param name="Type"><c>direct</c>, <c>fanout</c>, <c>topic</c> or <c>headers</c>.</param>
+public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinition
+{
+    internal const string Kind = "amqp.exchange";
+
+    /// <summary>
+    /// Marks an auto-delete exchange that has had a binding. Every bind rewrites it, which fails a concurrent deletion.
+    /// </summary>
+    internal const string BoundKind = "amqp.auto-delete";
+
+    /// <summary>Its virtual host. Default: <c>/</c>.</summary>
+    public string VirtualHost { get; init; } = QueueNames.DefaultVirtualHost;
+
+    /// <summary>What AMQP clients must give to declare it again. Every exchange survives restarts. Default: true.</summary>
+    public bool Durable { get; init; } = true;
+
+    /// <summary>Whether it is deleted when it loses its last binding.</summary>
+    public bool AutoDelete { get; init; }
+
+    /// <summary>Whether only other exchanges can send to it.</summary>
+    public bool Internal { get; init; }
+
+    /// <summary>The exchange that gets the messages that match no binding. Setting it needs Write on it.</summary>
+    public string? AlternateExchange { get; init; }
+
+    internal override CatalogKey Key => KeyOf(QueueNames.Of(Name, VirtualHost));
+
+    internal static CatalogKey KeyOf(string resource) => new(Kind, AclResourceType.Topic, resource);
+
+    internal static CatalogKey BoundKeyOf(string resource) => new(BoundKind, AclResourceType.Topic, resource);
+
+    /// <summary>
+    /// The exchange of a resource name, built in or stored. An auto-delete exchange counts as deleted once it has lost
+    /// its last binding.
+    /// </summary>
+    internal static ExchangeDefinition? Find(CatalogSnapshot catalog, string resource)
+    {
+        var (host, name) = AmqpValues.Split(resource);
+        return name switch
+        {
+            "amq.direct" or "amq.fanout" or "amq.topic" or "amq.headers" => new(name, name[4..]) { VirtualHost = host },
+            "amq.match" => new(name, "headers") { VirtualHost = host },
+            _ => IsAbandoned(catalog, resource) ? null : (ExchangeDefinition?)Of(catalog.Find(KeyOf(resource))),
+        };
+    }
+
+    internal static bool IsAbandoned(CatalogSnapshot catalog, string resource) =>
+        catalog.Find(BoundKeyOf(resource)) is not null && !BindingDefinition.From(catalog, resource).Any();
+
+    internal static ExchangeDefinition Decode(CatalogEntry entry)
+    {
+        var value = AmqpValues.Decode<Value>(entry);
+        var (host, name) = value is { VirtualHost: { } storedHost, Name: { } storedName }
+            && QueueNames.Of(storedName, storedHost) == entry.Key.Resource
+                ? (storedHost, storedName)
+                : AmqpValues.Split(entry.Key.Resource);
+        return new(name, value.Type)
+        {
+            VirtualHost = host,
+            Durable = value.Durable,
+            AutoDelete = value.AutoDelete,
+            Internal = value.Internal,
+            AlternateExchange = value.AlternateExchange,
+        };
+    }
+
+    internal override CatalogEntry ToEntry()
+    {
+        var (key, value) = (Key, new Value(Type, Durable, AutoDelete, Internal, AlternateExchange));
+        var isHashed = AmqpValues.Split(key.Resource) != (VirtualHost, Name);
+        return new(key, AmqpValues.Encode(isHashed ? value with { VirtualHost = VirtualHost, Name = Name } : value));
+    }
+
+    internal override void Validate()
+    {
+        Require(Type is "direct" or "fanout" or "topic" or "headers", $"unknown exchange type '{Type}'");
+        Require(Name.Length > 0 && AmqpValues.IsShort(Name), "the name of an exchange must have 1 to 255 bytes");
+        Require(VirtualHost.Length > 0 && AmqpValues.IsShort(VirtualHost), "a virtual host must have 1 to 255 bytes");
+        Require(!Name.StartsWith("amq.", StringComparison.Ordinal), "the prefix 'amq.' is reserved");
+        Require(AmqpValues.IsShort(AlternateExchange ?? ""), "an alternate exchange can have at most 255 bytes");
+    }
+
+    private sealed record Value(
+        string Type,
+        bool Durable = true,
+        bool AutoDelete = false,
+        bool Internal = false,
+        string? AlternateExchange = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? VirtualHost = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Name = null);
+}

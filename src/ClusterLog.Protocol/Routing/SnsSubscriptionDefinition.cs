@@ -1,0 +1,156 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Protocol.Routing;
+
+/// <summary>An SNS subscription: the endpoint gets a copy of each matching message of the topic.</summary>
+/// <param name="Topic">The name of the SNS topic.</param>
+/// <param name="Protocol"><c>sqs</c>, <c>http</c> or <c>https</c>.</param>
+/// <param name="Endpoint">The ARN of an SQS queue, or a URL. Together with the topic it identifies the subscription.</param>
+public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, string Endpoint) : RouteDefinition
+{
+    internal const string Kind = "sns.subscription";
+    internal const string Pending = "PendingConfirmation";
+
+    /// <summary>The attribute with the hash of the confirmation token.</summary>
+    internal const string TokenHash = "TokenHash";
+    internal const int PerTopicMax = 1000;
+
+    /// <summary>
+    /// As in SNS: <c>RawMessageDelivery</c>, <c>FilterPolicy</c>, <c>FilterPolicyScope</c>, <c>RedrivePolicy</c>, and
+    /// for HTTP <c>DeliveryPolicy</c>.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Attributes { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The last part of its ARN.</summary>
+    public string Id => (StoredKey ?? Key).Name;
+
+    /// <summary>The name of the subscribed queue; null for an HTTP endpoint.</summary>
+    public string? Queue => QueueIn(Endpoint);
+
+    /// <summary>The queue that its <c>RedrivePolicy</c> names; null without a valid one.</summary>
+    public string? DeadLetterQueue =>
+        JsonText.Parse(Get("RedrivePolicy")) is { ValueKind: JsonValueKind.Object } policy
+        && policy.GetPropertyCount() == 1
+        && policy.TryGetProperty("deadLetterTargetArn", out var arn)
+            ? QueueIn(arn.ToString())
+            : null;
+
+    /// <summary>Whether its HTTP endpoint has yet to confirm it. Until then it gets no notifications.</summary>
+    public bool IsPending => Get(Pending) == "true";
+
+    /// <summary>The topic that stores its copies: the queue's, or the one from which brokers push to the endpoint.</summary>
+    internal string Destination => QueueNames.Of(Queue ?? $"sns.{Topic}.{Id}");
+
+    internal bool FiltersBody => Get("FilterPolicyScope") == "MessageBody";
+
+    // The id follows from the target, so concurrent and repeated requests make one subscription.
+    internal override CatalogKey Key
+    {
+        get
+        {
+            var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Topic} {Queue ?? Endpoint}"));
+            return KeyOf(Topic, new Guid(hash.AsSpan(0, 16), bigEndian: true).ToString());
+        }
+    }
+
+    /// <summary>A subscription of the SQS queue with this name.</summary>
+    public static SnsSubscriptionDefinition ToQueue(string topic, string queue) =>
+        new(topic, "sqs", $"arn:aws:sqs:us-east-1:000000000000:{queue}");
+
+    internal static CatalogKey KeyOf(string topic, string id) =>
+        SnsTopicDefinition.KeyOf(topic) with { Kind = Kind, Name = id };
+
+    internal static IEnumerable<CatalogEntry> From(CatalogSnapshot catalog, string topicResource) =>
+        catalog.List(Kind, AclResourceType.Topic, topicResource);
+
+    internal static SnsSubscriptionDefinition Decode(CatalogEntry entry)
+    {
+        var value = SnsValue.Decode(entry);
+        return Of(value.Name, value.Attributes);
+    }
+
+    /// <summary>From the stored attributes, which include the protocol and the endpoint.</summary>
+    internal static SnsSubscriptionDefinition Of(string topic, IReadOnlyDictionary<string, string> stored) =>
+        new(topic, stored.GetValueOrDefault(nameof(Protocol), ""), stored.GetValueOrDefault(nameof(Endpoint), ""))
+        {
+            Attributes = stored
+                .Where(static one => one.Key is not (nameof(Protocol) or nameof(Endpoint) or TokenHash))
+                .ToDictionary(),
+        };
+
+    /// <summary>Null without a filter policy.</summary>
+    /// <exception cref="FormatException">The filter policy or the redrive policy is invalid.</exception>
+    internal FilterPolicy? CompilePolicies()
+    {
+        Require(
+            Get("RedrivePolicy") is "" or "{}" || DeadLetterQueue is not null,
+            "RedrivePolicy: It must have only deadLetterTargetArn, with the ARN of a queue");
+        return Get("FilterPolicy") is [_, ..] filter ? FilterPolicy.Parse(filter, FiltersBody) : null;
+    }
+
+    internal override CatalogEntry ToEntry()
+    {
+        var stored = new Dictionary<string, string>(Attributes)
+        {
+            [nameof(Protocol)] = Protocol,
+            [nameof(Endpoint)] = Endpoint,
+        };
+        stored.TryAdd("RawMessageDelivery", "false");
+        stored.TryAdd("FilterPolicyScope", "MessageAttributes");
+        stored.TryAdd(Pending, "false");
+        return new(Key, new SnsValue(Topic, stored, ImmutableDictionary<string, string>.Empty).Encode());
+    }
+
+    internal override void Validate()
+    {
+        ValidateEndpoint();
+        CompilePolicies();
+        Require(
+            DeadLetterQueue is not { } letters || SnsValue.IsFifo(letters) == SnsValue.IsFifo(Topic),
+            "a dead-letter queue must be a FIFO queue exactly if the topic is a FIFO topic");
+
+        // Otherwise it could take the place of a subscription that someone else is going to make.
+        Require(!Guid.TryParse(Id, out _) || Id == Key.Name, "its name is the id of another subscription");
+        Require(SnsValue.IsName(Id, 64), "its id must have 1 to 64 letters, digits, '_' or '-'");
+        Require(
+            SnsValue.IsXmlText(Attributes.Append(new(Protocol, Endpoint))),
+            "attributes must not have control characters");
+        foreach (var attribute in Attributes)
+        {
+            var isValid = (attribute.Key, attribute.Value, Queue)
+                is ("RawMessageDelivery" or Pending, "true" or "false", _)
+                or ("FilterPolicyScope", "MessageAttributes" or "MessageBody", _)
+                or ("FilterPolicy" or "RedrivePolicy", _, _)
+                or ("DeliveryPolicy", _, null);
+            Require(isValid, $"the attribute {attribute.Key} is not supported, or not with this value or protocol");
+        }
+    }
+
+    private static string? QueueIn(string arn) =>
+        arn.Split(':', 6) is ["arn", _, "sqs", _, _, [_, ..] name] ? name : null;
+
+    private string Get(string attribute) => Attributes.GetValueOrDefault(attribute, "");
+
+    private void ValidateEndpoint()
+    {
+        if (Protocol == "sqs")
+        {
+            Require(Queue is not null && SnsValue.IsName(Queue, 80), "the endpoint must be the ARN of an SQS queue");
+            Require(SnsValue.IsFifo(Topic) || !SnsValue.IsFifo(Queue!), "a FIFO queue needs a FIFO topic");
+            return;
+        }
+
+        Require(
+            Protocol is "http" or "https" && !SnsValue.IsFifo(Topic),
+            $"this topic does not support the protocol '{Protocol}'");
+        Require(
+            Uri.TryCreate(Endpoint, UriKind.Absolute, out var url) && url.Scheme == Protocol,
+            $"the endpoint must be an {Protocol} URL");
+    }
+}

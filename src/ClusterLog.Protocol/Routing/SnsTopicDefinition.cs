@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Protocol.Routing;
+
+/// <summary>An SNS topic. It stores no messages. The ACLs of the topic name <c>sns.NAME</c> guard it.</summary>
+/// <param name="Name">1 to 256 ASCII letters, digits, <c>_</c> and <c>-</c>. A FIFO topic's ends in <c>.fifo</c>.</param>
+public sealed record SnsTopicDefinition(string Name) : RouteDefinition
+{
+    internal const string Kind = "sns.topic";
+
+    /// <summary>
+    /// As in SNS: <c>DisplayName</c>, and for a FIFO topic <c>ContentBasedDeduplication</c> and
+    /// <c>FifoThroughputScope</c>.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Attributes { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>Labels, which have no effect.</summary>
+    public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    internal override CatalogKey Key => KeyOf(Name);
+
+    internal static string ResourceOf(string name) => QueueNames.Of("sns." + name);
+
+    internal static CatalogKey KeyOf(string name) => new(Kind, AclResourceType.Topic, ResourceOf(name));
+
+    internal static SnsTopicDefinition Decode(CatalogEntry entry)
+    {
+        var value = SnsValue.Decode(entry);
+        return new(value.Name) { Attributes = value.Attributes, Tags = value.Tags };
+    }
+
+    internal override CatalogEntry ToEntry()
+    {
+        var attributes = new Dictionary<string, string>(Attributes);
+        if (SnsValue.IsFifo(Name))
+        {
+            attributes.TryAdd("FifoTopic", "true");
+            attributes.TryAdd("ContentBasedDeduplication", "false");
+            attributes.TryAdd("FifoThroughputScope", "Topic");
+        }
+
+        return new(Key, new SnsValue(Name, attributes, Tags).Encode());
+    }
+
+    internal override void Validate()
+    {
+        Require(SnsValue.IsName(Name, 256), "the name of an SNS topic must have 1 to 256 letters, digits, '_' or '-'");
+        Require(SnsValue.IsXmlText(Attributes.Concat(Tags)), "attributes and tags must not have control characters");
+        foreach (var attribute in Attributes)
+        {
+            var isValid = (attribute.Key, attribute.Value, SnsValue.IsFifo(Name))
+                is ("DisplayName", { Length: <= 100 }, _)
+                or ("FifoTopic", "true", true)
+                or ("ContentBasedDeduplication", "true" or "false", true)
+                or ("ContentBasedDeduplication", "" or "false", false)
+                or ("FifoThroughputScope", "Topic" or "MessageGroup", true);
+            Require(isValid, $"the attribute {attribute.Key} is not supported, or not with this value or type of topic");
+        }
+    }
+}
