@@ -36,11 +36,10 @@ internal static class Settling
             return null;
         }
 
-        // A timeout of 0 counts towards maxReceiveCount, like one that expires.
+        // A timeout of 0 expires like any other: the handle stays valid, and only the next receive can dead-letter.
         return IsDelete(call) ? new([leased], SettleVerb.Ack) : input["VisibilityTimeout"].Number(0, QueueAttributes.VisibilitySecondsMax) switch
         {
             null => throw AwsException.Missing("VisibilityTimeout"),
-            0 => new([leased], SettleVerb.Fail, 0, "The visibility timeout was set to 0."),
             { } seconds => new([leased], SettleVerb.Extend, seconds * 1000),
         };
     }
@@ -49,13 +48,30 @@ internal static class Settling
     {
         await call.FollowAsync(queue.Topic);
 
-        // Separate calls could be split over two commits. A failure of the joint call fails every entry, and deleting again is safe.
+        // Separate calls could be split over two commits.
         var joint = IsDelete(call) ? new SettleCall([.. settles.SelectMany(static one => one.Records)], SettleVerb.Ack) : null;
         await QueueSettler.SettleAsync(call.Lease.Client, queue.Topic, joint is null ? settles : [joint]);
 
-        // As in SQS, deleting with an outdated handle succeeds and may leave the message.
-        return settles.ConvertAll(one => (joint ?? one).Failure is { } failure ? Task.FromException<Reply>(failure)
-            : one.Verb == SettleVerb.Ack || one.Lost.Count == 0 || one.MayBeDone ? Task.FromResult(new Reply())
-            : Task.FromException<Reply>(new AwsException("MessageNotInflight", "The message was deleted or received again.")));
+        return [.. settles
+            .Select((one, i) => joint is null ? ChangeErrorOf(one) : DeleteErrorOf(call, queue, joint, i))
+            .Select(static error => error is null ? Task.FromResult(new Reply()) : Task.FromException<Reply>(error))];
+    }
+
+    private static Exception? ChangeErrorOf(SettleCall change) => change.Errors[0] == ErrorCode.LeaseLost
+        ? new AwsException("MessageNotInflight", "The message was deleted or received again.")
+        : change.Failure;
+
+    /// <summary>
+    /// As in SQS, a repeated delete succeeds. An outdated handle leaves the message, which only a FIFO queue reports.
+    /// </summary>
+    private static Exception? DeleteErrorOf(AwsCall call, Queue queue, SettleCall deletes, int index)
+    {
+        if (!queue.IsFifo || !deletes.IsOutdated(index))
+        {
+            return deletes.Errors[index] is ErrorCode.None or ErrorCode.LeaseLost ? null : deletes.Failure;
+        }
+
+        var code = call.Request.Action == "DeleteMessage" ? "InvalidParameterValue" : "ReceiptHandleIsInvalid";
+        return new AwsException(code, "The receipt handle has expired.");
     }
 }

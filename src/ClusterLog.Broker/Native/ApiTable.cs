@@ -143,15 +143,18 @@ internal sealed class ApiTable
         ApiRoute.Async<ReceiveRequest>(async (request, body) =>
         {
             var result = await receive.ReceiveAsync(request, new(
-                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords, body.MaxBytes, body.Isolates, body.PollId));
+                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords, body.MaxBytes, body.Isolates, body.PollId)
+            {
+                KeyBatches = body.KeyBatches,
+            });
             request.Succeed(new ReceiveResponse(result.Topic, result.Partition, result.LeaseMs, result.Batches, result.Leases)
             {
                 TopicId = request.Caller.WantsIds ? result.TopicId : Guid.Empty,
             });
         }),
-        ApiRoute.Async<SettleRequest>(async (request, body) => request.Succeed(new SettleResponse(
+        ApiRoute.Async<SettleRequest>(async (request, body) => request.Succeed(
             await settle.SettleAsync(
-                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs, body.Transaction.ToProducer())))),
+                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs, body.Transaction.ToProducer()))),
         ApiRoute.Async<SeekRequest>(async (request, body) => request.Succeed(new SeekResponse(
             await seek.SeekAsync(
                 request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.SkipsEarlier, body.TimeoutMs)))),

@@ -39,6 +39,6 @@ internal sealed class HeldSuspects
         {
             List<QueueRun> runs = [];
             PartitionQueues.LedOn(shard, group)?.Table.Find(subscription)?.Runs.Peek(lease.First, lease.First + 1, runs);
-            return runs is [var run] && run.Token == lease.Token && run.At > now;
+            return runs is [{ State: RunState.Leased } run] && run.Token == lease.Token && run.At > now;
         });
 }

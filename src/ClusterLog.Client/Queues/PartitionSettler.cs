@@ -93,7 +93,7 @@ internal sealed class PartitionSettler(
                     await access.Backoff.DelayAsync(failures, last?.RetryAfter ?? default, stopping).ConfigureAwait(false);
                 }
 
-                batch.Take((await AskAsync(batch.ToItems()).ConfigureAwait(false)).Errors);
+                batch.Take(await AskAsync(batch.ToItems()).ConfigureAwait(false));
                 failures = 0;
                 if (batch is { IsOpen: false, Busy.Count: > 0 })
                 {

@@ -17,6 +17,9 @@ internal sealed class RecordStory
     private ulong _settled;
     private ulong _latest;
 
+    // Whether the last settlement left the record in the queue, where the same token can still ack or reject it.
+    private bool _isRequeued;
+
     private RecordStory()
     {
     }
@@ -47,6 +50,7 @@ internal sealed class RecordStory
                 Settle(next);
                 break;
             case WorkEventKind.DeadLettered:
+                _isRequeued = false;
                 Expire();
                 Add(next);
                 break;
@@ -65,14 +69,14 @@ internal sealed class RecordStory
     private void Lease(TracedEvent next)
     {
         Expire();
-        (_lease, _latest) = (next, next.Token);
+        (_lease, _latest, _isRequeued) = (next, next.Token, false);
         _workers[next.Token] = next.Text;
         Add(next);
     }
 
     private void Settle(TracedEvent next)
     {
-        if (next.Token == _settled)
+        if (next.Token == _settled && !(_isRequeued && next.Kind is WorkEventKind.Acked or WorkEventKind.Rejected))
         {
             // Said again, since the answer was lost.
             return;
@@ -85,11 +89,12 @@ internal sealed class RecordStory
             (_lease, _latest) = (next, next.Token);
         }
 
-        var isTooLate = next.Token != _lease?.Token;
+        var isTooLate = next.Token != _latest || (_lease is null && !_isRequeued);
         Add(next, isTooLate);
         if (!isTooLate)
         {
             _settled = next.Kind == WorkEventKind.Extended ? _settled : next.Token;
+            _isRequeued = next.Kind is WorkEventKind.Released or WorkEventKind.Failed;
             _lease = next.Kind == WorkEventKind.Extended ? next : null;
         }
     }

@@ -40,8 +40,10 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
     }
 
     /// <summary>Takes the answers to those items.</summary>
-    public void Take(IReadOnlyList<ErrorCode> errors)
+    public void Take(SettleResponse response)
     {
+        var errors = response.Errors;
+        var outdated = 0;
         var rest = new List<SettlingRecord>();
         var next = 0;
         for (var i = 0; i < _items.Count; i++)
@@ -50,6 +52,15 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
             var records = _open.GetRange(next, item.Count);
             next += item.Count;
             var error = i < errors.Count ? errors[i] : ErrorCode.Internal;
+            if (outdated < response.Outdated.Count && response.Outdated[outdated] == i)
+            {
+                outdated++;
+                if (records is [var only])
+                {
+                    only.Call.NoteOutdated(only.Index);
+                }
+            }
+
             if (ErrorCodes.IsTransient(error))
             {
                 Busy.AddRange(records);

@@ -12,6 +12,8 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
     private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ErrorCode[] _errors = new ErrorCode[records.Count];
     private ClusterLogException? _failure;
+    private bool[]? _outdated;
+    private bool _wasUnanswered;
     private int _open = records.Count;
 
     public IReadOnlyList<LeasedRecord> Records { get; } = records;
@@ -38,11 +40,19 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
     public IReadOnlyList<LeasedRecord> Lost =>
         Array.IndexOf(_errors, ErrorCode.LeaseLost) < 0 ? [] : [.. Records.Where((_, i) => _errors[i] == ErrorCode.LeaseLost)];
 
-    /// <summary>Whether leases that are <see cref="Lost"/> may have been ended by this very call: brokers cannot tell.</summary>
-    public bool MayBeDone { get; private set; }
+    /// <summary>Whether any lease that is <see cref="Lost"/> may have been ended by this very call.</summary>
+    public bool MayBeDone => _wasUnanswered
+        && (_outdated is null || _errors.Where((error, i) => error == ErrorCode.LeaseLost && !IsOutdated(i)).Any());
+
+    /// <summary>Whether an ack left the record in the queue. Brokers before 0.3.0 do not report that.</summary>
+    public bool IsOutdated(int index) => _outdated?[index] ?? false;
+
+    /// <summary>Precedes the <see cref="Answer"/> for a record that an ack left in the queue.</summary>
+    public void NoteOutdated(int index) =>
+        LazyInitializer.EnsureInitialized(ref _outdated, () => new bool[_errors.Length])[index] = true;
 
     /// <summary>A request about some of the records has got no answer, and may have been served.</summary>
-    public void NoteUnanswered() => MayBeDone = Verb != SettleVerb.Extend;
+    public void NoteUnanswered() => _wasUnanswered = Verb != SettleVerb.Extend;
 
     /// <summary>Takes the answer for one record.</summary>
     public void Answer(int index, ErrorCode error)

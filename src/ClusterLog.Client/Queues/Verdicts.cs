@@ -111,10 +111,11 @@ internal sealed class Verdicts
     {
         var (partition, verb, reason) = verdict;
         var call = await _worker.SettleAsync(records, verb, verb == SettleVerb.Fail ? -1 : 0, reason).ConfigureAwait(false);
+        var mayBeDone = call.MayBeDone;
         for (var i = 0; i < records.Count && verb != SettleVerb.Release; i++)
         {
             var error = call.Errors[i];
-            if (error != ErrorCode.None && !(error == ErrorCode.LeaseLost && call.MayBeDone))
+            if (error != ErrorCode.None && !(error == ErrorCode.LeaseLost && mayBeDone && !call.IsOutdated(i)))
             {
                 var why = error == call.Failure?.Code ? call.Failure.Message : ErrorCodes.Describe(error);
                 QueuesLog.Refused(_access.Logger, _worker.Subscription, partition, records[i].Record.Offset.Value, verb, why);

@@ -7,7 +7,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <remarks>
 /// <code>
 /// errors    array of int  in the order of the items; 0 = done
-/// outdated  array of int  appended; the indexes of items with LeaseLost whose records are still in the queue
+/// outdated  array of int  appended; the indexes of acks with LeaseLost whose records are still in the queue
 /// </code>
 /// </remarks>
 internal sealed record SettleResponse(IReadOnlyList<ErrorCode> Errors) : IWireFields<SettleResponse>

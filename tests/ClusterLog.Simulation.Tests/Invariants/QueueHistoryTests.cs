@@ -51,6 +51,8 @@ public sealed class QueueHistoryTests
     {
         Give(Lease);
         Settle(Lease, SettleVerb.Fail);
+        Expect(Invariant.OneValidToken, () => Settle(Lease, SettleVerb.Extend));
+        Settle(Lease, SettleVerb.Ack);
 
         Settle(Lease, SettleVerb.Ack, startOffset: 12);
         Expect(Invariant.OneValidToken, () => Settle(Lease, SettleVerb.Ack, startOffset: 11));
@@ -115,6 +117,19 @@ public sealed class QueueHistoryTests
     }
 
     [Fact]
+    public void Given_ABatchOfAKey_IsFoundOnlyWhenALaterRecordIsRedeliveredFirst()
+    {
+        _history = NewHistory(new SubscriptionSettings { IsByKey = true }, PlannedFilter.None);
+        var batch = new GivenWork(_records, AskedAt: 1, LeasedAt: 0, StartOffset: 0) { KeyBatches = true };
+        _history.Given(Lease with { Count = 3 }, batch);
+        Give(new QueueLease(10, 1, 8, 2, 0));
+        Settle(new QueueLease(12, 1, 7, 1, 0), SettleVerb.Release);
+        Give(new QueueLease(12, 1, 9, 2, 0));
+
+        Expect(Invariant.KeysInOrder, () => Give(new QueueLease(10, 1, 10, 3, 0)));
+    }
+
+    [Fact]
     public void Given_ALaterRecordOfAKeyFirst_IsFoundUnlessTheEarlierWasNotDue()
     {
         _history = NewHistory(new SubscriptionSettings { IsByKey = true }, PlannedFilter.None);
@@ -156,5 +171,5 @@ public sealed class QueueHistoryTests
         _history.Given(lease, new GivenWork(_records, askedAt, leasedAt, StartOffset: 0));
 
     private void Settle(QueueLease lease, SettleVerb verb, long startOffset = 0, long heardAt = 1) =>
-        _history.Settled(Item(lease, verb), _history.LastOver(lease), startOffset, heardAt);
+        _history.Settled(Item(lease, verb), _history.LastOver(lease, verb), startOffset, heardAt);
 }

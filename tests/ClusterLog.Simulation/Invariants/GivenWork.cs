@@ -8,4 +8,8 @@ namespace ClusterLog.Simulation.Invariants;
 /// <param name="LeasedAt">When the leader leased them, by its own clock, in Unix milliseconds.</param>
 /// <param name="StartOffset">Where the partition began when they left the broker.</param>
 internal sealed record GivenWork(
-    IReadOnlyDictionary<long, WorkloadRecord> Records, long AskedAt, long LeasedAt, long StartOffset);
+    IReadOnlyDictionary<long, WorkloadRecord> Records, long AskedAt, long LeasedAt, long StartOffset)
+{
+    /// <summary>Whether the worker accepts several records of one key.</summary>
+    public bool KeyBatches { get; init; }
+}

@@ -60,7 +60,10 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
             if (subscription.Settings.IsByKey && sent.Key is { } key)
             {
                 record.Key = FindKey(key);
-                if ((record.Key.Give(offset, lease, given) ?? (isFirst ? record.Key.GiveFirst(offset, lease, given) : null)) is { } wrong)
+                var wrong = record.Key.Give(offset, lease, given)
+                    ?? (isFirst ? record.Key.GiveFirst(offset, lease, given) : null)
+                    ?? (record.Lives == 1 && !IsSought(offset) ? record.Key.GiveInOrder(offset, lease.Token) : null);
+                if (wrong is not null)
                 {
                     throw Violation(Invariant.KeysInOrder, $"a worker is given {lease}, {wrong}");
                 }
@@ -70,17 +73,19 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
 
     /// <summary>
     /// The highest offset whose lease is over: another worker was given it since, or another record of its key where the queue goes by
-    /// keys, or it is known to be settled. -1 for none.
+    /// keys, or it is known to be settled. A release or a failure ends the lease only for an extension. -1 for none.
     /// </summary>
-    public long LastOver(in QueueLease lease)
+    public long LastOver(in QueueLease lease, SettleVerb verb)
     {
         var last = -1L;
         foreach (var offset in Offsets(lease.First, lease.Count))
         {
             var record = Find(offset);
-            var highest = Math.Max(record.HighestToken, record.Key?.HighestToken ?? 0);
-            var token = lease.Token;
-            var isOver = highest > token || record.SettledToken >= token || _sought.Exists(sought => sought.HasVoided(offset, token));
+            var (token, needsLease) = (lease.Token, verb == SettleVerb.Extend);
+            var isOver = record.HighestToken > token
+                || (needsLease ? record.SettledToken : record.FinishedToken) >= token
+                || record.Key?.IsOver(offset, token, needsLease) is true
+                || _sought.Exists(sought => sought.HasVoided(offset, token));
             last = isOver ? offset : last;
         }
 
@@ -105,6 +110,11 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
             if (item.Verb != SettleVerb.Extend)
             {
                 record.SettledToken = Math.Max(record.SettledToken, item.Token);
+            }
+
+            if (item.Verb is SettleVerb.Ack or SettleVerb.Reject)
+            {
+                record.FinishedToken = Math.Max(record.FinishedToken, item.Token);
             }
 
             if (item.Verb == SettleVerb.Ack && offset >= startOffset)
@@ -241,6 +251,9 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
 
         /// <summary>The highest that a worker has settled it with, and knows it.</summary>
         public ulong SettledToken { get; set; }
+
+        /// <summary>The same of acks and rejections alone.</summary>
+        public ulong FinishedToken { get; set; }
 
         /// <summary>When a worker first knew that it is acknowledged.</summary>
         public long AckedAt { get; set; } = long.MaxValue;

@@ -62,6 +62,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
                 DeadlineMilliseconds = life.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
                 Holder = $"worker {worker.Plan.Number}",
                 Isolation = worker.Plan.Number % 2 == 0 ? IsolationMode.ByBroker : IsolationMode.ByClient,
+                KeyBatches = worker.KeyBatches,
             };
             if (!life.Post(partition.Group, work))
             {

@@ -32,6 +32,9 @@ internal sealed class WorkerClient : IScheduled
 
     public PlannedWorker Plan { get; }
 
+    /// <summary>Whether it accepts several records of one key.</summary>
+    public bool KeyBatches => Plan.Number % 3 != 0;
+
     /// <summary>Whether it has nothing any more, and no request is under way.</summary>
     public bool IsSettled => _receive is null && _held.Count == 0;
 
@@ -75,7 +78,8 @@ internal sealed class WorkerClient : IScheduled
         foreach (var lease in read.Leases)
         {
             var leasedAt = _workload.Checker.TimeOfLease(group, lease.Token);
-            history.Given(lease, new GivenWork(records, attempt.BegunAt, leasedAt, attempt.StartOffset));
+            var given = new GivenWork(records, attempt.BegunAt, leasedAt, attempt.StartOffset);
+            history.Given(lease, given with { KeyBatches = KeyBatches });
             _held.Add(new HeldWork(history, lease) { DueAt = _world.Now + DrawHold() });
             _world.Trace.Mix((ulong)Plan.Number, (ulong)lease.First, lease.Token);
             _world.Trace.Note($"worker {Plan.Number}: has {lease} of group {group}");
@@ -138,7 +142,7 @@ internal sealed class WorkerClient : IScheduled
             work.Verb = work.Verb == default ? DrawVerb() : work.Verb;
             var lease = work.Lease;
             var item = new SettledItem(lease.First, lease.Count, lease.Token, work.Verb, DrawDelay(work.Verb), "drawn");
-            work.Attempt = new SettleAttempt(this, work, item, work.History.LastOver(lease));
+            work.Attempt = new SettleAttempt(this, work, item, work.History.LastOver(lease, work.Verb));
             work.Attempt.Send(_leader, _world);
         }
     }

@@ -187,6 +187,7 @@ internal sealed class ReceiveService(ClientServices services)
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             Holder = holder,
             Isolation = IsolationOf(body, subscription, holdsSuspect),
+            KeyBatches = body.KeyBatches,
         };
         asked.Post(services, work);
         return await work.Answer;

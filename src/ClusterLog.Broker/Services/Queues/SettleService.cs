@@ -17,7 +17,7 @@ internal sealed class SettleService(ClientServices services)
     private readonly RedriveCheck _redrives = new(services);
 
     /// <param name="transaction">If set, the items are acks that take effect when it commits, and a lost lease fails the call.</param>
-    public async Task<IReadOnlyList<ErrorCode>> SettleAsync(
+    public async Task<SettleResponse> SettleAsync(
         ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Queue(name, target.Topic);
@@ -31,7 +31,7 @@ internal sealed class SettleService(ClientServices services)
         if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
         {
             // A rebuilt cluster hands out the same tokens again, for other records.
-            return [.. items.Select(static _ => ErrorCode.LeaseLost)];
+            return new([.. items.Select(static _ => ErrorCode.LeaseLost)]);
         }
 
         items = found.FromClient(items);
@@ -52,26 +52,34 @@ internal sealed class SettleService(ClientServices services)
                 ? new HeldAck(subscription.Id, item.Offset, item.Count, item.Token)
                 : throw new BrokerException(ErrorCode.InvalidArgument, "A transaction takes only acks, each of at least one record."))];
             await services.ProposeAsync(partition.Group, new HoldAcksCommand(ProducerOwnership.Resolve(request, producer), acks));
-            return new ErrorCode[items.Count];
+            return new(new ErrorCode[items.Count]);
         }
 
-        return isAboutLetters
-            ? await SettleMatchingAsync(request, found, items, timeoutMs)
-            : await PostAsync(found, items, timeoutMs);
+        if (isAboutLetters)
+        {
+            return await SettleMatchingAsync(request, found, items, timeoutMs);
+        }
+
+        var work = Post(found, items, timeoutMs);
+        return new(await work.Answer) { Outdated = work.Outdated };
     }
 
     /// <summary>An original that has been replaced gets the same answer as a deleted one.</summary>
-    private async Task<ErrorCode[]> SettleMatchingAsync(
+    private async Task<SettleResponse> SettleMatchingAsync(
         ServiceRequest request, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
         var mismatches = await _redrives.FindMismatchesAsync(found, items, request.Caller.Closed);
-        SettledItem[] matching = [.. items.Where((_, i) => !mismatches.Contains(i))];
-        var errors = matching.Length == 0 ? [] : await PostAsync(found, matching, timeoutMs);
+        int[] matching = [.. Enumerable.Range(0, items.Count).Where(i => !mismatches.Contains(i))];
+        var work = matching.Length == 0 ? null : Post(found, [.. matching.Select(i => items[i])], timeoutMs);
+        var errors = work is null ? [] : await work.Answer;
         var next = 0;
-        return [.. items.Select((_, i) => mismatches.Contains(i) ? ErrorCode.OffsetOutOfRange : errors[next++])];
+        return new([.. items.Select((_, i) => mismatches.Contains(i) ? ErrorCode.OffsetOutOfRange : errors[next++])])
+        {
+            Outdated = [.. (work?.Outdated ?? []).Select(i => matching[i])],
+        };
     }
 
-    private Task<ErrorCode[]> PostAsync(SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+    private SettleWork Post(SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
         var work = new SettleWork(found.Partition, found.Subscription, items, services.RandomOf(found.Partition.Group))
         {
@@ -79,6 +87,6 @@ internal sealed class SettleService(ClientServices services)
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
         };
         found.Post(services, work);
-        return work.Answer;
+        return work;
     }
 }

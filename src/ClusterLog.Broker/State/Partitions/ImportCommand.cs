@@ -88,7 +88,10 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
             queue.Aside.Add(original.Aside);
             foreach (var run in original.Runs.InOrder)
             {
-                queue.Runs.Add(run.State == RunState.Leased ? run with { State = RunState.Waiting, Token = 0, At = 1, IsIsolated = false } : run);
+                // Tokens are indexes of the original log, which the restored one uses again.
+                queue.Runs.Add(run.State == RunState.Leased
+                    ? run with { State = RunState.Waiting, Token = 0, At = 1, IsIsolated = false }
+                    : run with { Token = 0 });
             }
 
             table.Add(queue);

@@ -3,7 +3,7 @@ namespace ClusterLog.Broker.State.Queues;
 /// <summary>The leased, or the waiting runs of a <see cref="RunSet"/>, by when they are due, and by which of them come first then.</summary>
 internal sealed class DueRuns
 {
-    private static readonly Comparer<QueueRun> ByTime =
+    public static readonly Comparer<QueueRun> ByTime =
         Comparer<QueueRun>.Create((a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.First.CompareTo(b.First));
 
     private readonly SortedSet<QueueRun> _all = new(ByTime);

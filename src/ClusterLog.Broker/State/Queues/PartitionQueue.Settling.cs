@@ -32,7 +32,7 @@ internal sealed partial class PartitionQueue
 
         _settled.Clear();
         Runs.Peek(first, end, _settled);
-        if (CountLeased(_settled, change.Token) < end - first)
+        if (CountHeld(_settled, change) < end - first)
         {
             return ErrorCode.LeaseLost;
         }
@@ -51,6 +51,14 @@ internal sealed partial class PartitionQueue
         return ErrorCode.None;
     }
 
+    /// <summary>Whether any record of a range is not done.</summary>
+    public bool HasUnfinished(long first, long end)
+    {
+        List<QueueRun> runs = [];
+        Runs.Peek(first, end, runs);
+        return runs.Count > 0 || end > Next || Aside.CountIn(first, end) > 0;
+    }
+
     /// <summary>The record that has this letter, if any has, is done, or parked where it is to be and has a key.</summary>
     public void Copied(long letter, bool isParked)
     {
@@ -66,12 +74,18 @@ internal sealed partial class PartitionQueue
         }
     }
 
-    private static long CountLeased(List<QueueRun> runs, ulong token)
+    /// <summary>
+    /// How many records the change's token may settle. An ended lease is not extended: a worker that does not know
+    /// that another one released its record would keep it for ever.
+    /// </summary>
+    private static long CountHeld(List<QueueRun> runs, SettleChange change)
     {
+        var needsLease = change.Verb is SettleVerb.Extend or SettleVerb.Isolate;
         var count = 0L;
         foreach (var run in runs)
         {
-            count += run.State == RunState.Leased && run.Token == token && run.At != HeldAck.Until ? run.Count : 0;
+            var isHeld = run.State == RunState.Leased ? run.At != HeldAck.Until : run.Token != 0 && !needsLease;
+            count += isHeld && run.Token == change.Token ? run.Count : 0;
         }
 
         return count;
@@ -127,19 +141,29 @@ internal sealed partial class PartitionQueue
 
     private void Settle(QueueRun run, SettleChange change, long now)
     {
+        var token = change.KeepsToken ? run.Token : 0;
         switch (change.Verb)
         {
+            case SettleVerb.Release or SettleVerb.Fail when run.State == RunState.Waiting:
+                // The delivery has ended and was counted. A repeat only sets the due time.
+                Runs.Add(run with { At = change.At });
+                break;
+            case SettleVerb.Reject when run.State == RunState.Waiting:
+                // One delivery counts as at most one failure.
+                Bury(run with { Failures = Math.Min(run.Failures, run.Deliveries - 1) }, now, change.Reason);
+                break;
             case SettleVerb.Ack:
                 _counts += new QueueCounts(Acked: run.Count, WorkedMs: run.Count * _leaseTimes.Since(run.Token, now));
                 break;
             case SettleVerb.Release:
                 _counts += new QueueCounts(Released: run.Count);
-                Runs.Add(run with { State = RunState.Waiting, Token = 0, At = change.At, IsIsolated = false });
+                Runs.Add(run with { State = RunState.Waiting, Token = token, At = change.At, IsIsolated = false });
                 break;
             case SettleVerb.Fail when !Dies(run, change.FailuresMax):
                 _counts += new QueueCounts(Failed: run.Count);
                 var reasons = change.KeepsReason ? ReasonList.Add(run.EarlierReasons, change.Reason) : run.EarlierReasons;
-                Runs.Add(Failed(run, now) with { State = RunState.Waiting, Token = 0, At = change.At, EarlierReasons = reasons });
+                var failed = Failed(run, now) with { EarlierReasons = reasons };
+                Runs.Add(failed with { State = RunState.Waiting, Token = token, At = change.At });
                 break;
             case SettleVerb.Fail or SettleVerb.Reject:
                 _counts += new QueueCounts(Failed: run.Count);

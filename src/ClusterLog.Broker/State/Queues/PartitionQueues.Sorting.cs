@@ -16,6 +16,9 @@ internal sealed partial class PartitionQueues
     private readonly HashSet<LogIndex> _sortedForDiscards = [];
     private SortingShare _share;
 
+    /// <summary>Whether all replicas know the apply rules of <see cref="FeatureLevel.QueueModel"/>.</summary>
+    public bool HasQueueModel => Replica.Services.FeatureLevel() >= FeatureLevel.QueueModel;
+
     private long Soon => UnixNow + (long)DueSoon.Lead.TotalMilliseconds;
 
     /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
@@ -34,7 +37,7 @@ internal sealed partial class PartitionQueues
     public bool HasUncommitted(long first, long end) => end > _partition.StableOffset || _partition.Aborted.Overlaps(first, end);
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
-    public LeasedPicks? Pick(SubscriptionInfo subscription, int recordsMax)
+    public LeasedPicks? Pick(SubscriptionInfo subscription, int recordsMax, bool keyBatches = false)
     {
         if (BacklogOf(subscription) is not { } backlog)
         {
@@ -42,7 +45,7 @@ internal sealed partial class PartitionQueues
         }
 
         List<QueuePick> picks = [];
-        backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks);
+        backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks, keyBatches);
         var keepsPriorities = Replica.Services.FeatureLevel() >= FeatureLevel.KeptPriorities;
         return new LeasedPicks(backlog, keepsPriorities ? picks : picks.ConvertAll(static pick => pick with { Priority = 0 }));
     }

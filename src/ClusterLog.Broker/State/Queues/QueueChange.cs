@@ -37,6 +37,8 @@ internal sealed record LeaseChange(
 {
     /// <summary>Whether a pick goes before those that are due and of a lower priority.</summary>
     public bool IsStrict { get; init; }
+
+    public LeaseRules Rules { get; init; }
 }
 
 /// <summary>
@@ -81,6 +83,9 @@ internal sealed record SettleChange(
 {
     /// <summary>Of Fail: whether the reason becomes one of the <see cref="QueueRun.EarlierReasons"/> where the records come again.</summary>
     public bool KeepsReason { get; init; }
+
+    /// <summary>Of Release and Fail: whether the token stays valid until the records are leased again.</summary>
+    public bool KeepsToken { get; init; }
 }
 
 /// <summary>A dead letter is in its topic: the record is done. Changes nothing where no record has that letter.</summary>

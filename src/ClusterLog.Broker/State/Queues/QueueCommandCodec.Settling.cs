@@ -11,7 +11,8 @@ internal static partial class QueueCommandCodec
 
     private static void WriteSettle(ref WireWriter writer, SettleChange settle)
     {
-        var optional = settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
+        var optional = settle.KeepsToken ? 5
+            : settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
         WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
         writer.Write(settle.First);
         writer.Write(settle.Count);
@@ -36,11 +37,16 @@ internal static partial class QueueCommandCodec
         {
             writer.Write(settle.KeepsReason);
         }
+
+        if (optional > 4)
+        {
+            writer.Write(settle.KeepsToken);
+        }
     }
 
     private static SettleChange ReadSettle(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, SettleFieldCountMin + 4);
+        known = Math.Min(count, SettleFieldCountMin + 5);
         var change = new SettleChange(
             subscription,
             ReadNumber(ref reader),
@@ -52,6 +58,7 @@ internal static partial class QueueCommandCodec
             known > SettleFieldCountMin + 2 ? reader.ReadString() : string.Empty)
         {
             KeepsReason = known > SettleFieldCountMin + 3 && reader.ReadBoolean(),
+            KeepsToken = known > SettleFieldCountMin + 4 && reader.ReadBoolean(),
         };
         if (reader.Ok && (!Enum.IsDefined(change.Verb) || change.First > long.MaxValue - change.Count))
         {

@@ -14,8 +14,9 @@ namespace ClusterLog.Broker.State.Queues;
 /// change   [0 Open,   subscription, start]
 ///          [1 Close,  subscription]
 ///          [2 Lease,  subscription, recordsMax, leaseMs, failuresMax, outstandingMax, [gap, count, key ...]?, [priority ...]?, isStrict?,
-///                     leasedMax?, isolation?]
-///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?, keepsReason?]
+///                     leasedMax?, isolation?, rules?]
+///          [3 Settle, subscription, offset, count, token, verb, at?, failuresMax?, reason?, keepsReason?,
+///                     keepsToken?]
 ///          [4 Copied, subscription, letter, isParked?, offset?]
 ///          [5 Sort,   subscription, first, end, [gap, count ...]]
 ///          [6 Seek,   subscription, offset, skipsEarlier]
@@ -147,7 +148,8 @@ internal static partial class QueueCommandCodec
 
     private static void WriteLease(ref WireWriter writer, LeaseChange lease)
     {
-        var optional = lease.Limits.Isolation != IsolationMode.Off ? 5
+        var optional = lease.Rules != LeaseRules.None ? 6
+            : lease.Limits.Isolation != IsolationMode.Off ? 5
             : lease.Limits.LeasedMax < int.MaxValue ? 4
             : lease.Picks is null ? 0
             : lease.Picks.Any(static pick => pick.Priority > 0) ? 3 : 1;
@@ -175,6 +177,11 @@ internal static partial class QueueCommandCodec
         if (optional > 4)
         {
             writer.Write((byte)lease.Limits.Isolation);
+        }
+
+        if (optional > 5)
+        {
+            writer.Write((byte)lease.Rules);
         }
     }
 
@@ -229,7 +236,7 @@ internal static partial class QueueCommandCodec
 
     private static LeaseChange ReadLease(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, LeaseFieldCountMin + 5);
+        known = Math.Min(count, LeaseFieldCountMin + 6);
         var lease = new LeaseChange(subscription, ReadInt(ref reader, 1), ReadNumber(ref reader), ReadInt(ref reader), new(ReadInt(ref reader)));
         if (known <= LeaseFieldCountMin)
         {
@@ -245,7 +252,9 @@ internal static partial class QueueCommandCodec
         var isStrict = known > LeaseFieldCountMin + 2 && reader.ReadBoolean();
         var leasedMax = known > LeaseFieldCountMin + 3 ? ReadInt(ref reader, 1) : int.MaxValue;
         var isolation = known > LeaseFieldCountMin + 4 ? (IsolationMode)reader.ReadByte() : IsolationMode.Off;
-        return lease with { Picks = picks, IsStrict = isStrict, Limits = lease.Limits with { LeasedMax = leasedMax, Isolation = isolation } };
+        var rules = known > LeaseFieldCountMin + 5 ? (LeaseRules)reader.ReadByte() : LeaseRules.None;
+        var limits = lease.Limits with { LeasedMax = leasedMax, Isolation = isolation };
+        return lease with { Picks = picks, IsStrict = isStrict, Limits = limits, Rules = rules };
     }
 
     private static SortChange ReadSort(ref WireReader reader, LogIndex subscription)

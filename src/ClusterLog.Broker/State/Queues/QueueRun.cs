@@ -11,7 +11,10 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The most bytes of <see cref="Reason"/>, as UTF-8.</summary>
     public const int ReasonBytesMax = 128;
 
-    /// <summary>Of the lease that they are under: the index of its entry. 0 in any other state.</summary>
+    /// <summary>
+    /// The index of the entry that leased them last. Waiting records keep it from feature level 22, so that they can
+    /// be settled until the next lease. Otherwise 0.
+    /// </summary>
     public ulong Token { get; init; }
 
     /// <summary>

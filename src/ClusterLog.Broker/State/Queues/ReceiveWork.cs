@@ -55,6 +55,9 @@ internal sealed class ReceiveWork(
     /// <summary>How suspects are leased, once the feature level allows it.</summary>
     public IsolationMode Isolation { get; init; }
 
+    /// <summary>Whether it may take several records of one key, once the feature level allows it.</summary>
+    public bool KeyBatches { get; init; }
+
     /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
     public Task<Received> Answer => _answer.Task;
 
@@ -74,6 +77,7 @@ internal sealed class ReceiveWork(
         DeadlineMilliseconds = nowMilliseconds + CommitMilliseconds,
         Holder = Holder,
         Isolation = Isolation,
+        KeyBatches = KeyBatches,
         _queues = _queues,
     };
 
@@ -100,7 +104,10 @@ internal sealed class ReceiveWork(
         _leasedAt = unixNow;
         var room = RoomFor(queues.RecordBytes);
         var limits = queues.LimitsOf(subscription) with { Isolation = queues.CanIsolate ? Isolation : IsolationMode.Off };
-        _picks = queues.Pick(subscription, room);
+        var rules = !queues.HasQueueModel ? LeaseRules.None
+            : KeyBatches ? LeaseRules.KeepsTokens | LeaseRules.KeyBatches
+            : LeaseRules.KeepsTokens;
+        _picks = queues.Pick(subscription, room, rules.HasFlag(LeaseRules.KeyBatches));
         if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
         {
             // Others have got it in this turn.
@@ -116,6 +123,7 @@ internal sealed class ReceiveWork(
             _picks?.Picks)
         {
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
+            Rules = rules,
         });
     }
 

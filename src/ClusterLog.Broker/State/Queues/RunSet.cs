@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.State.Queues;
 internal sealed class RunSet
 {
     // Runs that overlap count as equal: so a range finds the run that it lies in, and a view all that it touches.
-    private static readonly Comparer<QueueRun> ByOffset =
+    public static readonly Comparer<QueueRun> ByOffset =
         Comparer<QueueRun>.Create((a, b) => a.End <= b.First ? -1 : b.End <= a.First ? 1 : 0);
 
     private static readonly Comparer<QueueRun> ByLetter =
@@ -19,8 +19,10 @@ internal sealed class RunSet
     private readonly DueRuns _suspects = new();
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
-    private readonly Dictionary<ulong, int> _runsOfKey = [];
     private readonly List<QueueRun> _removed = [];
+
+    /// <summary>The runs that have a key. Of each key only the blocker can be due; the others wait behind it.</summary>
+    public KeyRuns Keys { get; } = new();
 
     /// <summary>How many runs there are.</summary>
     public int Count => _all.Count;
@@ -67,8 +69,9 @@ internal sealed class RunSet
     /// <summary>The leased, or the waiting runs, by when they are due.</summary>
     public IEnumerable<QueueRun> InDueOrder(RunState state) => state switch
     {
-        RunState.Leased => _expiries.InOrder,
-        RunState.Waiting when _suspects.Soonest == long.MaxValue => _retries.InOrder,
+        RunState.Leased when !Keys.HasBatches => _expiries.InOrder,
+        RunState.Leased => _all.Where(static run => run.State == RunState.Leased).OrderBy(static run => run.At),
+        RunState.Waiting when _suspects.Soonest == long.MaxValue && !Keys.HasBatches => _retries.InOrder,
         RunState.Waiting => _waiting.OrderBy(static run => run.At),
         _ => [],
     };
@@ -88,7 +91,7 @@ internal sealed class RunSet
     public List<ulong> FreedKeys { get; } = [];
 
     /// <summary>Whether any outstanding record has this key, so that no other record of it may be delivered. Never so for 0.</summary>
-    public bool IsHeld(ulong key) => _runsOfKey.ContainsKey(key);
+    public bool IsHeld(ulong key) => Keys.Contains(key);
 
     /// <summary>Adds records that it does not hold, nor their letters. They join those beside them that are alike.</summary>
     public void Add(QueueRun run)
@@ -172,16 +175,50 @@ internal sealed class RunSet
     {
         _all.Add(run);
         OrderOf(run.State)?.Add(run);
-        DueOf(run)?.Add(run);
         Tally(run, 1);
+        if (run.Key == 0)
+        {
+            Reschedule(null, run);
+            return;
+        }
+
+        var blocker = Keys.FindBlocker(run.Key);
+        Keys.Add(run);
+        Reschedule(blocker, Keys.FindBlocker(run.Key));
     }
 
     private void Remove(QueueRun run)
     {
         _all.Remove(run);
         OrderOf(run.State)?.Remove(run);
-        DueOf(run)?.Remove(run);
         Tally(run, -1);
+        if (run.Key == 0)
+        {
+            Reschedule(run, null);
+            return;
+        }
+
+        var blocker = Keys.FindBlocker(run.Key);
+        Keys.Remove(run);
+        var next = Keys.FindBlocker(run.Key);
+        Reschedule(blocker, next);
+        if (next is null)
+        {
+            FreedKeys.Add(run.Key);
+        }
+    }
+
+    private void Reschedule(QueueRun? before, QueueRun? after)
+    {
+        if (before is not null)
+        {
+            DueOf(before)?.Remove(before);
+        }
+
+        if (after is not null)
+        {
+            DueOf(after)?.Add(after);
+        }
     }
 
     private SortedSet<QueueRun>? OrderOf(RunState state) => state switch
@@ -215,17 +252,6 @@ internal sealed class RunSet
             default:
                 Parked += records;
                 break;
-        }
-
-        if (run.Key != 0)
-        {
-            var runs = _runsOfKey.GetValueOrDefault(run.Key) + sign;
-            _runsOfKey[run.Key] = runs;
-            if (runs == 0)
-            {
-                _runsOfKey.Remove(run.Key);
-                FreedKeys.Add(run.Key);
-            }
         }
     }
 }

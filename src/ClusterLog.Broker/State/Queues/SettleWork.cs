@@ -26,6 +26,8 @@ internal sealed class SettleWork(
 
     // For each change, the item that it is of.
     private readonly List<int> _itemOf = new(items.Count);
+    private PartitionQueues? _queues;
+    private List<int>? _outdated;
     private bool _hasRoomForReasons;
 
     /// <summary>The error of each item, in their order; none for those that are settled.</summary>
@@ -33,6 +35,9 @@ internal sealed class SettleWork(
     /// The request as a whole has failed: NotLeader and the like (surely not done), or RequestTimedOut (outcome unknown).
     /// </exception>
     public Task<ErrorCode[]> Answer => _answer.Task;
+
+    /// <summary>With the answer: the indexes of the acks that lost their lease and left records in the queue.</summary>
+    public IReadOnlyList<int> Outdated => _outdated ?? (IReadOnlyList<int>)[];
 
     /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
     public bool KeepsReasons { get; init; } = true;
@@ -44,6 +49,7 @@ internal sealed class SettleWork(
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
+        _queues = queues;
         var queue = queues.Table.Find(subscription.Id);
         _hasRoomForReasons = queue is not null && queues.HasRoomForReasons(queue);
         for (var i = 0; i < items.Count; i++)
@@ -69,6 +75,11 @@ internal sealed class SettleWork(
         {
             ref var error = ref _errors[_itemOf[change]];
             error = error == ErrorCode.None ? outcomes[change].Error : error;
+            if (error == ErrorCode.LeaseLost && items[_itemOf[change]] is { Verb: SettleVerb.Ack } ack
+                && _queues!.Table.Find(subscription.Id)?.HasUnfinished(ack.Offset, ack.Offset + ack.Count) is true)
+            {
+                (_outdated ??= []).Add(_itemOf[change]);
+            }
         }
     }
 
@@ -149,7 +160,7 @@ internal sealed class SettleWork(
         var at = item.Verb switch
         {
             SettleVerb.Release => DueAt(unixNow, item.DelayMs),
-            SettleVerb.Extend => unixNow + Math.Max(1, item.DelayMs),
+            SettleVerb.Extend => unixNow + item.DelayMs,
             _ => 0,
         };
         changes.Add(new SettleChange(
@@ -160,7 +171,10 @@ internal sealed class SettleWork(
             item.Verb,
             at,
             FailuresMax: 0,
-            item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty));
+            item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty)
+        {
+            KeepsToken = item.Verb == SettleVerb.Release && _queues!.HasQueueModel,
+        });
     }
 
     /// <summary>
@@ -177,7 +191,9 @@ internal sealed class SettleWork(
         {
             // What lies before it is settled already, which its own change finds out.
             Add(run.First, failures: 0);
-            Add(run.End, run.Failures);
+
+            // A repeated failure was counted the first time.
+            Add(run.End, run.State == RunState.Waiting ? Math.Max(0, run.Failures - 1) : run.Failures);
         }
 
         Add(item.Offset + item.Count, failures: 0);
@@ -198,6 +214,7 @@ internal sealed class SettleWork(
                     reason)
                 {
                     KeepsReason = KeepsReasons && _hasRoomForReasons && reason.Length > 0,
+                    KeepsToken = _queues!.HasQueueModel,
                 });
                 first = end;
             }

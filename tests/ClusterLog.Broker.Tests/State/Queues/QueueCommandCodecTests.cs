@@ -41,6 +41,21 @@ public sealed class QueueCommandCodecTests
     }
 
     [Fact]
+    public void Encode_OfTheRulesOfLevel22_AppendsThem()
+    {
+        QueueChange[] changes =
+        [
+            new LeaseChange(Subscription, 64, 0, 5, new(100, LeasedMax: 7)) { Rules = LeaseRules.KeyBatches },
+            Settle(23, 1, SettleVerb.Release) with { KeepsToken = true },
+        ];
+        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, changes));
+        Assert.Equal(
+            "93050092" + "9c02cd012c40000564c090c2070002" + "9b03cd012c17015a020000a0c2c3",
+            Convert.ToHexStringLower(bytes.Span));
+        Assert.Equal(changes, Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _)).Changes);
+    }
+
+    [Fact]
     public void Encode_OfRanges_GivesGoldenBytesThatReadBack()
     {
         var sort = new SortChange(Subscription, 10, 40, [(10, 12), (20, 40)]);
@@ -101,7 +116,7 @@ public sealed class QueueCommandCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem()
     {
         var decoded = PartitionCommandCodec.Decode(
-            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9b03070a015a010000" + "a0c2" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
+            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9c03070a015a010000" + "a0c2c2" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
         Assert.Null(error);
         Assert.Equal(
             [

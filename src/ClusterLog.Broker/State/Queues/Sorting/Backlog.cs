@@ -79,13 +79,19 @@ internal sealed partial class Backlog
     /// <param name="now">In Unix milliseconds.</param>
     /// <param name="queue">As it is now.</param>
     /// <param name="picks">Gets them, those that come first in front.</param>
-    public void Take(int recordsMax, long now, PartitionQueue queue, List<QueuePick> picks)
+    /// <param name="keyBatches">Whether several records of one key may be picked.</param>
+    public void Take(int recordsMax, long now, PartitionQueue queue, List<QueuePick> picks, bool keyBatches = false)
     {
         PassDue(now);
         for (; recordsMax > 0 && Choose(now, queue) is { } window && window.TryTake(out var record); recordsMax--)
         {
             _picked.Add(record.Offset, record);
-            if (record.Key != 0)
+            if (keyBatches)
+            {
+                // The key stays free until the end, so its next record comes as if this one were done.
+                Free(record.Key, queue);
+            }
+            else if (record.Key != 0)
             {
                 _busy.OnPicked(record.Key);
             }
@@ -98,6 +104,14 @@ internal sealed partial class Backlog
             else
             {
                 picks.Add(pick);
+            }
+        }
+
+        for (var i = 0; keyBatches && i < picks.Count; i++)
+        {
+            if (picks[i].Key != 0)
+            {
+                _busy.OnPicked(picks[i].Key);
             }
         }
     }

@@ -1,0 +1,16 @@
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>
+/// Apply rules that a <see cref="LeaseChange"/> switches on, from feature level 22. The numbers are in logs.
+/// </summary>
+[Flags]
+internal enum LeaseRules : byte
+{
+    None = 0,
+
+    /// <summary>Expired records that are queued again keep their token until they are leased again.</summary>
+    KeepsTokens = 1,
+
+    /// <summary>The lease may take several records of one key, in order.</summary>
+    KeyBatches = 2,
+}
