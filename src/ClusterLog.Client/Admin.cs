@@ -262,7 +262,10 @@ public sealed partial class Admin
                     ToOffset(earliest.GetValueOrDefault(partition.Partition)?.Offset
                         ?? (isNew ? partition.EarliestOffset : -1)),
                     ToOffset(latest.GetValueOrDefault(partition.Partition)?.Offset
-                        ?? (isNew ? partition.LatestOffset : -1)))),
+                        ?? (isNew ? partition.LatestOffset : -1)))
+                {
+                    CountedRecords = latest.GetValueOrDefault(partition.Partition)?.Records,
+                }),
             ])
         {
             Id = response.TopicId,

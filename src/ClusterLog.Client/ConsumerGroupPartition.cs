@@ -31,11 +31,11 @@ public sealed record ConsumerGroupPartition(
     public TimeSpan? TimeLag { get; init; }
 
     /// <summary>
-    /// How many offsets the partition holds that the group has not processed; in a compacted topic some of them have no
-    /// record any more. Null where the group has committed nothing, or nobody tells what the partition holds.
+    /// How many records the group has not processed, without transaction markers and aborted records. Records that
+    /// compaction has removed still count. Null if the group has committed nothing, or no leader answers.
     /// </summary>
     public long? Lag => CommittedOffset is { } committed && EarliestOffset is { } earliest && LatestOffset is { } latest
-        ? Math.Max(0, latest.Value - Math.Max(committed.Value, earliest.Value))
+        ? CountedLag ?? Math.Max(0, latest.Value - Math.Max(committed.Value, earliest.Value))
         : null;
 
     /// <summary>How many offsets retention has deleted before the group came to them.</summary>
@@ -45,4 +45,7 @@ public sealed record ConsumerGroupPartition(
 
     /// <summary>The <see cref="TopicDescription.Id"/> that the committed offset belongs to; empty if there is none, or it is unknown.</summary>
     public Guid TopicId { get; init; }
+
+    /// <summary>The lag as the leader counted it; null if the leader is too old to count.</summary>
+    internal long? CountedLag { get; init; }
 }

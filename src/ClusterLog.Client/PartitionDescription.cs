@@ -15,4 +15,14 @@ public sealed record PartitionDescription(
     long LeaderTerm,
     IReadOnlyList<BrokerId> Replicas,
     Offset? EarliestOffset,
-    Offset? LatestOffset);
+    Offset? LatestOffset)
+{
+    /// <summary>
+    /// How many records it holds, without transaction markers and aborted records. Records that compaction has removed
+    /// still count. Null if the offsets are not known.
+    /// </summary>
+    public long? Records => CountedRecords ?? LatestOffset?.Value - EarliestOffset?.Value;
+
+    /// <summary>The records as the leader counted them; null if the leader is too old to count.</summary>
+    internal long? CountedRecords { get; init; }
+}

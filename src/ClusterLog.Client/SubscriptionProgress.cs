@@ -7,8 +7,8 @@ namespace ClusterLog.Client;
 /// <param name="LowWatermark">All records below it are done.</param>
 /// <param name="Next">No record from it on was ever handed out, or looked at.</param>
 /// <param name="HighWatermark">One past the last committed record.</param>
-/// <param name="InFlight">Records that somebody has.</param>
-/// <param name="Waiting">Records that were given back or have failed, and come again.</param>
+/// <param name="InFlight">Records under a lease that has not expired.</param>
+/// <param name="Waiting">Records that are retrying: released or failed, and not due again yet.</param>
 /// <param name="Dead">Records that are on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.</param>
 public sealed record SubscriptionProgress(
     int Partition,
@@ -30,10 +30,7 @@ public sealed record SubscriptionProgress(
     /// <summary>How old that record is. Zero where all records are done; null if not known.</summary>
     public TimeSpan? TimeLag { get; init; }
 
-    /// <summary>
-    /// Records below <see cref="Next"/> that were never handed out: they are not due, less urgent than others, or behind others of their
-    /// key.
-    /// </summary>
+    /// <summary>Records below <see cref="Next"/> that are ready or delayed.</summary>
     public long Aside { get; init; }
 
     /// <summary>About how many of those are not due yet.</summary>
@@ -45,6 +42,9 @@ public sealed record SubscriptionProgress(
     /// <summary>What has happened in the last minute.</summary>
     public SubscriptionActivity LastMinute { get; init; } = new(0, 0, 0, 0);
 
-    /// <summary>Records that were never handed out, without those that are not due yet.</summary>
-    public long Ready => Math.Max(0, HighWatermark.Value - Next.Value + Aside - Delayed);
+    /// <summary>Records that are due and wait for a worker, including due retries and expired leases.</summary>
+    public long Ready => Math.Max(0, HighWatermark.Value - Next.Value - Uncounted + Aside - Delayed);
+
+    /// <summary>Offsets from <see cref="Next"/> on that hold no record for a worker, such as transaction markers.</summary>
+    internal long Uncounted { get; init; }
 }

@@ -21,7 +21,7 @@ internal static class TopicText
     public static string Describe(TopicDescription topic, Palette palette)
     {
         var text = new StringBuilder();
-        var records = topic.Partitions.Sum(partition => Records(partition) ?? 0);
+        var records = topic.Partitions.Sum(static partition => partition.Records ?? 0);
         text.Append(palette.Paint(Tone.Strong, topic.Name))
             .Append(": ").Append(HumanFormat.Count(topic.Partitions.Count, "partition"))
             .Append(", ").Append(HumanFormat.Count(topic.ReplicaCount, "replica"))
@@ -47,7 +47,7 @@ internal static class TopicText
                 string.Join(',', partition.Replicas.Select(replica => replica.ToString())),
                 Number(partition.EarliestOffset?.Value),
                 Number(partition.LatestOffset?.Value),
-                Number(Records(partition)));
+                Number(partition.Records));
         }
 
         table.AppendTo(text, palette);
@@ -79,7 +79,4 @@ internal static class TopicText
 
     /// <summary>A number as programs like it, or that it is unknown.</summary>
     public static string Number(long? value) => value?.ToString(CultureInfo.InvariantCulture) ?? Unknown;
-
-    private static long? Records(PartitionDescription partition) =>
-        partition.LatestOffset is { } latest && partition.EarliestOffset is { } earliest ? latest - earliest : null;
 }

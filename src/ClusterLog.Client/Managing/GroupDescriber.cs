@@ -25,7 +25,8 @@ internal static class GroupDescriber
         // Where the group has committed nothing there may be records too, and nobody at them.
         var partitions = await OffsetRanges.WithOthersAsync(access, [.. holders.Keys.Union(offsets.Keys)], cancellationToken)
             .ConfigureAwait(false);
-        var ranges = await OffsetRanges.FindKnownAsync(access, partitions, cancellationToken).ConfigureAwait(false);
+        var ranges = await OffsetRanges.FindKnownAsync(
+            access, partitions, one => offsets.GetValueOrDefault(one)?.Offset, cancellationToken).ConfigureAwait(false);
         var behind = Array.ConvertAll(partitions, partition => ToPartition(partition, holders, offsets, ranges));
         var times = await RecordTimes.FindAsync(
             access,
@@ -76,6 +77,7 @@ internal static class GroupDescriber
             isKnown ? new Offset(range.Earliest) : null,
             isKnown ? new Offset(range.Latest) : null)
         {
+            CountedLag = range.Records,
             TopicId = committed?.TopicId ?? Guid.Empty,
             Metadata = committed?.Metadata ?? string.Empty,
             CommittedAt = committed is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(committed.CommittedAtMs),

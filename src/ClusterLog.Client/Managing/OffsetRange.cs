@@ -5,6 +5,9 @@ namespace ClusterLog.Client.Managing;
 /// <param name="Latest">The offset after the last committed record.</param>
 internal readonly record struct OffsetRange(long Earliest, long Latest)
 {
+    /// <summary>The records from the offset that was asked for on; null if the leader did not count them.</summary>
+    public long? Records { get; init; }
+
     /// <summary>Whether a consumer can go on there: the end is valid, there is only nothing yet.</summary>
     public bool Holds(long offset) => offset >= Earliest && offset <= Latest;
 

@@ -35,15 +35,20 @@ internal static class OffsetRanges
     }
 
     /// <summary>Tells what can be found out now. What is missing has no leader, or does not exist.</summary>
+    /// <param name="countFrom">The offset from which to count a partition's records; null for no count.</param>
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindKnownAsync(
-        ClusterAccess access, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellationToken)
+        ClusterAccess access,
+        IReadOnlyCollection<TopicPartition> partitions,
+        Func<TopicPartition, long?> countFrom,
+        CancellationToken cancellationToken)
     {
         var missing = await FindExistingAsync(access, partitions, cancellationToken).ConfigureAwait(false);
         var lookup = new OffsetLookup(access);
         var ranges = new Dictionary<TopicPartition, OffsetRange>();
         for (var attempt = 0; attempt < AttemptsMax && missing.Length > 0; attempt++)
         {
-            var found = await lookup.FindEachAsync(ToPositions(missing), cancellationToken).ConfigureAwait(false);
+            var positions = ToPositions(missing, countFrom);
+            var found = await lookup.FindEachAsync(positions, cancellationToken).ConfigureAwait(false);
             foreach (var (partition, range) in ToRanges(found))
             {
                 ranges.Add(partition, range);
@@ -75,11 +80,12 @@ internal static class OffsetRanges
         ];
     }
 
-    private static IEnumerable<ListOffsetsPartition> ToPositions(IEnumerable<TopicPartition> partitions) =>
-        partitions.SelectMany(static partition => (ListOffsetsPartition[])
+    private static IEnumerable<ListOffsetsPartition> ToPositions(
+        IEnumerable<TopicPartition> partitions, Func<TopicPartition, long?>? countFrom = null) =>
+        partitions.SelectMany(partition => (ListOffsetsPartition[])
         [
             new(partition.Topic, partition.Partition, OffsetLookup.Earliest),
-            new(partition.Topic, partition.Partition, OffsetLookup.Latest),
+            new(partition.Topic, partition.Partition, OffsetLookup.Latest) { CountFrom = countFrom?.Invoke(partition) },
         ]);
 
     private static Dictionary<TopicPartition, OffsetRange> ToRanges(IEnumerable<FoundOffset> found) => found
@@ -89,7 +95,10 @@ internal static class OffsetRanges
             static both => both.Key,
             static both => new OffsetRange(
                 both.Single(static one => one.Asked.Timestamp == OffsetLookup.Earliest).Offset,
-                both.Single(static one => one.Asked.Timestamp == OffsetLookup.Latest).Offset));
+                both.Single(static one => one.Asked.Timestamp == OffsetLookup.Latest).Offset)
+            {
+                Records = both.Max(static one => one.Listed!.Records),
+            });
 
     /// <summary>How many partitions each of the topics has; 0 where it does not exist.</summary>
     private static async Task<Dictionary<string, int>> CountAsync(

@@ -19,10 +19,10 @@ internal static class ProducedLately
         var partitions = subscriptions
             .SelectMany(static one => one.Partitions.Select(static partition => new TopicPartition(partition.Topic, partition.Partition)))
             .Distinct();
-        var found = await new OffsetLookup(access)
-            .FindEachAsync(topics, partitions.Select(one => new ListOffsetsPartition(one.Topic, one.Partition, since)), cancellationToken)
+        var positions = partitions.Select(one => new ListOffsetsPartition(one.Topic, one.Partition, since) { CountFrom = 0 });
+        var found = await new OffsetLookup(access).FindEachAsync(topics, positions, cancellationToken)
             .ConfigureAwait(false);
-        var firsts = found.Where(static one => one.Error is null).ToDictionary(static one => one.Id, static one => one.Offset);
+        var firsts = found.Where(static one => one.Error is null).ToDictionary(static one => one.Id, static one => one.Listed!);
         return Array.ConvertAll(subscriptions, subscription => subscription with
         {
             Partitions =
@@ -32,7 +32,7 @@ internal static class ProducedLately
                     LastMinute = partition.LastMinute with
                     {
                         Produced = firsts.TryGetValue(new TopicPartition(partition.Topic, partition.Partition), out var first)
-                            ? Count(first, partition.HighWatermark.Value)
+                            ? first.Records ?? Count(first.Offset, partition.HighWatermark.Value)
                             : null,
                     },
                 }),

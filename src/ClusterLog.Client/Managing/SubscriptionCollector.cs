@@ -74,6 +74,7 @@ internal static class SubscriptionCollector
         return new SubscriptionDescription(told[0].Name, told[0].Topic, told[0].Settings, partitions)
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),
+            LetterPlaces = LettersLeft.Merge(told),
         };
     }
 
@@ -96,6 +97,7 @@ internal static class SubscriptionCollector
         {
             Topic = topic,
             Aside = partition.Aside,
+            Uncounted = partition.Uncounted,
             Delayed = partition.Delayed,
             Parked = partition.Parked,
             LastMinute = new SubscriptionActivity(partition.Delivered, partition.Redelivered, partition.Acked, partition.Failed)
@@ -105,7 +107,9 @@ internal static class SubscriptionCollector
         };
         if (partition.OldestMs < 0)
         {
-            return progress with { TimeLag = partition.LowWatermark >= partition.HighWatermark ? TimeSpan.Zero : null };
+            var isDone = partition.LowWatermark >= partition.HighWatermark
+                || progress is { Ready: 0, Delayed: 0, InFlight: 0, Waiting: 0, Dead: 0, Parked: 0 };
+            return progress with { TimeLag = isDone ? TimeSpan.Zero : null };
         }
 
         // A producer's clock may be ahead of ours.

@@ -45,7 +45,9 @@ internal sealed class OffsetLookup
         return found.ToDictionary(static one => one.Asked.Partition, static one => one.Listed!);
     }
 
-    /// <summary>Asks each leader once and leaves out the partitions without an answer.</summary>
+    /// <summary>
+    /// Asks each leader once and leaves out the partitions without an answer. <see cref="Latest"/> also counts records.
+    /// </summary>
     public async Task<IReadOnlyDictionary<int, ListedOffset>> FindAvailableAsync(
         string topic, IReadOnlyCollection<int> partitions, long timestamp, CancellationToken cancellationToken)
     {
@@ -53,8 +55,11 @@ internal sealed class OffsetLookup
         try
         {
             await _access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false);
-            found = await FindEachAsync(partitions.Select(partition => new ListOffsetsPartition(topic, partition, timestamp)), cancellationToken)
-                .ConfigureAwait(false);
+            var positions = partitions.Select(partition => new ListOffsetsPartition(topic, partition, timestamp)
+            {
+                CountFrom = timestamp == Latest ? 0 : null,
+            });
+            found = await FindEachAsync(positions, cancellationToken).ConfigureAwait(false);
         }
         catch (ClusterLogException)
         {

@@ -10,11 +10,11 @@ namespace ClusterLog.Protocol.Messages;
 /// lowWatermark   i64  every record below it is done
 /// next           i64  no record from it on was ever looked at
 /// highWatermark  i64  one past the last committed record
-/// leased         i64  records that somebody has
-/// waiting        i64  records that are to come again
+/// leased         i64  records in flight
+/// waiting        i64  records that are retrying
 /// dead           i64  records on their way to the dead letters
-/// oldestMs       i64  Unix ms of the record at lowWatermark; -1 = there is none
-/// aside          i64  appended; records below next that were never delivered: others come first
+/// oldestMs       i64  Unix ms of the first record from lowWatermark on; -1 = there is none
+/// aside          i64  appended; records below next that are ready or delayed
 /// delayed        i64  appended; about how many of those are not due yet
 /// parked         i64  appended; dead letters that hold back the later records of their keys
 /// delivered      i64  appended; records that were given out in the last minute, as all that follow
@@ -22,6 +22,7 @@ namespace ClusterLog.Protocol.Messages;
 /// acked          i64  appended; records that were done
 /// failed         i64  appended; records on which workers have failed, or of which nothing was heard in time
 /// workedMs       i64  appended; for how many ms workers had those that were done, summed up
+/// uncounted      i64  appended; offsets from next on that are markers, aborted, or not below the last stable offset
 /// </code>
 /// </remarks>
 internal sealed record SubscriptionPartition(
@@ -38,7 +39,7 @@ internal sealed record SubscriptionPartition(
     /// <inheritdoc/>
     public static int FieldCount => 8;
 
-    /// <summary>Records below <see cref="Next"/> that were never delivered.</summary>
+    /// <summary>Records below <see cref="Next"/> that are ready or delayed.</summary>
     public long Aside { get; init; }
 
     /// <summary>About how many of those are not due yet.</summary>
@@ -62,9 +63,12 @@ internal sealed record SubscriptionPartition(
     /// <summary>For how many milliseconds workers had those that were done, summed up.</summary>
     public long WorkedMs { get; init; }
 
+    /// <summary>Offsets from <see cref="Next"/> on that hold no record for a worker.</summary>
+    public long Uncounted { get; init; }
+
     /// <inheritdoc/>
     public int AppendedFieldCount =>
-        Delivered + Acked + Failed > 0 ? 8 : Aside == 0 && Delayed == 0 && Parked == 0 ? 0 : 3;
+        Uncounted != 0 ? 9 : Delivered + Acked + Failed > 0 ? 8 : Aside == 0 && Delayed == 0 && Parked == 0 ? 0 : 3;
 
     /// <inheritdoc/>
     public static SubscriptionPartition Read(ref WireReader reader) => new(
@@ -93,7 +97,7 @@ internal sealed record SubscriptionPartition(
         }
 
         left -= 5;
-        return fields with
+        fields = fields with
         {
             Delivered = reader.ReadInt64(),
             Redelivered = reader.ReadInt64(),
@@ -101,6 +105,13 @@ internal sealed record SubscriptionPartition(
             Failed = reader.ReadInt64(),
             WorkedMs = reader.ReadInt64(),
         };
+        if (left == 0)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { Uncounted = reader.ReadInt64() };
     }
 
     /// <inheritdoc/>
@@ -128,6 +139,11 @@ internal sealed record SubscriptionPartition(
             writer.Write(Acked);
             writer.Write(Failed);
             writer.Write(WorkedMs);
+        }
+
+        if (AppendedFieldCount > 8)
+        {
+            writer.Write(Uncounted);
         }
     }
 }

@@ -57,6 +57,8 @@ public sealed class BackupTests : BackupTestBase
         await BackupAsync("restore", "--id", id);
         Assert.Contains("Subscription 'q' exists", (await RunAsync(0, "restore", "--topic", "t", "--as", "later")).Error, StringComparison.Ordinal);
         Assert.Equal(("0a 2b", "0a 1open 2b"), (await ReadAsync(), await ReadAsync("later")));
+        Assert.Equal(2, (await Client.Admin.DescribeSubscriptionAsync("q", Token)).Partitions[0].Ready);
+        Assert.Equal(3, (await Client.Admin.DescribeTopicAsync("later", Token)).Partitions[0].Records);
         await using var next = Client.OpenWorker("q");
         foreach (var expected in "0a 2b".Split(' '))
         {

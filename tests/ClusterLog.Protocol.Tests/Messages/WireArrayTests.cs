@@ -19,8 +19,9 @@ public class WireArrayTests
         Hold(new DescribedPartition(0, 1, 2, [3, 4], 5, 6));
         HoldAppended(new FetchPartition("t", 1, 2, 3), plain => plain with { TopicId = id });
         HoldAppended(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]), plain => plain with { Follower = 2 });
-        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id });
-        Hold(new ListedOffset("t", 1, ErrorCode.None, 2, 3));
+        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id, CountFrom = 0 });
+        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { CountFrom = 3 });
+        HoldAppended(new ListedOffset("t", 1, ErrorCode.None, 2, 3), plain => plain with { Records = 0 });
         HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
         Hold(new StatusHealth(false, ["r"], 2));
         HoldAppended(
@@ -35,6 +36,7 @@ public class WireArrayTests
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
             plain => plain with { Aside = 9, Delayed = 10, Parked = 11 });
+        HoldAppended(new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8), plain => plain with { Uncounted = 9 });
     }
 
     [Fact]

@@ -49,6 +49,8 @@ internal sealed class TransactionWorkload : IWorkload
 
     private bool Evicts => _world.Seed % 2 == 0;
 
+    private bool CountsRecords => _world.Seed % 4 == 0;
+
     public static SimulationResult Run(ulong seed, TextWriter? text) => RunShortWorld(seed, text, Name, static world => new TransactionWorkload(world));
 
     /// <summary>Runs a workload for 30 seconds under the seed's faults, sped up.</summary>
@@ -137,7 +139,9 @@ internal sealed class TransactionWorkload : IWorkload
         var (service, timeout) = (life.MetadataService, TimeSpan.FromSeconds(2));
         try
         {
-            var level = Evicts ? FeatureLevel.Resilience : FeatureLevel.ObjectStorage;
+            var level = CountsRecords ? FeatureLevel.QueueModel
+                : Evicts ? FeatureLevel.Resilience
+                : FeatureLevel.ObjectStorage;
             await service.ProposeAsync(new SetFeatureLevelCommand(level), default);
             foreach (var topic in AllTopics.Where(topic => TransactionCalls.Find(life, topic) is null))
             {
@@ -201,7 +205,27 @@ internal sealed class TransactionWorkload : IWorkload
         }
 
         _history.Passed(topic, first, end, records.Keys, topic == Cleaned && Compacts);
+        if (CountsRecords && !(topic == Cleaned && Compacts))
+        {
+            CompareCounts(topic, first, end, records.Keys.Count(at => at >= first));
+        }
+
         return end;
+    }
+
+    /// <summary>Every replica that holds a range counts as many records in it as a consumer has read.</summary>
+    private void CompareCounts(string topic, long first, long end, int read)
+    {
+        foreach (var replica in _world.Brokers.SelectMany(static broker => broker.Replicas))
+        {
+            if (replica is { IsStopped: false, Machine: Partition partition } && partition.Address.Topic == topic
+                && partition.StartOffset <= first && partition.StableOffset >= end)
+            {
+                var counted = partition.Records.Count(first, end);
+                var problem = $"{topic} has {read} records from offset {first} to {end}, and a replica counts {counted}";
+                TransactionHistory.Require(counted == read, Invariant.ReadCommitted, problem);
+            }
+        }
     }
 
     private async Task JudgeAsync(int ids)

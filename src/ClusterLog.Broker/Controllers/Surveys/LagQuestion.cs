@@ -109,7 +109,7 @@ internal static class LagQuestion
 internal readonly record struct AskedOffset(GroupId Group, long Offset);
 
 /// <summary>What lies behind an offset.</summary>
-/// <param name="Records">How many offsets; <see cref="Unknown"/> where the partition is led elsewhere.</param>
+/// <param name="Records">How many records; <see cref="Unknown"/> where the partition is led elsewhere.</param>
 /// <param name="OldestAt">When the first of them was made, in Unix milliseconds; <see cref="Unknown"/> where there is none.</param>
 internal readonly record struct OffsetLag(long Records, long OldestAt)
 {

@@ -64,8 +64,8 @@ internal sealed class LagReader(ShardSet shards, ColdFetches coldFetches, Func<M
                 continue;
             }
 
-            var first = Math.Max(asked[i].Offset, partition.FirstOffset);
-            var records = Math.Max(0, partition.HighWatermark - first);
+            var from = Math.Max(asked[i].Offset, partition.FirstOffset);
+            var (records, first) = partition.Records.Find(from, partition.StableOffset);
             if (records == 0)
             {
                 found.Add((i, new OffsetLag(0, OffsetLag.Unknown), null));

@@ -91,14 +91,14 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
     private static Position Look(Partition partition, SubscriptionInfo subscription)
     {
         var queue = partition.Queues.QueueOf(subscription);
-        var delayed = partition.Queues.DelayedOf(subscription.Id);
+        var count = partition.Queues.EstimateOf(subscription);
         var depth = new QueueDepth(
             subscription.Name,
             subscription.Topic,
-            Math.Max(0, queue.Freed.CountKept(queue.Next, partition.HighWatermark) + queue.Aside.Count - delayed),
-            delayed,
-            queue.Runs.Leased,
-            queue.Runs.Waiting,
+            count.Ready,
+            count.Delayed,
+            count.InFlight,
+            count.Retrying,
             queue.Runs.Dead,
             queue.Runs.Parked,
             TimeSpan.Zero,

@@ -35,6 +35,26 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
         ];
     }
 
+    /// <summary>
+    /// Has the sorter inspect the records that a filter or a delay may keep from being ready. Returns whether any are left.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
+    public async Task<bool> RequestSortingAsync(IReadOnlyList<SubscriptionInfo> subscriptions)
+    {
+        var snapshot = metadata();
+        var asked = subscriptions.SelectMany(subscription => snapshot.TopicsOf(subscription)
+            .SelectMany(static topic => topic.Partitions)
+            .Select(partition => new Asked(0, subscription, partition))).ToArray();
+        var unsorted = await shards.AskAllAsync(shard => asked.Count(one => RequestSorting(shard, one)));
+        return unsorted.Sum() > 0;
+    }
+
+    private static bool RequestSorting(Shard shard, Asked asked) =>
+        shard.Find(asked.Partition.Group) is { IsReadyToServe: true, Machine: Partition partition }
+        && (asked.Subscription.Filter is not null
+            || partition.Delays.MayHaveFrom(partition.Queues.QueueOf(asked.Subscription).LowWatermark))
+        && partition.Queues.RequestSorting(asked.Subscription) is not null;
+
     private static List<(Asked Asked, SubscriptionPartition Queue)> Look(Shard shard, Asked[] asked)
     {
         var found = new List<(Asked, SubscriptionPartition)>();
@@ -56,18 +76,21 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
 
         // Clients count every offset from the next one on as a record. So those between freed ones are told as aside.
         var next = Math.Max(queue.Next, queue.Freed.End);
+        var count = partition.Queues.EstimateOf(subscription);
+        var fromNext = partition.Records.Count(next, count.End);
         return new SubscriptionPartition(
             partition.Address.Partition,
             queue.LowWatermark,
             next,
             partition.HighWatermark,
-            queue.Runs.Leased,
-            queue.Runs.Waiting,
+            count.InFlight,
+            count.Retrying,
             queue.Runs.Dead,
             OffsetLag.Unknown)
         {
-            Aside = queue.Aside.Count + queue.Freed.CountKept(queue.Next, next),
-            Delayed = partition.Queues.DelayedOf(subscription.Id),
+            Aside = count.Ready + count.Delayed - fromNext,
+            Uncounted = Math.Max(0, partition.HighWatermark - next) - fromNext,
+            Delayed = count.Delayed,
             Parked = queue.Runs.Parked,
             Delivered = lately.Delivered,
             Redelivered = lately.Redelivered,

@@ -45,14 +45,23 @@ internal sealed class OffsetService(ClientServices services)
         // Also before a search: a deposed leader's "no such record" would make the caller skip or trim newer ones.
         var isUncommitted = request.ReadsUncommitted;
         var (code, latest) = await LeaderRead.ReadLatestAsync(services, partition, isUncommitted);
-        if (code != ErrorCode.None || wanted.Timestamp == Latest)
+        var found = code != ErrorCode.None || wanted.Timestamp == Latest
+            ? Answer(wanted, code, latest, NoneFound)
+            : await SearchAsync(partition, wanted, isUncommitted);
+        if (wanted.CountFrom is { } from && found is { Error: ErrorCode.None, Offset: not NoneFound })
         {
-            return Answer(wanted, code, latest, NoneFound);
+            var first = wanted.Timestamp == Latest ? from : Math.Max(from, found.Offset);
+            return found with { Records = await CountAsync(partition, first, latest) };
         }
 
-        var first = await SearchAsync(partition, wanted, isUncommitted);
-        return findsNewest ? await SearchNewestAsync(request, partition, first) : first;
+        return findsNewest ? await SearchNewestAsync(request, partition, found) : found;
     }
+
+    private Task<long?> CountAsync(PartitionInfo info, long first, long end) => services.Shards.AskAsync(
+        info.Group,
+        shard => shard.Find(info.Group) is { IsReadyToServe: true, Machine: Partition partition }
+            ? partition.Records.Count(Math.Max(first, partition.FirstOffset), end)
+            : (long?)null);
 
     /// <summary>A binary search over timestamps, with at most 64 index lookups.</summary>
     private async Task<ListedOffset> SearchNewestAsync(

@@ -14,6 +14,8 @@ namespace ClusterLog.Broker.Services.Queues;
 /// </summary>
 internal sealed class SubscriptionService(ClientServices services)
 {
+    private static readonly TimeSpan SortingWaitMax = TimeSpan.FromMilliseconds(500);
+
     private readonly SubscriptionReader _reader = new(
         services.Shards,
         new LagReader(services.Shards, services.ColdFetches, () => services.Metadata.Snapshot),
@@ -86,6 +88,14 @@ internal sealed class SubscriptionService(ClientServices services)
         SubscriptionInfo[] asked = names.Count == 0
             ? [.. known.Values.Where(subscription => request.Access.CanSee(AclResourceType.Subscription, subscription.Name))]
             : [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => known.GetValueOrDefault(name)).OfType<SubscriptionInfo>()];
+
+        // Only for named subscriptions: a list must not have the logs of all of them read.
+        while (names.Count > 0 && await _reader.RequestSortingAsync(asked)
+            && services.Time.GetElapsedTime(request.StartedAt) < SortingWaitMax)
+        {
+            await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
+        }
+
         var partitions = await _reader.ReadAsync(asked);
         return [.. asked.Zip(partitions, (subscription, topics) => new ListedSubscription(
             subscription.Name,

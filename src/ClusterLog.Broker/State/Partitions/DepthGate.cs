@@ -174,7 +174,7 @@ internal sealed class DepthGate(Partition partition)
         var end = partition.Replica.Log.NextOffset;
         return limited.Subscription is { } subscription
             ? partition.Queues.WaitingOf(subscription, end)
-            : new WaitingRecords(partition.Freed.CountKept(partition.StartOffset, end), partition.StartOffset);
+            : partition.Records.Find(partition.StartOffset, end);
     }
 
     private bool IsFull(DepthLimits limits, AgeLimit? age, WaitingRecords waiting, long unixNow) => waiting.Count > 0

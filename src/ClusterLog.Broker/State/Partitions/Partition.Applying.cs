@@ -50,6 +50,10 @@ internal sealed partial class Partition
         {
             DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
         }
+        else if (Records.Empty is { } empty && WasCreatedEmpty(batch, header))
+        {
+            empty.Append(entry.BaseOffset, entry.NextOffset, header.OffsetCount);
+        }
 
         if (header.ProducerId >= 0 && !header.Attributes.IsControl)
         {
@@ -61,6 +65,12 @@ internal sealed partial class Partition
             }
         }
     }
+
+    // Not by its record count: a replica may get a batch that compaction has emptied, where others got the full one.
+    private static bool WasCreatedEmpty(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
+        header.Attributes.IsCompacted
+            ? CompactedBatch.OriginalCrc(batch) == 0 && CompactedBatch.OriginalLength(batch) == CompactedBatch.RecordsAt
+            : header.Crc == 0 && batch.Length == CompactedBatch.RecordsAt;
 
     /// <summary>Takes what a committed batch says beside its records.</summary>
     /// <returns>How many records its producer had sent.</returns>
@@ -110,6 +120,7 @@ internal sealed partial class Partition
             case TrimCommand trim:
                 Trimmer.Apply(trim);
                 Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));
+                Records.Empty?.TrimTo(StartOffset);
                 break;
             case CleanedCommand cleaned:
                 Tombstones.Apply(cleaned);
@@ -170,6 +181,9 @@ internal sealed partial class Partition
                 break;
             case TrackResumedCommand:
                 _appender.Producers.TracksResumed = true;
+                break;
+            case TrackEmptyCommand:
+                TrackEmptyCommand.Apply(this);
                 break;
             case DuplicatesCommand duplicates:
                 _appender.OnCommitted(

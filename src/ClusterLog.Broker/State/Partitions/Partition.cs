@@ -35,7 +35,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         _appender = new BatchAppender(this, services.ProducersMax);
         Trimmer = new PartitionTrimmer(this);
         Tombstones = new HorizonTracker(this, services.Horizons);
-        Estimator = new RecordEstimator(this);
+        (Estimator, Records) = (new RecordEstimator(this), new RecordCounter(this));
         (Ages, Delays) = (new RecordAges(this), new DelayIndex(this));
     }
 
@@ -80,6 +80,8 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     public HorizonTracker Tombstones { get; }
 
     public RecordEstimator Estimator { get; }
+
+    public RecordCounter Records { get; }
 
     public FetchWaitList Waits { get; } = new();
 
@@ -179,6 +181,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             Remote = Remote,
             Holds = Trimmer.Holds.IsEmpty ? null : Trimmer.Holds,
             AppendTimes = Ages.Times,
+            Empty = Records.Empty,
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
 
@@ -196,7 +199,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
         Trimmer.Restore(state);
         _durability.Restore(state.Durability);
-        Transactions = state.Transactions;
+        (Transactions, Records.Empty) = (state.Transactions, state.Empty);
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));

@@ -26,6 +26,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// 22, 23       <see cref="TieringCodec"/>
 /// 26, 27       <see cref="BackupHoldCommand"/>, <see cref="ImportCommand"/>
 /// 42           <see cref="TrackResumedCommand"/>
+/// 64           <see cref="TrackEmptyCommand"/>
 /// </code>
 /// </summary>
 internal static class PartitionCommandCodec
@@ -129,6 +130,7 @@ internal static class PartitionCommandCodec
         BackupHoldCommand.Kind => BackupHoldCommand.Read(ref reader, count),
         ImportCommand.Kind => ImportCommand.Read(ref reader, count),
         TrackResumedCommand.Kind => TrackResumedCommand.Read(ref reader, count),
+        TrackEmptyCommand.Kind => TrackEmptyCommand.Read(ref reader, count),
         Duplicates => ReadDuplicates(ref reader, count),
         RetentionCodec.FreeKind => RetentionCodec.ReadFree(ref reader, count),
         RetentionCodec.AppendTimeKind or RetentionCodec.ExpireKind => RetentionCodec.ReadCommand(ref reader, kind, count),

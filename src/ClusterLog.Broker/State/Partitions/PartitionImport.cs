@@ -14,6 +14,11 @@ internal static class PartitionImport
     public static void Propose(Partition partition, Proposal proposal, Memory<byte>[] batches, ImportCommand? state)
     {
         var (replica, newest) = (partition.Replica, (long?)null);
+        if (Array.Exists(batches, static batch => batch.Length == CompactedBatch.RecordsAt))
+        {
+            TrackEmptyCommand.ProposeBefore(partition, proposal);
+        }
+
         for (var i = 0; i < batches.Length && !proposal.IsAnswered; i++)
         {
             _ = RecordBatchHeader.TryRead(batches[i].Span, out var header);

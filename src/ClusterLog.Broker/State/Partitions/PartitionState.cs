@@ -48,4 +48,7 @@ internal readonly record struct PartitionState(
 
     /// <summary>Null unless a backup is running.</summary>
     public BackupHolds? Holds { get; init; }
+
+    /// <summary>Null before the partition's <see cref="TrackEmptyCommand"/>.</summary>
+    public EmptyOffsets? Empty { get; init; }
 }

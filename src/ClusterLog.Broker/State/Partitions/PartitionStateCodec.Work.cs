@@ -55,7 +55,12 @@ internal static partial class PartitionStateCodec
             writer.WriteNil();
         }
 
-        state.Holds?.Write(ref writer);
+        if (count >= FieldCountWithHolds)
+        {
+            (state.Holds ?? BackupHolds.None).Write(ref writer);
+        }
+
+        state.Empty?.Write(ref writer);
     }
 
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
@@ -121,6 +126,12 @@ internal static partial class PartitionStateCodec
         if (count >= FieldCountWithHolds)
         {
             (state, known) = (state with { Holds = BackupHolds.Read(ref reader) }, FieldCountWithHolds);
+        }
+
+        if (count >= FieldCountWithEmpty)
+        {
+            state = state with { Empty = EmptyOffsets.Read(ref reader, state.HighWatermark) };
+            known = FieldCountWithEmpty;
         }
 
         return state;

@@ -25,7 +25,8 @@ namespace ClusterLog.Broker.State.Partitions;
 ///  retention,                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty, unless more follows
 ///  transactions,                                            <see cref="PartitionTransactions"/>; absent if there were none, or nil where more follows
 ///  manifest,                                                <see cref="Tiering.TieringCodec"/>; absent before the first upload, or nil where more follows
-///  holds]                                                   <see cref="BackupHolds"/>; absent unless a backup is running
+///  holds,                                                   <see cref="BackupHolds"/>; absent unless a backup is running or more follows
+///  empty]                                                   <see cref="EmptyOffsets"/>; absent unless they are tracked
 /// </code>
 /// </summary>
 internal static partial class PartitionStateCodec
@@ -45,6 +46,7 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithTransactions = 17;
     private const int FieldCountWithRemote = 18;
     private const int FieldCountWithHolds = 19;
+    private const int FieldCountWithEmpty = 20;
 
     /// <summary>A replica must be able to read whatever it has written, however long its lists are.</summary>
     private static readonly WireLimits Limits = new() { CollectionCountMax = int.MaxValue };
@@ -54,14 +56,15 @@ internal static partial class PartitionStateCodec
         var output = new StateWriter();
         var writer = new WireWriter(output);
         var hasRetention = state.Holds is not null || state.Remote is not null || state.Transactions is not null || state.ExpiredTo > 0 || state.AppendTimes is not null
-            || state.Queues is { ExpiriesEnd: > 0 };
+            || state.Queues is { ExpiriesEnd: > 0 } || state.Empty is not null;
         var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        var count = state.Holds is not null ? FieldCountWithHolds
+        var count = state.Empty is not null ? FieldCountWithEmpty
+            : state.Holds is not null ? FieldCountWithHolds
             : state.Remote is not null ? FieldCountWithRemote
             : state.Transactions is not null ? FieldCountWithTransactions
             : hasRetention ? FieldCountWithRetention

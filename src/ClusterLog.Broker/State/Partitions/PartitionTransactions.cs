@@ -83,6 +83,7 @@ internal sealed class PartitionTransactions
     public void Propose(Partition partition, Proposal proposal, ParticipantCommand command)
     {
         var (replica, (id, epoch)) = (partition.Replica, command.Producer);
+        TrackEmptyCommand.ProposeBefore(partition, proposal);
         if (command.IsCommitted is { } commits)
         {
             var needsMarker = Ledger.Find(id) is { Work.Ranges.Count: > 0 } open && open.Number == command.Number && !IsEnding(open);
@@ -111,6 +112,12 @@ internal sealed class PartitionTransactions
         Oldest ??= open.Work;
         if (header.Attributes.IsControl)
         {
+            // The marker of an abort is added with the aborted records.
+            if (TransactionMarker.IsCommit(header))
+            {
+                partition.Records.Empty?.Append(entry.BaseOffset, entry.NextOffset, header.OffsetCount);
+            }
+
             Apply(partition, entry, new ParticipantCommand(open.Producer, open.Number, TransactionMarker.IsCommit(header)));
         }
 
@@ -135,6 +142,7 @@ internal sealed class PartitionTransactions
         if (command.IsCommitted == false)
         {
             Aborted = Aborted.Add(ended.Ranges);
+            partition.Records.Empty?.Add(ended.Ranges);
         }
         else if (acks.Count > 0)
         {

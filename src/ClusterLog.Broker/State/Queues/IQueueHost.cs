@@ -17,6 +17,8 @@ internal interface IQueueHost
 
     RecordEstimator Estimator { get; }
 
+    RecordCounter Records { get; }
+
     /// <summary>Whether this replica leads and accepts proposals.</summary>
     bool IsServing { get; }
 

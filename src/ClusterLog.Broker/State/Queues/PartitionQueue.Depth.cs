@@ -8,7 +8,10 @@ namespace ClusterLog.Broker.State.Queues;
 /// </content>
 internal sealed partial class PartitionQueue
 {
-    /// <summary>Those of them that lie below an offset, which is <see cref="Next"/> or higher.</summary>
+    /// <summary>For statistics only; null in a queue outside a partition. No part of the state.</summary>
+    public RecordCounter? Records { get; set; }
+
+    /// <summary>Those of them below an offset, which is <see cref="Next"/> or higher. Empty offsets count too.</summary>
     public WaitingRecords WaitingBelow(long end) => new(
         Freed.CountKept(Next, end) + Aside.Count + Runs.Waiting,
         Math.Min(Next, Math.Min(Runs.FirstWaiting?.First ?? Next, Aside.First ?? Next)));
@@ -33,7 +36,7 @@ internal sealed partial class PartitionQueue
     /// <summary>Drops the waiting records of a range. New ones are dropped only if the range includes <see cref="Next"/>.</summary>
     public void Shed(long first, long end)
     {
-        var before = WaitingBelow(end).Count;
+        var (before, next) = (WaitingBelow(end).Count, Next);
         List<QueueRun> runs = [];
         Runs.Peek(first, end, runs);
         foreach (var run in runs.Where(static run => run.State == RunState.Waiting))
@@ -43,7 +46,7 @@ internal sealed partial class PartitionQueue
 
         Aside.Remove(first, end);
         Next = first <= Next ? Math.Max(Next, end) : Next;
-        _counts += new QueueCounts(Shed: before - WaitingBelow(end).Count);
+        _counts += new QueueCounts(Shed: before - WaitingBelow(end).Count - CountEmptyPassed(next));
     }
 
     /// <summary>Forgets a range of records in any state. The caller adds it to <see cref="Freed"/>.</summary>
@@ -52,13 +55,13 @@ internal sealed partial class PartitionQueue
         var before = Runs.Records + Aside.Count;
         Runs.Remove(first, end);
         Aside.Remove(first, end);
-        _counts += new QueueCounts(Trimmed: before - Runs.Records - Aside.Count + Freed.CountKept(Math.Max(first, Next), end));
+        _counts += new QueueCounts(Trimmed: before - Runs.Records - Aside.Count + CountRecords(Math.Max(first, Next), end));
     }
 
     /// <summary>Gives up the oldest of them, as far as they are committed.</summary>
     public void Shed(ShedChange change, long highWatermark)
     {
-        var before = WaitingBelow(highWatermark).Count;
+        var (before, next) = (WaitingBelow(highWatermark).Count, Next);
         var excess = Math.Max(0, before - change.WaitingMax);
         while (FirstDelivered() is (var first, var end) && (excess > 0 || first < change.Below))
         {
@@ -69,13 +72,14 @@ internal sealed partial class PartitionQueue
         }
 
         Next = Math.Max(Next, Math.Min(highWatermark, Math.Max(change.Below, Freed.Pass(Next, Math.Max(0, excess)))));
-        _counts += new QueueCounts(Shed: before - WaitingBelow(highWatermark).Count);
+        _counts += new QueueCounts(Shed: before - WaitingBelow(highWatermark).Count - CountEmptyPassed(next));
     }
 
     /// <summary>Applies a <see cref="DiscardChange"/>.</summary>
     /// <returns>How many records it has discarded.</returns>
     public long Discard(DiscardChange change, long now, long highWatermark)
     {
+        var next = Next;
         List<QueueRun> runs = [];
         foreach (var (first, end) in change.Ranges)
         {
@@ -89,7 +93,7 @@ internal sealed partial class PartitionQueue
             }
         }
 
-        var count = 0L;
+        var count = -CountEmptyPassed(next);
         foreach (var run in runs.OrderBy(static run => run.First))
         {
             var isUndelivered = run.State == RunState.Leased && run.Token == change.Token;
@@ -108,6 +112,11 @@ internal sealed partial class PartitionQueue
         _counts += new QueueCounts(Shed: change.Reason == DiscardReason.Overflow ? count : 0, Outlived: change.Reason == DiscardReason.Expired ? count : 0);
         return count;
     }
+
+    private long CountRecords(long first, long end) => Records?.Count(first, end) ?? Freed.CountKept(first, end);
+
+    /// <summary>The empty offsets between an earlier value of <see cref="Next"/> and the current one.</summary>
+    private long CountEmptyPassed(long from) => Freed.CountKept(from, Next) - CountRecords(from, Next);
 
     /// <summary>The first of them below <see cref="Next"/>, with those behind it that wait in the same way; null for none.</summary>
     private (long First, long End)? FirstDelivered()

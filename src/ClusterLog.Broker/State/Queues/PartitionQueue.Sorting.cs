@@ -49,7 +49,7 @@ internal sealed partial class PartitionQueue
         }
 
         Next = change.End;
-        _counts += new QueueCounts(Filtered: Freed.CountKept(change.First, change.End) - kept);
+        _counts += new QueueCounts(Filtered: CountRecords(change.First, change.End) - kept);
         return ErrorCode.None;
     }
 

@@ -111,7 +111,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     {
         var outstanding = Runs.Records;
         Runs.Remove(0, start);
-        var trimmed = outstanding - Runs.Records + Aside.CountIn(0, start) + Freed.CountKept(Next, start);
+        var trimmed = outstanding - Runs.Records + Aside.CountIn(0, start) + CountRecords(Next, start);
         Aside.Remove(0, start);
         Next = Math.Max(Next, start);
         _counts += new QueueCounts(Trimmed: trimmed);

@@ -57,16 +57,35 @@ internal sealed partial class PartitionQueues
     /// <param name="end">The high watermark, or one behind it.</param>
     public WaitingRecords WaitingOf(SubscriptionInfo subscription, long end)
     {
-        if (Table.Find(subscription.Id) is { } queue)
+        if (Table.Find(subscription.Id) is not { } queue)
         {
-            return queue.WaitingBelow(end);
+            return _partition.Records.Find(FirstOf(subscription), end);
         }
 
-        var first = FirstOf(subscription);
-        return new WaitingRecords(Table.Freed.CountKept(first, end), first);
+        // The sorter has already left out the empty offsets that the queue has passed.
+        var (passed, fresh) = (queue.WaitingBelow(queue.Next), _partition.Records.Find(queue.Next, end));
+        return new WaitingRecords(passed.Count + fresh.Count, passed.Count > 0 ? passed.First : fresh.First);
     }
 
-    /// <summary>The records below any offset that wait for a worker of a subscription, as ascending ranges.</summary>
+    /// <summary>The offset after the oldest <paramref name="count"/> waiting records; 0 if there are fewer.</summary>
+    public long SkipWaiting(SubscriptionInfo subscription, long count)
+    {
+        var queue = QueueOf(subscription);
+        foreach (var (first, end) in queue.PassedAndWaiting(queue.Next))
+        {
+            if (count <= end - first)
+            {
+                return first + count;
+            }
+
+            count -= end - first;
+        }
+
+        var (records, stable) = (_partition.Records, _partition.StableOffset);
+        return count <= records.Count(queue.Next, stable) ? records.Skip(queue.Next, stable, count) : 0;
+    }
+
+    /// <summary>Ascending ranges below an offset that cover the waiting records, and the empty offsets among new ones.</summary>
     public IEnumerable<(long First, long End)> WaitingRanges(SubscriptionInfo subscription, long end)
     {
         var queue = Table.Find(subscription.Id);
@@ -80,13 +99,13 @@ internal sealed partial class PartitionQueues
         ReportedBacklog? deepest = null;
         foreach (var subscription in _partition.Address.ServedSubscriptions)
         {
-            var (count, first) = WaitingOf(subscription, _partition.HighWatermark);
+            var (count, first) = WaitingOf(subscription, _partition.StableOffset);
             if (!_trends.TryGetValue(subscription.Id, out var trend))
             {
                 _trends.Add(subscription.Id, trend = new QueueTrend());
             }
 
-            trend.Look(Replica.NowMilliseconds, _partition.HighWatermark, count);
+            trend.Look(Replica.NowMilliseconds, _partition.Records.CountEver(_partition.StableOffset), count);
             if (deepest is null || count > deepest.Records)
             {
                 deepest = new ReportedBacklog(
@@ -152,18 +171,39 @@ internal sealed partial class PartitionQueues
     /// <summary>Counts a subscription's records, and has the log read if that is needed for an exact count.</summary>
     public QueueCount CountOf(SubscriptionInfo subscription)
     {
-        var (queue, now, unsorted) = (QueueOf(subscription), UnixNow, FindUnsorted(subscription));
+        var unsorted = RequestSorting(subscription);
+        var delayed = DelayedOf(subscription.Id) > 0
+            ? _backlogs[subscription.Id].Delayed.CountAmong(QueueOf(subscription).Aside)
+            : 0;
+        return CountByState(subscription, delayed) with { UnsortedFrom = unsorted, IsShedding = _shedder.IsBusy };
+    }
+
+    /// <summary>Counts a subscription's records as far as they are sorted. Others count as ready. Reads no log.</summary>
+    public QueueCount EstimateOf(SubscriptionInfo subscription) =>
+        CountByState(subscription, DelayedOf(subscription.Id));
+
+    /// <summary>Has the sorter read what a queue lacks. Returns the offset where that starts; null if nothing.</summary>
+    public long? RequestSorting(SubscriptionInfo subscription)
+    {
+        var unsorted = FindUnsorted(subscription);
         if (unsorted is not null)
         {
             Replica.Services.OnToSort(Replica.Group, subscription.Id);
         }
 
-        var delayed = DelayedOf(subscription.Id) > 0 ? _backlogs[subscription.Id].Delayed.CountAmong(queue.Aside) : 0;
-        var (retrying, inFlight) = (NotDue(RunState.Waiting), NotDue(RunState.Leased));
-        var unfinished = queue.WaitingBelow(_partition.StableOffset).Count + queue.Runs.Leased;
-        return new(unfinished - delayed - retrying - inFlight, delayed, retrying, inFlight, _partition.StableOffset, unsorted?.First, _shedder.IsBusy);
+        return unsorted?.First;
+    }
 
-        long NotDue(RunState state) => queue.Runs.InDueOrder(state).Where(run => run.At > now).Sum(static run => run.Count);
+    /// <summary>The one definition of the states that every view shows. A due retry or an expired lease is ready.</summary>
+    private QueueCount CountByState(SubscriptionInfo subscription, long delayed)
+    {
+        var (runs, now, end) = (QueueOf(subscription).Runs, UnixNow, _partition.StableOffset);
+        var (retrying, inFlight) = (runs.Waiting - CountDue(RunState.Waiting), runs.Leased - CountDue(RunState.Leased));
+        var ready = WaitingOf(subscription, end).Count + runs.Leased - delayed - retrying - inFlight;
+        return new QueueCount(ready, delayed, retrying, inFlight, end, UnsortedFrom: null, IsShedding: false);
+
+        long CountDue(RunState state) =>
+            runs.InDueOrder(state).TakeWhile(run => run.At <= now).Sum(static run => run.Count);
     }
 
     private long FirstOf(SubscriptionInfo subscription) =>

@@ -28,12 +28,13 @@ internal sealed partial class PartitionQueues
     {
         _partition = partition;
         _shedder = shedder;
+        Table = new QueueTable { Records = partition.Records };
         _parked = new Parking<QueueWork>(Add);
         _share = SortingShare.Among(partition.Address.Subscriptions.Length);
     }
 
     /// <summary>The replicated part.</summary>
-    public QueueTable Table { get; private set; } = new();
+    public QueueTable Table { get; private set; }
 
     /// <summary>What the changes of the command came to that was applied last.</summary>
     public List<QueueOutcome> Outcomes { get; } = [];
@@ -61,7 +62,7 @@ internal sealed partial class PartitionQueues
     /// <summary>The state was replaced by one that was captured.</summary>
     public void Restore(QueueTable table)
     {
-        Table = table;
+        (Table, table.Records) = (table, _partition.Records);
         DropBacklogs();
         _notes.Clear();
     }

@@ -18,6 +18,20 @@ internal sealed partial class QueueTable
     /// <summary>The offset after the partition's last batch with expiry times; 0 for none.</summary>
     public long ExpiriesEnd { get; set; }
 
+    /// <summary>Keeps empty offsets out of <see cref="Counts"/>. No part of the state.</summary>
+    public RecordCounter? Records
+    {
+        get;
+        set
+        {
+            field = value;
+            foreach (var queue in _queues.Values)
+            {
+                queue.Records = value;
+            }
+        }
+    }
+
     /// <summary>What the last <see cref="Apply"/> or <see cref="TrimTo"/> did. No part of the state.</summary>
     public QueueCounts Counts { get; private set; }
 
@@ -31,7 +45,7 @@ internal sealed partial class QueueTable
     public void Add(PartitionQueue queue)
     {
         _queues.Add(queue.Subscription, queue);
-        queue.Freed = Freed;
+        (queue.Freed, queue.Records) = (Freed, Records);
     }
 
     /// <summary>Applies a committed command.</summary>

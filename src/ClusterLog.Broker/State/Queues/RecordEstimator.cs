@@ -21,7 +21,9 @@ internal sealed class RecordEstimator(IQueueHost partition)
     /// <summary>The bytes of records that wait, as large as those from the first of them on are on average.</summary>
     public long BytesOf(WaitingRecords waiting)
     {
-        var records = Freed.CountKept(waiting.First, Replica.Log.NextOffset);
+        // Aborted records take their share of the stored bytes.
+        var end = Replica.Log.NextOffset;
+        var records = partition.Records.Count(waiting.First, end) + partition.Aborted.CountIn(waiting.First, end);
         return records <= 0 ? 0 : (long)((double)BytesFrom(waiting.First) * waiting.Count / records);
     }
 

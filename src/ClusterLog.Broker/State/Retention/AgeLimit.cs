@@ -30,7 +30,9 @@ internal sealed class AgeLimit(IRetentionHost partition, SubscriptionInfo? subsc
         }
 
         var exempt = ScheduledWork.FindNotOverdue(partition, subscription?.Id ?? LogIndex.Zero, first, end, cutoff);
-        _cached = (OffsetRanges.Except(FindCounted(first, end), exempt).Any(), replica.Applied, replica.NowMilliseconds + CacheMilliseconds);
+        var overdue = OffsetRanges.Except(FindCounted(first, end), exempt);
+        var isExceeded = overdue.Any(range => partition.Records.Count(range.First, range.End) > 0);
+        _cached = (isExceeded, replica.Applied, replica.NowMilliseconds + CacheMilliseconds);
         return _cached.IsExceeded;
     }
 

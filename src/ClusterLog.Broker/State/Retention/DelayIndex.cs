@@ -20,6 +20,9 @@ internal sealed class DelayIndex(IRetentionHost partition)
     private long _wanted;
     private bool _isReading;
 
+    /// <summary>Whether a record at or above an offset may have a delay. Reads nothing.</summary>
+    public bool MayHaveFrom(long offset) => Math.Max(offset, partition.DeliveriesFrom) < _delaysEnd;
+
     public void OnApplied(LogEntry entry, in RecordBatchHeader header)
     {
         if (DelayedRanges.HasDelays(entry.Payload, header))

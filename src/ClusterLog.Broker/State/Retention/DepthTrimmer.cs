@@ -22,10 +22,9 @@ internal sealed class DepthTrimmer(IRetentionHost partition)
             _weighed = (end, StartByBytes(end));
         }
 
-        var excess = Limits.Records == DepthLimits.Unlimited
-            ? 0
-            : partition.Freed.CountKept(partition.StartOffset, end) - partition.Aborted.CountIn(partition.StartOffset, end) - Limits.Records;
-        return Math.Max(_weighed.Start, excess > 0 ? partition.Freed.Pass(partition.StartOffset, excess) : 0);
+        var (records, start) = (partition.Records, partition.StartOffset);
+        var excess = Limits.Records == DepthLimits.Unlimited ? 0 : records.Count(start, end) - Limits.Records;
+        return Math.Max(_weighed.Start, excess > 0 ? partition.Freed.Pass(records.Skip(start, end, excess)) : 0);
     }
 
     /// <summary>The first offset from which on what is committed may fit. The last batch stays, however large it is.</summary>

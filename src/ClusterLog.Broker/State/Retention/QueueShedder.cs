@@ -74,7 +74,8 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         {
             if (subscription.Settings.Depth.Sheds && FindExcess(subscription) is var (excess, count))
             {
-                Drop(subscription, excess with { BySize = Math.Max(excess.BySize, SkipWaiting(subscription, count)) }, changes);
+                var byCount = count > 0 ? Queues.SkipWaiting(subscription, count) : 0;
+                Drop(subscription, excess with { BySize = Math.Max(excess.BySize, byCount) }, changes);
             }
         }
 
@@ -152,25 +153,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             }
         }
 
-        // Open and aborted transactions must not push committed records out.
-        var count = waiting.Count - partition.Aborted.CountIn(Queues.Table.Find(subscription.Id)?.Next ?? waiting.First, partition.StableOffset);
-        return excess.End > waiting.First || count > max ? (excess, Math.Max(0, count) - max) : null;
-    }
-
-    /// <summary>The offset after the oldest <paramref name="count"/> waiting records; 0 for none.</summary>
-    private long SkipWaiting(SubscriptionInfo subscription, long count)
-    {
-        foreach (var (first, end) in count > 0 ? Queues.WaitingRanges(subscription, partition.StableOffset) : [])
-        {
-            if (count <= end - first)
-            {
-                return first + count;
-            }
-
-            count -= end - first;
-        }
-
-        return 0;
+        return excess.End > waiting.First || waiting.Count > max ? (excess, waiting.Count - max) : null;
     }
 
     private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)

@@ -19,6 +19,8 @@ internal readonly struct AbortedOffsets
 
     public int RangeCount => _content?.RangeCount ?? 0;
 
+    public IEnumerable<(long First, long End)> Ranges => Blocks.SelectMany(static block => block.Decode());
+
     private ImmutableList<AbortedBlock> Blocks => _content?.Blocks ?? [];
 
     /// <summary>Reads ranges that end at or before an offset. The reader fails if they do not.</summary>

@@ -37,7 +37,7 @@ public sealed class RestoreCoverageTests
         typeof(PartitionState),
         "HighWatermark StartOffset SizeBytes Queues DeliveriesFrom MessageIds ExpiredTo AppendTimes",
         "Producers Transactions",
-        "Checksum Horizon AssignedAt Durability Remote Holds")]
+        "Checksum Horizon AssignedAt Durability Remote Holds Empty")]
     public void ReplicatedState_EveryProperty_IsRestoredNamedOrRebuilt(
         Type state, string restored, string named, string rebuilt)
     {

@@ -71,7 +71,8 @@ public sealed class SubscriptionRequestTests
         // Once something was handed out, the queue tells.
         var id = cluster[1].Metadata.Snapshot.Subscriptions["bills"].Id;
         var group = cluster[1].Metadata.Snapshot.FindPartition("orders", 1)!.Group;
-        var taken = new QueueCommand(0, [new OpenChange(id, 2), new LeaseChange(id, 2, 1000, 5, new(100))]);
+        var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        var taken = new QueueCommand(now, [new OpenChange(id, 2), new LeaseChange(id, 2, 3_600_000, 5, new(100))]);
         await cluster[1].Shards.AskAsync(group, shard =>
         {
             ((Partition)shard.Find(group)!.Machine).Queues.Table.Apply(new LogIndex(99), taken, new QueueBounds(0, 5), []);
