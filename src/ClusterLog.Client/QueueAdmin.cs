@@ -1,7 +1,9 @@
+using ClusterLog.Client.Managing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Client;
@@ -18,6 +20,28 @@ public sealed class QueueAdmin
     /// <exception cref="ClusterLogException"><see cref="ErrorCode.SubscriptionAlreadyExists"/>, or an error of topic creation.</exception>
     public Task CreateAsync(string name, QueueOptions? options = null, CancellationToken cancellationToken = default) =>
         SendCreateAsync(name, NewId(), options ?? new(), ownerTimeoutMs: 0, cancellationToken);
+
+    /// <summary>Creates a queue under any name, as AMQP can. Other methods take its stored name.</summary>
+    /// <exception cref="ArgumentException">The name or the virtual host is empty or too long.</exception>
+    public Task CreateAsync(QueueName name, QueueOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        options ??= new();
+        var stored = QueueName.Resolve(name.Name, name.VirtualHost);
+        CatalogEntry[] entries = [.. options.Entries, .. QueueNameEntry.For(name)];
+        return CreateAsync(stored, options with { Entries = entries }, cancellationToken);
+    }
+
+    /// <summary>
+    /// Lists the subscriptions that the caller may describe, ordered by virtual host and name. Those that ClusterLog
+    /// creates for dead letters and SNS endpoints are left out.
+    /// </summary>
+    public Task<IReadOnlyList<QueueSummary>> ListAsync(CancellationToken cancellationToken = default) =>
+        QueueCollector.CollectAsync(_admin, cancellationToken);
+
+    /// <summary>Lists the given names of the queues whose stored names have a hash, by stored name.</summary>
+    internal Task<IReadOnlyDictionary<string, QueueName>> ListNamesAsync(CancellationToken cancellationToken) =>
+        QueueCollector.CollectNamesAsync(_admin.Catalog, cancellationToken);
 
     /// <summary>Creates a queue that is deleted when the result is disposed, or after <see cref="QueueOptions.OwnerTimeout"/> without this client.</summary>
     public async Task<QueueAttachment> CreateTemporaryAsync(string name, QueueOptions? options = null, CancellationToken cancellationToken = default)

@@ -16,7 +16,18 @@ internal static class QueueNames
     /// <c>host._.</c>, so one prefix ACL covers a virtual host.
     /// </summary>
     public static string Of(string name, string virtualHost = DefaultVirtualHost) =>
-        virtualHost == DefaultVirtualHost ? Escape(name, 220) : $"{Escape(virtualHost, 56)}{Marker}.{Escape(name, 160)}";
+        virtualHost == DefaultVirtualHost ? Escape(name, 220) : PrefixOf(virtualHost) + Escape(name, 160);
+
+    /// <summary>What the stored names of a virtual host start with.</summary>
+    public static string PrefixOf(string virtualHost) =>
+        virtualHost == DefaultVirtualHost ? string.Empty : $"{Escape(virtualHost, 56)}{Marker}.";
+
+    /// <summary>False if the text has no stored name that differs from its given name.</summary>
+    public static bool MayBeIn(string text) => text.Contains(Marker, StringComparison.Ordinal);
+
+    /// <summary>Reads <c>host._.name</c>. Null for any other name, and if a part has a hash.</summary>
+    public static QueueName? Parse(string stored) =>
+        stored.Split(Marker + ".", 2) is [var host, var name] && Of(name, host) == stored ? new(name, host) : null;
 
     private static string Escape(string name, int lengthMax)
     {

@@ -3,6 +3,7 @@ using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Topology;
@@ -10,6 +11,8 @@ namespace ClusterLog.Amqp.Topology;
 /// <summary>Declares, finds and deletes queues for one connection, and owns its exclusive queues. One call at a time.</summary>
 internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 {
+    private static readonly TimeSpan RecordNameWaitMax = TimeSpan.FromSeconds(2);
+
     private readonly Dictionary<string, QueueAttachment> _owned = [];
 
     public static string NewName(string prefix) => prefix + RandomNumberGenerator.GetHexString(24, lowercase: true);
@@ -43,7 +46,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
                 ? queue.Definition with { Durable = definition.Durable }
                 : queue.Definition with { DeadLetterBuffer = null };
             Definitions.RequireEquivalent(host.Describe("queue", name), definition, current);
-            return Task.CompletedTask;
+            return RecordNameAsync(name, token);
         },
         cancellationToken);
 
@@ -94,7 +97,11 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         {
             Replicas = definition.Replicas,
             Settings = definition.ToSettings(),
-            Entries = [new(QueueDefinition.KeyOf(resource), Definitions.Encode(definition)) { OwnerSubscription = resource }],
+            Entries =
+            [
+                new(QueueDefinition.KeyOf(resource), Definitions.Encode(definition)) { OwnerSubscription = resource },
+                .. QueueNameEntry.For(new(name, host.Name)),
+            ],
         };
         if (definition.Exclusive)
         {
@@ -112,6 +119,30 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         }
 
         await host.UntilAsync(() => host.FindQueue(name) is not null, cancellationToken);
+    }
+
+    /// <summary>Release 0.2.0 kept only the hash of a name, so a redeclaration records it if the caller may.</summary>
+    private async Task RecordNameAsync(string name, CancellationToken cancellationToken)
+    {
+        var broker = host.Broker;
+        if (QueueNameEntry.For(new(name, host.Name)) is not [var entry]
+            || broker.Catalog.Find(entry.Key) is not null
+            || !broker.Allows(host.Lease.Caller, entry.Key.Type, entry.Key.Resource, AclOperation.Create))
+        {
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(RecordNameWaitMax, broker.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            await host.Admin.Catalog.ChangeAsync([CatalogChange.Put(entry, CatalogChange.Absent)], either.Token);
+        }
+        catch (Exception error) when (error is ClusterLogException or OperationCanceledException)
+        {
+            // The declaration is valid without the entry, and the next one tries again.
+            cancellationToken.ThrowIfCancellationRequested();
+        }
     }
 
     /// <summary>The name is unique, because the buffer of a deleted queue lives on until it is empty.</summary>

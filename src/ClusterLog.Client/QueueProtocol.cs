@@ -1,0 +1,14 @@
+namespace ClusterLog.Client;
+
+/// <summary>The protocol through which a queue was created. It does not limit who can use the queue.</summary>
+public enum QueueProtocol
+{
+    /// <summary>The native client, the CLI or the HTTP API.</summary>
+    Native,
+
+    /// <summary>AMQP 0-9-1.</summary>
+    Amqp,
+
+    /// <summary>The Amazon SQS API.</summary>
+    Sqs,
+}

@@ -1,0 +1,79 @@
+using System.Text;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Protocol.Tests.Naming;
+
+public class NameTranslatorTests
+{
+    private readonly NameTranslator _names = new(static _ => null);
+
+    [Theory]
+    [InlineData("jobs", null, "{0}/0", "jobs/0")]
+    [InlineData("orders:eu/high priority", null, "No queue '{0}'.", "No queue 'orders:eu/high priority'.")]
+    [InlineData("..", null, "Deleted {0}.\n", "Deleted ...\n")]
+    [InlineData("jobs", "eu", "Deleted {0}.", "Deleted jobs (vhost eu).")]
+    [InlineData("jobs.", "eu", "{0}  1", "jobs. (vhost eu)  1")]
+    [InlineData("jobs", "/prod", "'{0}' at {0}/1@7", "'jobs' (vhost /prod) at jobs/1@7 (vhost /prod)")]
+    [InlineData("__x", "/", "\e[1m{0}\e[0m", "\e[1m__x (vhost /)\e[0m")]
+    [InlineData("é\e[2J\n", "a\tb", "{0}", @"é\u001b[2J\n (vhost a\tb)")]
+    public void Show_ResolvedName_ReplacesItsStoredName(string name, string? host, string format, string expected) =>
+        Assert.Equal(expected, _names.Show(format.Replace("{0}", _names.Resolve(name, host), StringComparison.Ordinal)));
+
+    [Theory]
+    [InlineData("eu._.*", "* (vhost eu)")]
+    [InlineData("eu._.ord*", "ord* (vhost eu)")]
+    [InlineData("eu._.jobs._dlx-0a1b2c3d", "eu._.jobs._dlx-0a1b2c3d")]
+    [InlineData("a-b._0123456789abcdef0123", "a-b._0123456789abcdef0123")]
+    public void Show_NameThatWasNotResolved_IsParsedOrKept(string text, string expected) =>
+        Assert.Equal(expected, _names.Show(text));
+
+    [Theory]
+    [InlineData("*", null, "*")]
+    [InlineData("*", "eu", "eu._.*")]
+    [InlineData("ord*", "eu", "eu._.ord*")]
+    [InlineData("jobs", "eu", "eu._.jobs")]
+    [InlineData("eu._.*", null, "eu._.*")]
+    [InlineData("*", "/", null)]
+    [InlineData("orders:*", null, null)]
+    public void Resolve_Acl_MatchesWhatWasMeantOrFails(string name, string? host, string? expected)
+    {
+        var acl = Rule(name);
+        if (expected is null)
+        {
+            Assert.Throws<ArgumentException>(() => _names.Resolve(acl, host));
+        }
+        else
+        {
+            Assert.Equal(Rule(expected), _names.Resolve(acl, host));
+        }
+
+        static AclEntry Rule(string name) => AclText.ToEntry("ann", AclResourceType.Topic, name, AclOperation.Read);
+    }
+
+    [Fact]
+    public void Find_RandomNames_ReturnsTheGivenName()
+    {
+        var random = new Random(1);
+        string[] parts = [".", "_", "._.", "/", "%2F", " ", "é", "😀", "\0", "a", new('a', 60)];
+        for (var i = 0; i < 2_000; i++)
+        {
+            var name = new QueueName(Draw(), random.Next(2) == 0 ? "/" : Draw());
+            var stored = name.ToStoredName();
+            var names = new NameTranslator(_ => QueueNameEntry.Read(QueueNameEntry.For(name).SingleOrDefault()));
+            Assert.Equal(name, names.Find(stored) ?? new(stored));
+            Assert.Equal((stored, stored), (QueueName.Resolve(stored), QueueName.Resolve(name.Name, name.VirtualHost)));
+        }
+
+        string Draw() => string.Concat(random.GetItems(parts, random.Next(1, 5)));
+    }
+
+    [Theory]
+    [InlineData("""{"Name":"a:b"}""")]
+    [InlineData("""{"Name":7}""")]
+    [InlineData("""{"Name":"\ud800"}""")]
+    [InlineData("[]")]
+    [InlineData("{")]
+    public void Read_ForeignOrMalformedEntry_IsIgnored(string json) =>
+        Assert.Null(QueueNameEntry.Read(QueueNameEntry.For(new("a b"))[0] with { Value = Encoding.UTF8.GetBytes(json) }));
+}
