@@ -5,7 +5,7 @@ using ClusterLog.Client;
 namespace ClusterLog.Cli;
 
 /// <summary>Everything from outside that commands use. A test puts its own in place of each.</summary>
-internal sealed class CliHost
+internal sealed record CliHost
 {
     /// <summary>The three standard streams.</summary>
     public required CliConsole Console { get; init; }

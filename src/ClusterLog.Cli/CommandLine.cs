@@ -53,7 +53,7 @@ internal sealed class CommandLine
     private readonly CliHost _host;
 
     /// <summary>Commands are built when arguments are parsed.</summary>
-    public CommandLine(CliHost host) => _host = host;
+    public CommandLine(CliHost host) => _host = host with { Console = host.Console.WithNames() };
 
     /// <summary>Parses the arguments; errors are in the result.</summary>
     public ParseResult Parse(IReadOnlyList<string> arguments)
@@ -106,6 +106,7 @@ internal sealed class CommandLine
             }
         }
 
+        VirtualHostOption.AddTo(root);
         GlobalOptions.All.ToList().ForEach(root.Options.Add);
         var libraryHelp = root.Options.OfType<HelpOption>().Single();
         root.Options.Remove(libraryHelp);
@@ -137,6 +138,8 @@ internal sealed class CommandLine
         // themselves.
         if (output.GetStringBuilder() is { Length: > 0 } text)
         {
+            // Suggestions stay stored names: a shell would split and expand given names.
+            _host.Console.Palette.Names.IsVerbatim = true;
             await _host.Console.WriteAsync(text.ToString(), CancellationToken.None);
         }
 

@@ -19,7 +19,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
 
     public static Command Create(CliHost host)
     {
-        var flags = new BackupFlags();
+        var flags = new BackupFlags(host);
         var create = new CliCommand(
             "create",
             "Back up the running cluster",

@@ -11,7 +11,15 @@ internal sealed class BackupFlags
 {
     public const int ParallelDefault = 2;
 
-    public BackupFlags() => To.Required = From.Required = Keep.Required = true;
+    public BackupFlags(CliHost host)
+    {
+        To.Required = From.Required = Keep.Required = true;
+        Topic = new VirtualHostOption.NameOption(host, takesPatterns: false, "--topic")
+        {
+            Description = "Restore only this topic",
+            HelpName = "TOPIC",
+        };
+    }
 
     public Option<string?> To { get; } = Options.Text("--to", "LOCATION", "A directory or s3://BUCKET/PREFIX");
 
@@ -30,7 +38,7 @@ internal sealed class BackupFlags
     public Option<string?> ClusterId { get; } =
         Options.Text("--cluster-id", "ID", "Consider only the backups of this cluster, as shown by backup list");
 
-    public Option<string?> Topic { get; } = Options.Text("--topic", "TOPIC", "Restore only this topic");
+    public Option<string> Topic { get; }
 
     public Option<string?> As { get; } = Options.Text("--as", "NAME", "A new name for that topic");
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
@@ -14,6 +15,8 @@ internal sealed class CommandContext
     /// enough for someone who has mistyped the address.
     /// </summary>
     private static readonly TimeSpan FirstContactMax = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan NameLookupMax = TimeSpan.FromSeconds(5);
 
     private readonly CliHost _host;
     private readonly ClusterLogClientOptions _clientOptions;
@@ -40,7 +43,12 @@ internal sealed class CommandContext
                 ? new VerboseLoggerFactory(host.Console.Error, host.Time)
                 : new OutageLoggerFactory(host.Console.Error),
         };
+        (Names.IsVerbatim, Names.IsJson) = (false, Format == OutputFormat.Json);
+        Names.Recorded = new(() => Task.Run(ListNamesAsync).GetAwaiter().GetResult());
     }
+
+    /// <summary>Translates between given and stored queue names.</summary>
+    public NameDisplay Names => Console.Palette.Names;
 
     /// <summary>The three standard streams.</summary>
     public CliConsole Console => _host.Console;
@@ -66,4 +74,29 @@ internal sealed class CommandContext
 
     /// <summary>A client for libraries that need the real one. The caller disposes it.</summary>
     public ClusterLogClient CreateClient() => new(_clientOptions);
+
+    private async Task<IReadOnlyDictionary<string, QueueName>> ListNamesAsync()
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(NameLookupMax, Time);
+
+            // Without a logger: the log line that waits for these names holds the lock of standard error.
+            await using var client = new ClusterLogClient(new ClusterLogClientOptions
+            {
+                Bootstrap = _clientOptions.Bootstrap,
+                Tls = _clientOptions.Tls,
+                Credentials = _clientOptions.Credentials,
+                ClientName = _clientOptions.ClientName,
+                FirstContactTimeout = _clientOptions.FirstContactTimeout,
+                TimeProvider = Time,
+            });
+            return await client.Admin.Queues.ListNamesAsync(timeout.Token);
+        }
+        catch (Exception error) when (error is ClusterLogException or OperationCanceledException)
+        {
+            // The output matters more than its names, and stored names work as input.
+            return new Dictionary<string, QueueName>();
+        }
+    }
 }

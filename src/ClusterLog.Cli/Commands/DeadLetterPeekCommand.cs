@@ -38,7 +38,9 @@ internal static class DeadLetterPeekCommand
     {
         await using var cluster = context.Connect();
         var output = new OutputBuffer(context.Console.Output);
-        using IRecordWriter writer = context.Format == OutputFormat.Json ? new JsonRecordWriter(output) : new DeadLetterWriter(output);
+        using IRecordWriter writer = context.Format == OutputFormat.Json
+            ? new JsonRecordWriter(output)
+            : new DeadLetterWriter(output, context.Names.Translator);
         var left = limit ?? LimitDefault;
         await foreach (var letter in cluster.ReadDeadLettersAsync(name, cancellationToken))
         {

@@ -39,6 +39,7 @@ internal static class GroupExportCommand
         var text = OffsetLines.Write(group);
         if (file is null or "-")
         {
+            context.Names.IsVerbatim = true;
             await context.Console.WriteAsync(text, cancellationToken);
         }
         else

@@ -17,13 +17,4 @@ internal static class NameRule
                 + $"and not '.' or '..'; found '{result.Tokens[0].Value}'.");
         }
     };
-
-    /// <summary>Checks the name of a topic, unless it is a pattern: that is judged by the brokers, who say where it is wrong.</summary>
-    public static void ForTopics(SymbolResult result)
-    {
-        if (result.Tokens.Count != 1 || result.Tokens[0].Value.AsSpan().IndexOfAny('*', '#', ',') < 0)
-        {
-            For("topic")(result);
-        }
-    }
 }

@@ -6,18 +6,22 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
-/// <summary>`clusterlog queue create|count|purge|delete`.</summary>
+/// <summary>`clusterlog queue create|list|count|purge|delete`.</summary>
 internal static class QueueCommand
 {
     public static Command Create(CliHost host) => new CliCommand(
         "queue",
         "Manage queues: a topic and a subscription of one name",
         new("Create a queue", "clusterlog queue create jobs"),
-        new("Count its records", "clusterlog queue count jobs")) { New(host), Count(host), Purge(host), Delete(host) };
+        new("Count its records", "clusterlog queue count jobs"))
+    {
+        New(host), QueueListCommand.Create(host), Count(host), Purge(host), Delete(host),
+    };
 
     private static Command New(CliHost host)
     {
-        var (name, config, ifNotExists) = (SubscriptionArgument.New(), SubscriptionConfigOption.New(), Existence.IfNotExists("queue"));
+        var name = new VirtualHostOption.NameArgument(host, "SUBSCRIPTION", "Queue name: any text of up to 255 bytes");
+        var (config, ifNotExists) = (SubscriptionConfigOption.ForExistingTopic(host), Existence.IfNotExists("queue"));
         var partitions = Options.Integer("--partitions", "Partitions of a new topic. Default: 1", 1);
         var command = new CliCommand(
             "create",
@@ -25,13 +29,17 @@ internal static class QueueCommand
             new("Records expire after an hour", "clusterlog queue create jobs --config ttl=1h"),
             new("Deleted when unused", "clusterlog queue create replies --config idle.timeout=10m")) { name, partitions, config, ifNotExists };
         command.Details = "A new topic has cleanup=acked. Records are retried forever unless dead.letter.topic names an existing topic. "
-            + "The `subscription` commands list, alter and consume queues.";
+            + "The `subscription` commands describe, alter and consume queues.";
         return AccountRun.Bind(host, command, async run =>
         {
             var queue = run.Parse.GetRequiredValue(name);
             var options = new QueueOptions { Partitions = run.Parse.GetValue(partitions) ?? 1, Settings = run.Parse.GetValue(config) ?? [] };
             var isNew = await Existence.TryAsync(
-                () => run.Client.Admin.Queues.CreateAsync(queue, options, run.Cancel), ErrorCode.SubscriptionAlreadyExists, run.Parse.GetValue(ifNotExists));
+                () => run.Context.Names.Translator.Find(queue) is { } given
+                    ? run.Client.Admin.Queues.CreateAsync(given, options, run.Cancel)
+                    : run.Client.Admin.Queues.CreateAsync(queue, options, run.Cancel),
+                ErrorCode.SubscriptionAlreadyExists,
+                run.Parse.GetValue(ifNotExists));
             return await run.WriteAsync(new QueueChangedJson(queue, isNew ? "created" : "none"), isNew ? $"Created queue {queue}.\n" : $"Queue {queue} already exists.\n");
         });
     }

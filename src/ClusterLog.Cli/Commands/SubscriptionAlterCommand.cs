@@ -10,7 +10,7 @@ internal static class SubscriptionAlterCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var config = SubscriptionConfigOption.New();
+        var config = SubscriptionConfigOption.ForExistingTopic(host);
         config.Required = true;
         var command = new CliCommand(
             "alter",

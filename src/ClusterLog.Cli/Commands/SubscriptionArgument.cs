@@ -8,7 +8,7 @@ internal static class SubscriptionArgument
     /// <summary>The name of a subscription that exists.</summary>
     public static Argument<string> Existing(CliHost host)
     {
-        var argument = New("Subscription name");
+        var argument = new VirtualHostOption.NameArgument(host, "SUBSCRIPTION", "Subscription or queue name");
         argument.CompletionSources.Add(context => NameCompletion.Complete(
             host,
             context,
@@ -18,11 +18,13 @@ internal static class SubscriptionArgument
     }
 
     /// <summary>The name of a subscription that is to be made.</summary>
-    public static Argument<string> New() => New("Subscription name: up to 249 letters, digits, '.', '_' and '-'");
-
-    private static Argument<string> New(string description)
+    public static Argument<string> New()
     {
-        var argument = new Argument<string>("SUBSCRIPTION") { Description = description, HelpName = "SUBSCRIPTION" };
+        var argument = new Argument<string>("SUBSCRIPTION")
+        {
+            Description = "Subscription name: up to 249 letters, digits, '.', '_' and '-'",
+            HelpName = "SUBSCRIPTION",
+        };
         argument.Validators.Add(NameRule.For("subscription"));
         return argument;
     }

@@ -17,4 +17,15 @@ internal static class SubscriptionConfigOption
     /// <summary>Makes the option.</summary>
     public static Option<Dictionary<string, string>?> New() =>
         SettingsOption.New("Subscription setting; repeatable", "lease=5m", SubscriptionSetting.All);
+
+    /// <summary>The option of a command whose dead-letter topic must exist, and so can be a queue's given name.</summary>
+    public static Option<Dictionary<string, string>?> ForExistingTopic(CliHost host)
+    {
+        var option = New();
+        var read = option.CustomParser!;
+        option.CustomParser = result => read(result) is { } settings
+            ? VirtualHostOption.Resolve(host, result, (names, virtualHost) => names.Resolve(settings, virtualHost))
+            : null;
+        return option;
+    }
 }

@@ -52,7 +52,7 @@ internal static class SubscriptionPeekCommand
         {
             if (json is null)
             {
-                PeekedRecordText.Write(output, record);
+                PeekedRecordText.Write(output, record, context.Names.Translator);
             }
             else
             {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
-using System.CommandLine.Parsing;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -10,38 +9,44 @@ internal static class TopicArgument
     /// <summary>The name of a topic that exists.</summary>
     public static Argument<string> Existing(CliHost host)
     {
-        var argument = New("Topic name");
+        var argument = new VirtualHostOption.NameArgument(host, "TOPIC", "Topic or queue name");
         argument.CompletionSources.Add(context => Complete(host, context));
         return argument;
     }
 
     /// <summary>The name of a topic that is to be made.</summary>
-    public static Argument<string> New() => New("Topic name: up to 249 letters, digits, '.', '_' and '-'");
+    public static Argument<string> New()
+    {
+        var argument = new Argument<string>("TOPIC")
+        {
+            Description = "Topic name: up to 249 letters, digits, '.', '_' and '-'",
+            HelpName = "TOPIC",
+        };
+        argument.Validators.Add(NameRule.For("topic"));
+        return argument;
+    }
 
     /// <summary>The same as an option, for commands whose argument is something else, or that have none.</summary>
     public static Option<string> Option(CliHost host, bool isRequired = true) =>
-        Option(host, "Topic name", NameRule.For("topic"), isRequired);
+        Option(host, "Topic or queue name", takesPatterns: false, isRequired);
 
     /// <summary>As an option, the name of a topic, or patterns that describe the names of several.</summary>
     public static Option<string> PatternOption(CliHost host) => Option(
         host,
         "Topic name, or a pattern of dot-separated words in which '*' matches one word and '#' any number",
-        NameRule.ForTopics,
+        takesPatterns: true,
         isRequired: true);
 
-    private static Option<string> Option(CliHost host, string description, Action<SymbolResult> rule, bool isRequired)
+    private static Option<string> Option(CliHost host, string description, bool takesPatterns, bool isRequired)
     {
-        var option = new Option<string>("--topic", "-t") { Description = description, HelpName = "TOPIC", Required = isRequired };
-        option.Validators.Add(rule);
+        var option = new VirtualHostOption.NameOption(host, takesPatterns, "--topic", "-t")
+        {
+            Description = description,
+            HelpName = "TOPIC",
+            Required = isRequired,
+        };
         option.CompletionSources.Add(context => Complete(host, context));
         return option;
-    }
-
-    private static Argument<string> New(string description)
-    {
-        var argument = new Argument<string>("TOPIC") { Description = description, HelpName = "TOPIC" };
-        argument.Validators.Add(NameRule.For("topic"));
-        return argument;
     }
 
     private static IEnumerable<CompletionItem> Complete(CliHost host, CompletionContext context) => NameCompletion.Complete(

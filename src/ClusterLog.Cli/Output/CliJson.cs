@@ -43,6 +43,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(QueueChangedJson))]
 [JsonSerializable(typeof(QueuePurgedJson))]
 [JsonSerializable(typeof(QueueCountJson))]
+[JsonSerializable(typeof(QueueListJson))]
 [JsonSerializable(typeof(CatalogListJson))]
 [JsonSerializable(typeof(DeadLetterListJson))]
 [JsonSerializable(typeof(DeadLettersRedrivenJson))]

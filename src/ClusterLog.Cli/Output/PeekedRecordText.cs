@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Cli.Output;
 
@@ -9,10 +10,11 @@ namespace ClusterLog.Cli.Output;
 internal static class PeekedRecordText
 {
     /// <summary>Writes the line.</summary>
-    public static void Write(OutputBuffer output, in PeekedRecord record)
+    public static void Write(OutputBuffer output, in PeekedRecord record, NameTranslator names)
     {
         var at = record.At?.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture) ?? "-";
-        output.Write(Encoding.UTF8.GetBytes($"{record.Record.Partition}\t{record.Record.Offset}\t{record.Deliveries}\t{record.Failures}\t{at}\t"));
+        var position = $"{names.Show(record.Record.Partition.ToString())}\t{record.Record.Offset}";
+        output.Write(Encoding.UTF8.GetBytes($"{position}\t{record.Deliveries}\t{record.Failures}\t{at}\t"));
         if (record.Record.Value is { } value)
         {
             output.Write(value.Span);

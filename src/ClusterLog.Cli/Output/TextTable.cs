@@ -43,7 +43,8 @@ internal sealed class TextTable
         var widths = new int[_headers.Length];
         for (var column = 0; column < widths.Length; column++)
         {
-            widths[column] = _rows.Select(row => row[column].Text.Length).Append(_headers[column].Length).Max();
+            var lengths = _rows.Select(row => palette.Names.LengthOf(row[column].Text));
+            widths[column] = lengths.Append(_headers[column].Length).Max();
         }
 
         AppendRow(target, [.. _headers.Select(header => new Cell(header, Tone.Dim))], widths, palette, indent);
@@ -58,7 +59,7 @@ internal sealed class TextTable
         var line = new StringBuilder(indent);
         for (var column = 0; column < cells.Length; column++)
         {
-            var padding = new string(' ', widths[column] - cells[column].Text.Length);
+            var padding = new string(' ', widths[column] - palette.Names.LengthOf(cells[column].Text));
             var text = palette.Paint(cells[column].Tone, cells[column].Text);
             line.Append(column == 0 ? string.Empty : "  ").Append(_right[column] ? padding + text : text + padding);
         }

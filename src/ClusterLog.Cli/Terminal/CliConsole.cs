@@ -7,7 +7,7 @@ namespace ClusterLog.Cli.Terminal;
 /// The three standard streams and what stands behind them. Commands see only this, so that a test can give them memory
 /// instead.
 /// </summary>
-internal sealed class CliConsole
+internal sealed record CliConsole
 {
     /// <summary>The width assumed where no terminal tells one.</summary>
     public const int DefaultWidth = 100;
@@ -40,6 +40,13 @@ internal sealed class CliConsole
 
     /// <summary>Colours for standard error.</summary>
     public Palette ErrorPalette { get; init; } = Palette.Plain;
+
+    /// <summary>The same streams, showing queues under their given names.</summary>
+    public CliConsole WithNames()
+    {
+        var palette = Palette.Copy();
+        return this with { Palette = palette, Error = new NameWriter(Error, palette.Names.Translator) };
+    }
 
     /// <summary>
     /// Writes a result to standard output as UTF-8. A closed pipe does not end the command, so that its remaining work
@@ -74,7 +81,7 @@ internal sealed class CliConsole
     /// <summary>Writes the next part of a stream. A closed pipe ends the command with exit code 0.</summary>
     public async Task WriteStreamedAsync(string text, CancellationToken cancellationToken)
     {
-        await Output.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        await Output.WriteAsync(Encoding.UTF8.GetBytes(Palette.Names.Translate(text)), cancellationToken);
         await Output.FlushAsync(cancellationToken);
     }
 

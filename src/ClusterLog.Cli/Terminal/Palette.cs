@@ -23,15 +23,21 @@ internal sealed class Palette
 
     private Palette(bool enabled) => _enabled = enabled;
 
+    /// <summary>How queue names are shown, which decides the width of a table's columns.</summary>
+    public NameDisplay Names { get; } = new();
+
     /// <summary>No colours.</summary>
-    public static Palette Plain { get; } = new(false);
+    public static Palette Plain => new(false);
 
     /// <summary>The sixteen colours every terminal has.</summary>
-    public static Palette Ansi { get; } = new(true);
+    public static Palette Ansi => new(true);
 
     /// <summary>Decides by the stream and the environment.</summary>
     public static Palette For(bool isTerminal, Func<string, string?> variable) =>
         isTerminal && string.IsNullOrEmpty(variable("NO_COLOR")) && variable("TERM") != "dumb" ? Ansi : Plain;
+
+    /// <summary>The same colours for another invocation, which has its own names.</summary>
+    public Palette Copy() => new(_enabled);
 
     /// <summary>The text with its control characters escaped, between the escape sequences of its tone.</summary>
     public string Paint(Tone tone, string text) => _enabled && tone != Tone.Plain && text.Length > 0

@@ -26,7 +26,7 @@ internal static class AclCommand
         var options = new AclOptions(command);
         return AccountRun.Bind(host, command, async run =>
         {
-            var acls = options.Read(run.Parse);
+            var acls = options.Resolve(run, existing: []);
             await run.Admin.AddAclsAsync(acls, run.Cancel);
             return await PrintAsync(run, acls, "Added:\n");
         });
@@ -44,8 +44,10 @@ internal static class AclCommand
         command.Add(ifExists);
         return AccountRun.Bind(host, command, async run =>
         {
-            var acls = options.Read(run.Parse);
+            // Usage errors come before the first request.
+            _ = options.Read(run.Parse);
             var existing = await run.Admin.ListAclsAsync(run.Cancel);
+            var acls = options.Resolve(run, existing);
             await run.Admin.RemoveAclsAsync(acls, run.Cancel);
             foreach (var missing in acls.Except(existing))
             {

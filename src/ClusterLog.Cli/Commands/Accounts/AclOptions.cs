@@ -23,11 +23,31 @@ internal sealed class AclOptions
     private readonly Option<bool> _worker = new("--worker") { Description = "Read on the topics and subscriptions" };
     private readonly Option<bool> _deny = new("--deny") { Description = "Deny instead of allow" };
     private readonly Option<string?> _host = Options.Text("--host", "IP", "Apply only to clients at this address");
+    private readonly Option<string?> _virtualHost =
+        VirtualHostOption.Create("AMQP virtual host of the topics and subscriptions, whose names can then have commas");
 
     public AclOptions(Command command)
     {
         command.Add(_principal);
         Array.ForEach<Option>([_topics, _groups, _subscriptions, _transactionalIds, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
+        command.Add(_virtualHost);
+    }
+
+    /// <summary>Reads the rules, with stored names in place of the given names of queues.</summary>
+    /// <param name="existing">Rules to keep as typed, so that one that was stored unresolved can be removed.</param>
+    public AclEntry[] Resolve(AccountRun run, IReadOnlyList<AclEntry> existing)
+    {
+        var (names, virtualHost) = (run.Context.Names.Translator, run.Parse.GetValue(_virtualHost));
+        try
+        {
+            return Array.ConvertAll(
+                Read(run.Parse),
+                acl => virtualHost is null && existing.Contains(acl) ? acl : names.Resolve(acl, virtualHost));
+        }
+        catch (ArgumentException error)
+        {
+            throw new UsageException(error.Message);
+        }
     }
 
     public AclEntry[] Read(ParseResult parse)
@@ -59,7 +79,9 @@ internal sealed class AclOptions
             throw new UsageException($"--{JsonNamingPolicy.KebabCaseLower.ConvertName(type.ToString())} needs --operation, or a shortcut that covers it.");
         }
 
-        return from name in names.SelectMany(static list => list.Split(',')).Distinct()
+        var isList = parse.GetValue(_virtualHost) is null
+            || type is not (AclResourceType.Topic or AclResourceType.Subscription);
+        return from name in names.SelectMany(list => isList ? list.Split(',') : [list]).Distinct()
                from operation in operations
                select AclText.ToEntry(parse.GetRequiredValue(_principal), type, name, operation) with
                {

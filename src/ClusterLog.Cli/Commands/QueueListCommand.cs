@@ -1,0 +1,44 @@
+using System.CommandLine;
+using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Output;
+
+namespace ClusterLog.Cli.Commands;
+
+/// <summary>`clusterlog queue list`.</summary>
+internal static class QueueListCommand
+{
+    private static readonly string[] Headers =
+        ["QUEUE", "VHOST", "PROTOCOL", ">READY", ">DELAYED", ">RETRYING", ">IN FLIGHT", ">DEAD LETTERS", ">CONSUMERS"];
+
+    public static Command Create(CliHost host)
+    {
+        var virtualHost = VirtualHostOption.Create("List only this AMQP virtual host");
+        var command = new CliCommand(
+            "list",
+            "List the queues of all protocols under the names that their users gave them",
+            new("Print a table", "clusterlog queue list"),
+            new("Find dead letters", "clusterlog queue list -o json | jq '.queues[] | select(.deadLetters > 0)'"))
+        {
+            virtualHost,
+        };
+        command.Details = "Lists every subscription that you may describe, except those that ClusterLog creates for "
+            + "itself. CONSUMERS counts AMQP consumers and attached clients.";
+        return AccountRun.Bind(host, command, async run =>
+        {
+            var only = run.Parse.GetValue(virtualHost);
+            var all = await run.Client.Admin.Queues.ListAsync(run.Cancel);
+            var queues = all.Where(queue => only is null || queue.VirtualHost == only).ToList();
+            var rows = queues.ConvertAll(QueueSummaryJson.From);
+            run.Context.Names.IsVerbatim = true;
+            var exitCode = await run.ListAsync(new QueueListJson(rows), Headers, rows.Select(ToRow));
+            run.Context.WarnUnanswered(queues.SelectMany(static queue => queue.Unanswered));
+            return exitCode;
+        });
+    }
+
+    private static string[] ToRow(QueueSummaryJson queue)
+    {
+        long?[] counts = [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
+        return [queue.Name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
+    }
+}

@@ -1,0 +1,34 @@
+using ClusterLog.Client;
+
+namespace ClusterLog.Cli.Output;
+
+internal sealed record QueueListJson(IReadOnlyList<QueueSummaryJson> Queues);
+
+internal sealed record QueueSummaryJson(
+    string Name,
+    string VirtualHost,
+    string StoredName,
+    string Protocol,
+    string Topic,
+    long Ready,
+    long Delayed,
+    long Retrying,
+    long InFlight,
+    long? DeadLetters,
+    int Consumers,
+    IReadOnlyList<string> Unanswered)
+{
+    public static QueueSummaryJson From(QueueSummary queue) => new(
+        queue.Name,
+        queue.VirtualHost,
+        queue.StoredName,
+        queue.Protocol.ToString().ToLowerInvariant(),
+        queue.Topic,
+        queue.Depth.Ready,
+        queue.Depth.Delayed,
+        queue.Depth.Retrying,
+        queue.Depth.InFlight,
+        queue.DeadLetters,
+        queue.Depth.Consumers,
+        [.. queue.Unanswered.Select(static partition => partition.ToString())]);
+}

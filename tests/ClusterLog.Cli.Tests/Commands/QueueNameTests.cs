@@ -1,0 +1,75 @@
+using System.Text;
+using System.Text.Json;
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Cli.Tests.Backups;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Cli.Tests.Commands;
+
+public sealed class QueueNameTests : BackupTestBase
+{
+    private const string Name = "orders:eu/high priority\e%";
+    private const string Shown = @"orders:eu/high priority\u001b%";
+
+    [Fact]
+    public async Task Commands_GivenName_TakeAndShowIt()
+    {
+        var stored = QueueName.Resolve(Name, "/prod");
+        Assert.Equal($"Created queue {Shown} (vhost /prod).\n", await RunAsync("queue create NAME --vhost /prod"));
+        await RunAsync("queue create jobs");
+        await RunAsync("produce --vhost /prod NAME", input: $"{stored}\n");
+
+        // Records are data, and stay as they are.
+        Assert.Equal($"{stored}\n", await RunAsync("consume NAME --vhost /prod"));
+        Assert.StartsWith(
+            $"{Shown}/0 (vhost /prod)\t0\t", await RunAsync($"subscription peek -- {stored}"), StringComparison.Ordinal);
+        foreach (var command in (string[])["topic list", "subscription list", "cluster status", "queue list", "catalog"])
+        {
+            var text = await RunAsync(command);
+            Assert.Contains(Shown, text, StringComparison.Ordinal);
+            Assert.DoesNotContain(stored, text, StringComparison.Ordinal);
+        }
+
+        var table = (await RunAsync("topic list")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Single(table.Select(static line => line.Length).Distinct());
+
+        var described = JsonElement.Parse(await RunAsync("subscription describe NAME --vhost /prod -o json"));
+        Assert.Equal(stored, described.GetProperty("name").GetString());
+        Assert.Equal(Name, described.GetProperty("givenName").GetProperty("name").GetString());
+        Assert.Equal("/prod", described.GetProperty("givenTopic").GetProperty("virtualHost").GetString());
+
+        var listed = JsonElement.Parse(await RunAsync("queue list --vhost /prod -o json")).GetProperty("queues");
+        string[] fields = ["name", "virtualHost", "storedName", "protocol", "ready", "deadLetters", "consumers"];
+        Assert.Equal(
+            [Name, "/prod", stored, "native", "1", "0", "0"],
+            fields.Select(field => $"{Assert.Single(listed.EnumerateArray()).GetProperty(field)}"));
+
+        await RunAsync("queue create .. --vhost /prod");
+        Assert.Contains(
+            "dead.letter.topic=.. (vhost /prod)",
+            await RunAsync("subscription alter NAME --vhost /prod --config dead.letter.topic=.."),
+            StringComparison.Ordinal);
+        await RunAsync("queue delete NAME --vhost /prod --yes");
+        Assert.Contains(
+            $"'{Shown}' (vhost /prod)",
+            await RunAsync("subscription describe NAME --vhost /prod", ExitCode.Failed),
+            StringComparison.Ordinal);
+    }
+
+    private async Task<string> RunAsync(string line, int exitCode = ExitCode.Success, string input = "")
+    {
+        using var output = new MemoryStream();
+        using var error = new StringWriter();
+        using var typed = new MemoryStream(Encoding.UTF8.GetBytes(input));
+        var host = new CliHost
+        {
+            Console = new CliConsole { Input = typed, Output = output, Error = error },
+            Variable = name => name == "CLUSTERLOG_BOOTSTRAP" ? Cluster.Bootstrap[0] : null,
+        };
+        var code = await new CommandLine(host).RunAsync([.. line.Split(' ').Select(Expand)], Token);
+        Assert.True(code == exitCode, $"`{line}` exited with {code}: {error}");
+        return code == ExitCode.Success ? Encoding.UTF8.GetString(output.ToArray()) : error.ToString();
+
+        static string Expand(string word) => word == "NAME" ? Name : word;
+    }
+}
