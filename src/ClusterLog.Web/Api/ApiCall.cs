@@ -10,6 +10,9 @@ internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, Cancellatio
     /// <inheritdoc cref="ILocalBroker.WasRecovered"/>
     public bool WasRecovered { get; init; }
 
+    /// <summary>Resolves the queue names of a body or a query. Those of the path are resolved already.</summary>
+    public required RequestNames Names { get; init; }
+
     public ClusterLogClient Client => Lease.Client;
 
     public Admin Admin => Client.Admin;

@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Web.Queues;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
@@ -39,9 +40,11 @@ internal sealed class ApiRequests(
     {
         var known = route.Metadata.OfType<IParameterBindingMetadata>()
             .Where(one => one.HasTryParse && one.IsOptional && !request.RouteValues.ContainsKey(one.Name)).Select(static one => one.Name);
+        var operationId = route.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
         foreach (var (name, values) in request.Query)
         {
-            if (values.Count > 1 || !known.Contains(name, StringComparer.OrdinalIgnoreCase))
+            var forNames = RequestNames.QueryParametersOf(route.RoutePattern.RawText, operationId);
+            if (values.Count > 1 || !known.Concat(forNames).Contains(name, StringComparer.OrdinalIgnoreCase))
             {
                 throw new ArgumentException($"The query parameter '{name}' is repeated, or unknown to this route. See /openapi/v1.json.");
             }
@@ -53,10 +56,13 @@ internal sealed class ApiRequests(
         context.Response.Headers.CacheControl = "no-store";
         DecodeNames(context, route.RoutePattern);
         CheckQuery(context.Request, route);
+        var caller = CallerIdentity.Of(context.User);
+        var names = RequestNames.Resolve(context.Request, LocalQueueNames.For(broker, caller));
+        context.Features.Set(names);
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
-        using var lease = await pool.RentAsync(CallerIdentity.Of(context.User), context.RequestAborted);
+        using var lease = await pool.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
-        context.Features.Set(new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered });
+        context.Features.Set(new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered, Names = names });
         try
         {
             await next(context);

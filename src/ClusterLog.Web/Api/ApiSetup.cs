@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,6 +18,9 @@ internal static class ApiSetup
     {
         services.AddSingleton<JsonBodies>();
         services.ConfigureHttpJsonOptions(static json => ApiJson.Configure(json.SerializerOptions));
+        services.AddHttpContextAccessor().AddOptions<JsonOptions>().Configure<IHttpContextAccessor>(
+            static (json, requests) => json.SerializerOptions.TypeInfoResolver = json.SerializerOptions.TypeInfoResolver!
+                .WithAddedModifier(type => RequestNames.AddGivenNames(type, requests)));
         services.Configure<RouteHandlerOptions>(static handlers => handlers.ThrowOnBadRequest = true);
         services.AddOpenApi(static openApi =>
         {
@@ -77,9 +82,13 @@ internal static class ApiSetup
             Description = "Problem details. 429 and 503 have a Retry-After header.",
             Content = new Dictionary<string, OpenApiMediaType> { [Problem.ContentType] = new() { Schema = new OpenApiSchemaReference(nameof(Problem), document) } },
         };
-        foreach (var operation in document.Paths.Values.SelectMany(static path => path.Operations!.Values))
+        foreach (var (pattern, path) in document.Paths)
         {
-            operation.Responses!["default"] = problem;
+            foreach (var operation in path.Operations!.Values)
+            {
+                operation.Responses!["default"] = problem;
+                RequestNames.Describe(operation, pattern);
+            }
         }
 
         return Task.CompletedTask;

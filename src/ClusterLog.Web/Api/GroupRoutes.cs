@@ -22,7 +22,7 @@ internal static class GroupRoutes
         group,
         new()
         {
-            Topic = body.Topic,
+            Topic = call.Names.Resolve(body.Topic),
             Partitions = body.Partitions,
             To = body.To is { } to ? call.Position(to.Text) : null,
             ShiftBy = body.ShiftBy,

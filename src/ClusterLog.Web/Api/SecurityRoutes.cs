@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -29,16 +30,31 @@ internal static class SecurityRoutes
         all.MapDelete("/roles/{role}", static (ApiCall call, string role) => call.Security.DeleteRoleAsync(role, call.Aborted).NoContentAsync())
             .Named("deleteRole", "Delete a role");
         all.MapList("/acls", static call => call.Security.ListAclsAsync(call.Aborted), static one => one.ToString()).Named("listAcls", "List ACLs");
-        all.MapPost("/acls", static (ApiCall call, AclsBody body) => call.Security.AddAclsAsync(Require.Items(body.Acls, "acls"), call.Aborted).NoContentAsync())
+        all.MapPost("/acls", static (ApiCall call, AclsBody body) =>
+                call.Security.AddAclsAsync(call.Names.Resolve(Require.Items(body.Acls, "acls")), call.Aborted).NoContentAsync())
             .Named("addAcls", "Add ACLs");
-        all.MapPost("/acls/remove", static (ApiCall call, AclsBody body) =>
-                call.Security.RemoveAclsAsync(Require.Items(body.Acls, "acls"), call.Aborted).NoContentAsync())
+        all.MapPost("/acls/remove", static (ApiCall call, AclsBody body) => RemoveAclsAsync(call, body).NoContentAsync())
             .Named("removeAcls", "Remove ACLs");
         all.MapList("/quotas", ListQuotasAsync, static one => one.User).Named("listQuotas", "List quotas");
         all.MapPatch("/quotas/{user}", static (ApiCall call, string user, Quota body) => call.Security.SetQuotaAsync(user, body, call.Aborted).NoContentAsync())
             .Named("setQuota", "Change a user's limits; the user * is the default");
         all.MapDelete("/quotas/{user}", static (ApiCall call, string user) => call.Security.ClearQuotaAsync(user, call.Aborted).NoContentAsync())
             .Named("clearQuota", "Remove a user's limits");
+    }
+
+    // A rule that was stored unresolved is removed as it is written.
+    private static async Task RemoveAclsAsync(ApiCall call, AclsBody body)
+    {
+        var acls = Require.Items(body.Acls, "acls");
+        var unresolved = call.Names.VirtualHost is null && acls.Any(static acl => !IsPlain(acl))
+            ? acls.Intersect(await call.Security.ListAclsAsync(call.Aborted)).ToArray()
+            : [];
+        var resolved = call.Names.Resolve(acls.Except(unresolved).ToArray());
+        await call.Security.RemoveAclsAsync([.. unresolved, .. resolved], call.Aborted);
+
+        static bool IsPlain(AclEntry acl) => acl.ResourceName == SecurityNames.Any
+            || acl.ResourceType is not (AclResourceType.Topic or AclResourceType.Subscription)
+            || TopicName.IsValid(acl.ResourceName);
     }
 
     private static async Task<IReadOnlyList<UserQuota>> ListQuotasAsync(ApiCall call) =>

@@ -13,6 +13,8 @@ internal static class SubscriptionRoutes
 
     public static void Map(IEndpointRouteBuilder api)
     {
+        api.MapGet("/queues", ListQueuesAsync).WithTags("Queues")
+            .Named("listQueues", "List the queues of all protocols under the names that their users gave them");
         var all = api.MapGroup("/subscriptions").WithTags("Subscriptions");
         all.MapList("", static call => call.Admin.ListSubscriptionsAsync(call.Aborted), static one => one.Name).Named("listSubscriptions", "List subscriptions");
         all.MapPost("", CreateAsync).Named("createSubscription", "Create a subscription");
@@ -22,23 +24,35 @@ internal static class SubscriptionRoutes
         one.MapDelete("", static (ApiCall call, string subscription) => call.Admin.DeleteSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
             .Named("deleteSubscription", "Delete a subscription");
         one.MapPatch("/settings", static (ApiCall call, string subscription, Dictionary<string, ScalarText> body) =>
-                call.Admin.AlterSubscriptionAsync(subscription, Require.Settings(body), call.Aborted))
+                call.Admin.AlterSubscriptionAsync(subscription, call.Names.Resolve(Require.Settings(body)), call.Aborted))
             .Named("configureSubscription", "Change a subscription's settings");
         one.MapPost("/seek", static (ApiCall call, string subscription, SeekBody body) => call.Admin.SeekSubscriptionAsync(
-                subscription, call.Position(body.To.Text), new() { Topic = body.Topic, Partition = body.Partition, SkipEarlier = body.SkipEarlier }, call.Aborted)
+                subscription,
+                call.Position(body.To.Text),
+                new() { Topic = call.Names.Resolve(body.Topic), Partition = body.Partition, SkipEarlier = body.SkipEarlier },
+                call.Aborted)
                 .OnePageAsync())
             .Named("seekSubscription", "Deliver again from a position");
         one.MapGet("/records", PeekAsync).Named("peek", "Read ready, delayed, leased, waiting or parked records without leasing them");
         one.MapGet("/trace/{partition}/{offset}", static (ApiCall call, string subscription, int partition, long offset, string? topic) => (topic is null
                 ? call.Admin.TraceRecordAsync(subscription, partition, new(offset), call.Aborted)
-                : call.Admin.TraceRecordAsync(subscription, new TopicPartition(topic, partition), new(offset), call.Aborted)).OnePageAsync())
+                : call.Admin.TraceRecordAsync(
+                    subscription, new TopicPartition(call.Names.Resolve(topic), partition), new(offset), call.Aborted))
+                .OnePageAsync())
             .Named("traceRecord", "List one record's leases and failures");
+    }
+
+    private static async Task<Page<QueueSummary>> ListQueuesAsync(ApiCall call, int? limit, string? cursor, string? vhost)
+    {
+        var queues = await call.Admin.Queues.ListAsync(call.Aborted);
+        return new PageQuery(limit, cursor).Of(
+            queues.Where(queue => vhost is null || queue.VirtualHost == vhost), static queue => queue.StoredName);
     }
 
     private static async Task<Created> CreateAsync(ApiCall call, NewSubscription body)
     {
         var options = new SubscriptionOptions { From = call.Position(body.From?.Text ?? "earliest"), Settings = Require.Settings(body.Settings) };
-        await call.Admin.CreateSubscriptionAsync(body.Name, body.Topic, options, call.Aborted);
+        await call.Admin.CreateSubscriptionAsync(body.Name, call.Names.ResolveTopics(body.Topic), options, call.Aborted);
         return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");
     }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using ClusterLog.Web.Ui.Cluster;
 using ClusterLog.Web.Ui.Controls;
 using ClusterLog.Web.Ui.Layout;
@@ -14,6 +15,8 @@ internal static class ConsoleSetup
 {
     /// <summary>The largest browser event, such as an edited record. A larger one closes the connection, and the page reconnects.</summary>
     private const int MessageBytesMax = 4 << 20;
+
+    private static readonly PathString[] QueuePages = ["/topics", "/queues", "/dead-letters"];
 
     public static void AddServices(IServiceCollection services)
     {
@@ -44,6 +47,7 @@ internal static class ConsoleSetup
 
     public static void Map(WebApplication application)
     {
+        application.Use(RedirectToStoredNameAsync);
         application.MapGet("/assets/{name}", EmbeddedAssets.ServeAsync);
         application.MapRazorComponents<App>().AddInteractiveServerRenderMode(static server =>
         {
@@ -51,5 +55,21 @@ internal static class ConsoleSetup
             server.DisableWebSocketCompression = true;
             server.ContentSecurityFrameAncestorsPolicy = null;
         });
+    }
+
+    /// <summary>An address can have a queue's given name and <c>vhost</c>. Pages use stored names.</summary>
+    private static Task RedirectToStoredNameAsync(HttpContext context, RequestDelegate next)
+    {
+        var request = context.Request;
+        if (!Array.Exists(QueuePages, path => request.Path.StartsWithSegments(path))
+            || request.Query["name"] is not [{ Length: > 0 } name]
+            || (QueueName.Resolve(name, request.Query["vhost"]) is var stored && stored == name))
+        {
+            return next(context);
+        }
+
+        var others = request.Query.Where(static parameter => parameter.Key is not ("name" or "vhost"));
+        context.Response.Redirect(request.Path + QueryString.Create(others).Add("name", stored));
+        return Task.CompletedTask;
     }
 }

@@ -27,7 +27,7 @@ public sealed class RouteTests(SecureCluster secure)
             var reply = await nobody.SendAsync(request, BodyOf(id));
             _ = id switch
             {
-                "listTopics" or "listGroups" or "listSubscriptions" or "countDeadLetters" => reply.Has("items", ""),
+                "listTopics" or "listGroups" or "listSubscriptions" or "listQueues" or "countDeadLetters" => reply.Has("items", ""),
                 "describeCaller" => reply.Has("user", "nobody"),
                 _ => reply.IsProblem(403, "AccessDenied"),
             };

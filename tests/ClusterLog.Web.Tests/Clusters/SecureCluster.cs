@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Tests.Services.Authentication;
+using ClusterLog.Client;
 using ClusterLog.Web.Tests.Clusters;
 
 [assembly: AssemblyFixture(typeof(SecureCluster))]
@@ -35,6 +36,17 @@ public sealed class SecureCluster : IAsyncLifetime
 
     internal HttpCaller AdminAt(int broker) =>
         Cluster.Connect(broker).As("admin", File.ReadAllText(Cluster.Brokers[0].Options.Authentication.AdminPasswordFile!).Trim());
+
+    internal ClusterLogClient ConnectAdmin()
+    {
+        var options = Cluster.Brokers[0].Options;
+        return new(new ClusterLogClientOptions
+        {
+            Bootstrap = [$"127.0.0.1:{options.ClientListen.Port}"],
+            Tls = new() { Enabled = true, CaFile = options.Tls.CaFile },
+            Credentials = new() { User = "admin", PasswordFile = options.Authentication.AdminPasswordFile },
+        });
+    }
 
     /// <summary>Creates a user, and a topic of the same name on which it has these rights.</summary>
     internal async Task<HttpCaller> CreateUserAsync(string name, params string[] operations)

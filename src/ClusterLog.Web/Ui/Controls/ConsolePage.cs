@@ -58,6 +58,9 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
     /// <summary>Loads again now, or right after the load in progress.</summary>
     internal void Refresh() => _refresh.TrySetResult();
 
+    /// <summary>The text with the given names of queues. Links and calls take stored names.</summary>
+    internal string Display(string? text) => Session.Names.Show(text ?? "");
+
     /// <summary>Reads what the page shows. Calls never overlap. <see cref="PageFrame"/> displays an exception.</summary>
     protected abstract Task LoadAsync(CancellationToken cancellationToken);
 
@@ -85,7 +88,7 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
             await action();
             if (successText is not null)
             {
-                Snackbar.Add(successText, Severity.Success);
+                Snackbar.Add(Display(successText), Severity.Success);
             }
 
             return true;
@@ -96,7 +99,7 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
         }
         catch (Exception error) when (Failure.IsExpected(error))
         {
-            Snackbar.Add(Failure.Describe(error), Severity.Error, static options => options.RequireInteraction = true);
+            Snackbar.Add(Display(Failure.Describe(error)), Severity.Error, static options => options.RequireInteraction = true);
             return false;
         }
         finally
@@ -110,8 +113,8 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
     {
         var parameters = new DialogParameters<ConfirmByName>
         {
-            { dialog => dialog.Name, name },
-            { dialog => dialog.Consequence, consequence },
+            { dialog => dialog.Name, Display(name) },
+            { dialog => dialog.Consequence, Display(consequence) },
         };
         var shown = await Dialogs.ShowAsync<ConfirmByName>(action, parameters);
         return await shown.Result is { Canceled: false };

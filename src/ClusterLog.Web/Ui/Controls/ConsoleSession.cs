@@ -1,6 +1,8 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Web.Queues;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
@@ -10,7 +12,8 @@ using Microsoft.JSInterop;
 namespace ClusterLog.Web.Ui.Controls;
 
 /// <summary>One browser tab: its client, and whether anyone is looking. Used only on the circuit's synchronization context.</summary>
-internal sealed class ConsoleSession(ClientPool clients, AuthenticationStateProvider authentication, NavigationManager navigation)
+internal sealed class ConsoleSession(
+    ClientPool clients, ILocalBroker broker, AuthenticationStateProvider authentication, NavigationManager navigation)
     : CircuitHandler, IDisposable
 {
     private ClientLease? _lease;
@@ -18,6 +21,9 @@ internal sealed class ConsoleSession(ClientPool clients, AuthenticationStateProv
     private bool _isLeaving;
 
     public ClusterLogClient Client => _lease is { Ended.IsCancellationRequested: false } ? _lease.Client : throw SessionStore.Ended();
+
+    /// <summary>Translates between given and stored queue names. It knows recorded names once it is connected.</summary>
+    public NameTranslator Names { get; private set; } = new(static _ => null);
 
     /// <summary>Completes when the tab is visible and connected.</summary>
     public Task Visible => _hidden?.Task ?? Task.CompletedTask;
@@ -34,7 +40,7 @@ internal sealed class ConsoleSession(ClientPool clients, AuthenticationStateProv
         {
             var lease = await clients.RentAsync(CallerIdentity.Of((await authentication.GetAuthenticationStateAsync()).User), cancellationToken);
             _lease?.Dispose();
-            _lease = lease;
+            (_lease, Names) = (lease, LocalQueueNames.For(broker, lease.Caller));
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.AuthenticationRequired && !_isLeaving)
         {

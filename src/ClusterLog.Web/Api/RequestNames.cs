@@ -1,0 +1,114 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization.Metadata;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Security;
+using Microsoft.OpenApi;
+
+namespace ClusterLog.Web.Api;
+
+/// <summary>
+/// The queue names of one request. Handlers see only stored names: names in the path are resolved before they run, and
+/// given names are added to the response as it is serialized.
+/// </summary>
+/// <param name="VirtualHost">The query parameter <c>vhost</c>, which applies to the path and the body.</param>
+internal sealed record RequestNames(NameTranslator Translator, string? VirtualHost)
+{
+    private const string VirtualHostParameter = "vhost";
+
+    /// <summary>Replaces the path segment <c>-</c>. No path can hold ".", ".." or a NUL character.</summary>
+    private const string NameParameter = "name";
+
+    private static readonly string[] PathParameters = ["topic", "subscription"];
+
+    /// <summary>The routes that have queue names only in their body.</summary>
+    private static readonly string[] BodyRoutes = ["createSubscription", "resetGroup", "addAcls", "removeAcls"];
+
+    /// <summary>The query parameters that a route takes for its queue names.</summary>
+    public static string[] QueryParametersOf(string? pattern, string? operationId) =>
+        PathParameters.Any(name => pattern?.Contains($"{{{name}}}", StringComparison.Ordinal) == true)
+            ? [VirtualHostParameter, NameParameter]
+            : BodyRoutes.Contains(operationId) ? [VirtualHostParameter] : [];
+
+    /// <summary>Replaces the given name among the route values by its stored name.</summary>
+    public static RequestNames Resolve(HttpRequest request, NameTranslator translator)
+    {
+        var names = new RequestNames(translator, request.Query[VirtualHostParameter]);
+        foreach (var parameter in PathParameters)
+        {
+            if (request.RouteValues[parameter] is string segment)
+            {
+                var name = (string?)request.Query[NameParameter];
+                request.RouteValues[parameter] = name is null || segment == "-"
+                    ? names.Resolve(name ?? segment)
+                    : throw new ArgumentException("With the query parameter 'name', the name in the path must be '-'.");
+            }
+        }
+
+        return names;
+    }
+
+    public static void Describe(OpenApiOperation operation, string? pattern)
+    {
+        foreach (var name in QueryParametersOf(pattern, operation.OperationId))
+        {
+            operation.Parameters ??= [];
+            operation.Parameters.Add(new OpenApiParameter
+            {
+                Name = name,
+                In = ParameterLocation.Query,
+                Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+                Description = name == NameParameter
+                    ? "The queue's name, if the path has '-' in its place."
+                    : "The AMQP virtual host of the queues in the path and the body.",
+            });
+        }
+    }
+
+    /// <summary>Adds a field such as <c>givenTopic</c> beside each stored name, and translates error details.</summary>
+    public static void AddGivenNames(JsonTypeInfo type, IHttpContextAccessor requests)
+    {
+        foreach (var property in type.Properties.ToArray())
+        {
+            if (property.PropertyType != typeof(string) || property.Get is not { } get)
+            {
+                continue;
+            }
+
+            if (type.Type == typeof(Problem) && property.Name == "detail")
+            {
+                property.Get = problem => Current()?.Show((string)get(problem)!) ?? get(problem);
+            }
+            else if (HoldsStoredName(type.Type, property.Name))
+            {
+                var given = type.CreateJsonPropertyInfo(typeof(QueueName), NameTranslator.GivenField(property.Name));
+                given.Get = owner => get(owner) is string stored ? Current()?.Find(stored) : null;
+                given.ShouldSerialize = static (_, name) => name is not null;
+                type.Properties.Insert(type.Properties.IndexOf(property) + 1, given);
+            }
+        }
+
+        NameTranslator? Current() => requests.HttpContext?.Features.Get<RequestNames>()?.Translator;
+    }
+
+    [return: NotNullIfNotNull(nameof(name))]
+    public string? Resolve(string? name) => name is null ? null : Translator.Resolve(name, VirtualHost);
+
+    public string ResolveTopics(string topics) => Translator.ResolveTopics(topics, VirtualHost);
+
+    public Dictionary<string, string> Resolve(Dictionary<string, string> settings) =>
+        Translator.Resolve(settings, VirtualHost);
+
+    public AclEntry[] Resolve(AclEntry[] acls) => Array.ConvertAll(acls, acl => Translator.Resolve(acl, VirtualHost));
+
+    // Request bodies are nested in their route classes, and get no such fields.
+    private static bool HoldsStoredName(Type type, string field) => field switch
+    {
+        "name" => type == typeof(TopicSummary)
+            || type == typeof(TopicDescription)
+            || type == typeof(SubscriptionDescription),
+        "topic" or "subscription" or "resourceName" => !type.IsNested,
+        _ => false,
+    };
+}
