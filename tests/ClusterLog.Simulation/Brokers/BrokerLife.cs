@@ -262,6 +262,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel switch
         {
+            >= FeatureLevel.QueueModel => FeatureLevel.QueueModel,
             >= FeatureLevel.Resilience => FeatureLevel.Resilience,
             >= FeatureLevel.Gateways => FeatureLevel.Gateways,
             _ => FeatureLevel.Safeguards,

@@ -41,7 +41,15 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
 
         if (workload.Plan.Producers.Any(static producer => producer.DeliveriesFrom < long.MaxValue))
         {
-            RaiseUntilThere();
+            RaiseUntilThere(FeatureLevel.QueueControl);
+        }
+
+        // Most worlds switch the queue rules while workers hold records.
+        var upgrade = ClusterWorkload.RandomOf(world, 9_022);
+        if (workload.Plan.Workers.Count > 0 && upgrade.Next(4) > 0)
+        {
+            var delay = upgrade.Between(0, 20 * WorldSettings.Second);
+            world.After(delay, () => RaiseUntilThere(FeatureLevel.QueueModel));
         }
 
         foreach (var change in workload.Plan.Changes)
@@ -136,20 +144,20 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         () => world.After(WorldSettings.Second, () => SubscribeUntilThere(subscription)));
 
     /// <summary>Records may say how they are to be delivered, whether anybody subscribes to them or not.</summary>
-    private void RaiseUntilThere() => Call(
+    private void RaiseUntilThere(int level) => Call(
         _random.Next(1, world.Brokers.Count + 1),
         async (life, answer) =>
         {
-            await RaiseAsync(life);
+            await RaiseAsync(life, level);
             answer(static () => { });
         },
-        () => world.After(WorldSettings.Second, RaiseUntilThere));
+        () => world.After(WorldSettings.Second, () => RaiseUntilThere(level)));
 
-    private static async Task RaiseAsync(BrokerLife life)
+    private static async Task RaiseAsync(BrokerLife life, int level = FeatureLevel.QueueControl)
     {
-        if (life.Metadata.Snapshot.FeatureLevel < FeatureLevel.QueueControl)
+        if (life.Metadata.Snapshot.FeatureLevel < level)
         {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.QueueControl), CancellationToken.None);
+            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(level), CancellationToken.None);
         }
     }
 
