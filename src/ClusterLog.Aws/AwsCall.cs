@@ -1,5 +1,6 @@
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -26,11 +27,8 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
     public bool MayDescribe(CatalogEntry entry) => Broker.Allows(Lease.Caller, AclResourceType.Topic, entry.Key.Resource, AclOperation.Describe);
 
     /// <summary>Updates the pooled client if it still knows an earlier topic of this name.</summary>
-    public Task FollowAsync(string topic)
-    {
-        var metadata = Lease.Client.Access.Metadata;
-        return metadata.Current.FindTopic(topic) is { } known && known.TopicId != Broker.FindTopic(topic)?.Id ? metadata.RefreshAsync().WaitAsync(Aborted) : Task.CompletedTask;
-    }
+    public Task FollowAsync(string topic) =>
+        Lease.Client.RefreshIfRecreatedAsync(topic, Broker.FindTopic(topic)?.Id, Aborted);
 
     public Task ChangeAsync(params CatalogChange[] changes) => Admin.Catalog.ChangeAsync(changes, Aborted);
 }

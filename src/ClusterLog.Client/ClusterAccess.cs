@@ -12,6 +12,7 @@ namespace ClusterLog.Client;
 internal sealed class ClusterAccess : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
+    private readonly List<Task> _closing = [];
 
     public ClusterAccess(ClusterLogClientOptions options)
     {
@@ -129,12 +130,29 @@ internal sealed class ClusterAccess : IAsyncDisposable
         }
     }
 
+    /// <summary>Keeps a task that outlives its caller. It must end when <see cref="Stopping"/> is cancelled.</summary>
+    public void AwaitOnDispose(Task task)
+    {
+        lock (_closing)
+        {
+            _closing.Add(task);
+            _closing.RemoveAll(static kept => kept.IsCompletedSuccessfully);
+        }
+    }
+
     /// <summary>Ends everything that goes on.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Metadata.DisposeAsync().ConfigureAwait(false);
         await Connections.DisposeAsync().ConfigureAwait(false);
+        Task closed;
+        lock (_closing)
+        {
+            closed = Task.WhenAll(_closing);
+        }
+
+        await closed.ConfigureAwait(false);
     }
 
     private async Task RefreshFromAsync(BrokerAddress broker, string topic, CancellationToken cancellationToken)

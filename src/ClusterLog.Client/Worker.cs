@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Client.Abstractions;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 
@@ -19,12 +20,7 @@ public sealed class Worker : IWorker
     private static readonly TimeSpan WaitDefault = TimeSpan.FromSeconds(20);
 
     private readonly ClusterAccess _access;
-    private readonly LeaseTable _leases;
-    private readonly LeaseReaders _readers;
-    private readonly SettleSender _sender;
-    private readonly LeaseKeeper _keeper;
-    private readonly LeasePoller _poller;
-    private Task _releasing = Task.CompletedTask;
+    private readonly Receiver _receiver;
     private int _disposed;
 
     /// <param name="access">The cluster.</param>
@@ -34,11 +30,15 @@ public sealed class Worker : IWorker
     internal Worker(ClusterAccess access, string subscription, WorkerOptions options, int ahead = 0)
     {
         (_access, Subscription, Options) = (access, subscription, options);
-        _leases = new LeaseTable(access.Time);
-        _readers = new LeaseReaders(_leases, new Prefetch(ahead, access.Time));
-        _sender = new SettleSender(access, subscription);
-        _keeper = new LeaseKeeper(access, subscription, _leases, _sender, _readers.StopAhead);
-        _poller = new LeasePoller(access, subscription, options, _leases, _readers, _keeper.Look);
+        _receiver = new Receiver(access, subscription, new ReceiverOptions
+        {
+            Mode = ReceiveMode.Worker,
+            Lease = options.Lease,
+            BytesMax = options.ReceiveBytesMax,
+            InFlightMax = options.InFlightMax,
+            Prefetch = ahead,
+            Isolates = options.IsForHandlers,
+        });
     }
 
     /// <summary>The subscription's name.</summary>
@@ -48,7 +48,7 @@ public sealed class Worker : IWorker
     public WorkerOptions Options { get; }
 
     /// <summary>For how long handlers' acks are gathered.</summary>
-    internal TimeSpan AckInterval => _poller.AreAcksAwaited ? TimeSpan.Zero : Options.AckInterval;
+    internal TimeSpan AckInterval => _receiver.AreAcksAwaited ? TimeSpan.Zero : Options.AckInterval;
 
     /// <summary>
     /// Waits for records, and leases them: those of one partition, or some that have come meanwhile. Returns none if each partition's
@@ -65,10 +65,7 @@ public sealed class Worker : IWorker
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(recordsMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(wait ?? WaitDefault, TimeSpan.Zero);
-        var taken = await TakeAsync(recordsMax, wait ?? WaitDefault, cancellationToken).ConfigureAwait(false);
-
-        // The wrapper also implements the non-generic IList, which callers may cast to.
-        return new LeasedRecordList([.. taken.Select(static lease => lease.Box)]).AsReadOnly();
+        return await _receiver.ReceiveAsync(recordsMax, wait ?? WaitDefault, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>These are done, for good.</summary>
@@ -131,65 +128,36 @@ public sealed class Worker : IWorker
     /// Gets no more records, gives back those that are not settled, and waits until the brokers know what has become of all, for the client's
     /// request timeout at most.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
-        {
-            return;
-        }
-
-        await StopReceivingAsync().ConfigureAwait(false);
-        _releasing = Task.WhenAll(_releasing, SettleAsync(_leases.FindAll(LeaseState.Taken), SettleVerb.Release));
-        await _sender.DisposeAsync().ConfigureAwait(false);
-        await _releasing.ConfigureAwait(false);
-        await _keeper.DisposeAsync().ConfigureAwait(false);
+        Volatile.Write(ref _disposed, 1);
+        return _receiver.DisposeAsync();
     }
 
     /// <summary>As <see cref="ReceiveAsync"/>, with what tells that a lease is over.</summary>
-    internal Task<IReadOnlyList<HeldLease>> TakeAsync(int recordsMax, TimeSpan wait, CancellationToken cancellationToken)
-    {
-        var reader = new LeaseReader(recordsMax, _access.Time.GetTimestamp(), _access.Time.GetTimestampIn(wait));
-        var taking = _readers.WaitAsync(reader, cancellationToken);
-        _poller.Look(hasDeadline: wait != Timeout.InfiniteTimeSpan);
-        return taking;
-    }
+    internal Task<IReadOnlyList<HeldLease>> TakeAsync(int recordsMax, TimeSpan wait, CancellationToken cancellationToken) =>
+        _receiver.TakeAsync(recordsMax, wait, cancellationToken);
 
     /// <summary>Keeps these received records leased without keeping their contents in memory.</summary>
-    internal void ForgetPayloads(IReadOnlyList<LeasedRecord> records) => _leases.ForgetPayloads(records);
+    internal void ForgetPayloads(IReadOnlyList<LeasedRecord> records) => _receiver.Leases.ForgetPayloads(records);
 
     /// <summary>Gets no more records, and gives back those that wait. Those that were taken stay.</summary>
-    internal async Task StopReceivingAsync()
-    {
-        await _poller.DisposeAsync().ConfigureAwait(false);
-        _releasing = Task.WhenAll(_releasing, SettleAsync(_leases.FindAll(LeaseState.Waiting), SettleVerb.Release));
-    }
+    internal Task StopReceivingAsync() => _receiver.StopReceivingAsync();
 
     /// <summary>Completes when brokers have answered, however long that takes. Does not fail: the call tells what has come of it.</summary>
     internal async Task<SettleCall> SettleAsync(
         IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "")
     {
         var call = new SettleCall(records, verb, delayMs, Shorten(reason));
-        if (verb == SettleVerb.Isolate || (verb == SettleVerb.Extend && !ZeroLease.Is(TimeSpan.FromMilliseconds(delayMs))))
-        {
-            await _sender.SendAsync(call).ConfigureAwait(false);
-            return call;
-        }
-
-        _leases.BeginSettling(records);
-        await _sender.SendAsync(call).ConfigureAwait(false);
-        Forget(records);
+        await _receiver.SettleAsync(call).ConfigureAwait(false);
         return call;
     }
 
     /// <summary>A transaction is about to hold these records' leases.</summary>
-    internal void StopExtending(IReadOnlyList<LeasedRecord> records) => _leases.BeginSettling(records);
+    internal void StopExtending(IReadOnlyList<LeasedRecord> records) => _receiver.Leases.BeginSettling(records);
 
     /// <summary>These records are settled, which makes room for more.</summary>
-    internal void Forget(IReadOnlyList<LeasedRecord> records)
-    {
-        _leases.Remove(records);
-        _poller.Look(hasDeadline: false);
-    }
+    internal void Forget(IReadOnlyList<LeasedRecord> records) => _receiver.Forget(records);
 
     // The round trip replaces unpaired surrogates, which cannot be sent.
     internal static string Shorten(string reason) =>

@@ -153,7 +153,7 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
     }
 
     private Task DrainAsync() => Task.WhenAll(_publisher.Confirms.DrainAsync(), _consumers.DrainAsync())
-        .WaitAsync(2 * host.Access.Options.RequestTimeout, connection.Time, connection.Closing);
+        .WaitAsync(2 * host.Client.Options.RequestTimeout, connection.Time, connection.Closing);
 
     private void Update(Action<Deliveries> update)
     {

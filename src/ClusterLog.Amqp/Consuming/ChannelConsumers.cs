@@ -8,11 +8,14 @@ namespace ClusterLog.Amqp.Consuming;
 /// <summary>A channel's consumers, and basic.get. One call at a time.</summary>
 internal sealed class ChannelConsumers(ConnectionState connection, int channel, VirtualHost host, QueueDeclarations queues) : IAsyncDisposable
 {
-    /// <summary>What a queue's lease table and its two loops take, about.</summary>
+    /// <summary>What a receiver with its two loops takes, about.</summary>
     private const int SourceBytes = 4096;
 
     private readonly Dictionary<string, Consumer> _consumers = [];
-    private readonly Dictionary<long, QueueLeases> _sources = [];
+    private readonly List<QueueSource> _sources = [];
+
+    /// <summary>The sources of basic.get, by queue id. Each consumer has its own, so that it gets a fair share.</summary>
+    private readonly Dictionary<long, QueueSource> _getSources = [];
     private int _prefetch;
 
     public Deliveries Deliveries { get; } = new(connection, channel);
@@ -20,7 +23,8 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     /// <summary>The temporary queue behind direct reply-to, while it is consumed.</summary>
     public string? ReplyQueue { get; private set; }
 
-    public ClusterLogException? SettleFailure => _sources.Values.Select(static source => source.Failure).FirstOrDefault(static failure => failure is not null);
+    public ClusterLogException? SettleFailure =>
+        _sources.Select(static source => source.Receiver.SettleFailure).FirstOrDefault(static one => one is not null);
 
     public void SetPrefetch(FieldReader reader)
     {
@@ -55,8 +59,10 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
                 ReplyCode.NotAllowed, _consumers.ContainsKey(tag) ? $"attempt to reuse consumer tag '{tag}'" : $"a connection has at most {connection.Consumers} consumers");
         }
 
-        var source = await OpenAsync(name == Queue.ReplyTo ? await DeclareReplyQueueAsync(noAck) : name);
-        var attachment = await host.Admin.Queues.AttachAsync(source.Queue.Subscription, isExclusive, connection.Closing);
+        var queue = await ResolveAsync(name == Queue.ReplyTo ? await DeclareReplyQueueAsync(noAck) : name);
+        var source = await OpenAsync(queue);
+        await DrainOthersAsync(source);
+        var attachment = await host.Admin.Queues.AttachAsync(queue.Subscription, isExclusive, connection.Closing);
         var consumer = _consumers[tag] = new(connection, host, Deliveries, source, attachment, tag, noAck ? null : new(_prefetch));
         connection.CountConsumers(1);
         connection.Reply(noWait, channel, Method.BasicConsumeOk, writer => writer.Text(tag));
@@ -69,25 +75,26 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         if (_consumers.Remove(tag, out var consumer))
         {
             connection.CountConsumers(-1);
-            ReplyQueue = consumer.Leases.Queue.Name == ReplyQueue ? null : ReplyQueue;
+            ReplyQueue = consumer.Source.Queue.Name == ReplyQueue ? null : ReplyQueue;
             await consumer.StopAsync();
 
             // Detaching may delete the queue or activate another consumer, so settlements go first.
-            await consumer.Leases.DrainAsync().WaitAsync(host.Access.Options.RequestTimeout, connection.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await consumer.Source.DrainAsync();
             await consumer.DisposeAsync();
         }
     }
 
     public async Task GetAsync(string name, bool noAck)
     {
-        var source = await OpenAsync(name);
+        var queue = await ResolveAsync(name);
+        var source = _getSources[queue.Id] = _getSources.GetValueOrDefault(queue.Id) ?? await OpenAsync(queue);
         if (Deliveries.Room <= 0 || connection.Budget.IsFull)
         {
             throw new AmqpException(ReplyCode.ResourceError, "too many unacknowledged or unsent messages");
         }
 
-        using var poller = new QueuePoller(host, source);
-        var records = await host.Access.RetryAsync(token => poller.ReceiveAsync(1, 0, token), connection.Closing);
+        await DrainOthersAsync(source);
+        var records = await source.Receiver.ReceiveAsync(1, TimeSpan.Zero, connection.Closing);
         var left = records.Count > 0 || source.Queue.Definition.Expires is not null ? await queues.CountAsync(source.Queue, connection.Closing) : 0;
         lock (connection.Gate)
         {
@@ -114,7 +121,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     public Task DrainAsync()
     {
         Flush();
-        return Task.WhenAll(_sources.Values.Select(static source => source.DrainAsync()));
+        return Task.WhenAll(_sources.Select(static source => source.Receiver.DrainAsync()));
     }
 
     public Task StopAsync() => Task.WhenAll(_consumers.Values.Select(static consumer => consumer.StopAsync()));
@@ -129,7 +136,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
             Deliveries.Recover();
         }
 
-        await Task.WhenAll(_sources.Values.ToList().Select(CloseAsync));
+        await Task.WhenAll(_sources.ToList().Select(CloseAsync));
         await Task.WhenAll(_consumers.Keys.ToList().Select(CancelAsync));
     }
 
@@ -145,33 +152,44 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         return ReplyQueue = name;
     }
 
-    private async Task<QueueLeases> OpenAsync(string name)
+    private async Task<Queue> ResolveAsync(string name)
     {
         var queue = queues.Get(name);
         host.Authorize("AmqpConsume", queue.Subscription, AclOperation.Read, AclResourceType.Subscription);
         await host.ResolveAsync(queue, connection.Closing);
         host.Authorize("AmqpConsume", queue.Topic, AclOperation.Read);
-        if (!_sources.TryGetValue(queue.Id, out var source))
-        {
-            List<QueueLeases> unused;
-            lock (connection.Gate)
-            {
-                Deliveries.Flush();
-                unused = [.. _sources.Values.Except(Deliveries.Sources.Concat(_consumers.Values.Select(static consumer => consumer.Leases)))];
-            }
-
-            await Task.WhenAll(unused.Select(CloseAsync));
-            connection.Charge(SourceBytes);
-            _sources[queue.Id] = source = new(host, queue);
-        }
-
-        return source;
+        return queue;
     }
 
-    private Task CloseAsync(QueueLeases source)
+    /// <summary>Opens a source, and closes those that have neither a consumer nor unacknowledged messages.</summary>
+    private async Task<QueueSource> OpenAsync(Queue queue)
+    {
+        List<QueueSource> unused;
+        lock (connection.Gate)
+        {
+            Deliveries.Flush();
+            unused = [.. _sources.Except(Deliveries.Sources.Concat(_consumers.Values.Select(static one => one.Source)))];
+        }
+
+        await Task.WhenAll(unused.Select(CloseAsync));
+        connection.Charge(SourceBytes);
+        _sources.Add(new(host, queue));
+        return _sources[^1];
+    }
+
+    /// <summary>Newer messages must not overtake those that the channel has requeued through another source.</summary>
+    private Task DrainOthersAsync(QueueSource source) => Task.WhenAll(
+        _sources.Where(one => one != source && one.Queue.Id == source.Queue.Id).Select(static one => one.DrainAsync()));
+
+    private Task CloseAsync(QueueSource source)
     {
         connection.Charge(-SourceBytes);
-        _sources.Remove(source.Queue.Id);
+        _sources.Remove(source);
+        if (_getSources.GetValueOrDefault(source.Queue.Id) == source)
+        {
+            _getSources.Remove(source.Queue.Id);
+        }
+
         return source.DisposeAsync().AsTask();
     }
 }

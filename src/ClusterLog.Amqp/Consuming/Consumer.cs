@@ -9,7 +9,7 @@ namespace ClusterLog.Amqp.Consuming;
 
 /// <summary>Pushes a queue's messages to a channel, leasing only as many as its credit allows. No credit means no-ack mode.</summary>
 internal sealed class Consumer(
-    ConnectionState connection, VirtualHost host, Deliveries deliveries, QueueLeases leases, QueueAttachment attachment, string tag, Credit? credit)
+    ConnectionState connection, VirtualHost host, Deliveries deliveries, QueueSource source, QueueAttachment attachment, string tag, Credit? credit)
     : IAsyncDisposable
 {
     private const int BatchRecordsMax = 1_000;
@@ -23,7 +23,7 @@ internal sealed class Consumer(
     private long _batchBytes;
     private Task _run = Task.CompletedTask;
 
-    public QueueLeases Leases => leases;
+    public QueueSource Source => source;
 
     /// <summary>Once true, the consumer sends no more frames.</summary>
     public bool HasEnded { get; private set; }
@@ -73,27 +73,27 @@ internal sealed class Consumer(
             connection.Close(error is ClusterLogException known ? AmqpException.From(known) : new(ReplyCode.InternalError, error.Message));
         }
 
-        leases.Settle([.. _batch.Skip(_sent)], SettleVerb.Release);
+        await source.StopAsync();
+        source.Receiver.Settle([.. _batch.Skip(_sent)], SettleVerb.Return);
         SetBatch([]);
     }
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        using var poller = new QueuePoller(host, leases);
         while (true)
         {
-            await (leases.Queue.Definition.SingleActiveConsumer ? host.UntilAsync(IsActive, cancellationToken) : Task.CompletedTask);
+            await (source.Queue.Definition.SingleActiveConsumer ? host.UntilAsync(IsActive, cancellationToken) : Task.CompletedTask);
             var wanted = await WaitForCreditAsync(cancellationToken);
             if (_batch.Count == 0)
             {
-                SetBatch(await poller.ReceiveAsync(wanted, QueuePoller.WaitMs, cancellationToken));
+                SetBatch(await source.Receiver.ReceiveAsync(wanted, Timeout.InfiniteTimeSpan, cancellationToken));
             }
 
             lock (connection.Gate)
             {
                 while (_sent < _batch.Count && Allowed > 0 && !HasEnded && connection.CloseReason is null && connection.Outbox.Length < connection.Options.DeliveryBytesMax)
                 {
-                    deliveries.Send(leases, _batch[_sent++], credit, tag);
+                    deliveries.Send(source, _batch[_sent++], credit, tag);
                 }
 
                 deliveries.Flush();
@@ -108,7 +108,7 @@ internal sealed class Consumer(
 
     private async ValueTask<int> WaitForCreditAsync(CancellationToken cancellationToken)
     {
-        while (host.Exists(leases.Queue))
+        while (host.Exists(source.Queue))
         {
             cancellationToken.ThrowIfCancellationRequested();
             await connection.Outbox.WhenBelow(connection.Options.DeliveryBytesMax).WaitAsync(cancellationToken);
@@ -131,8 +131,8 @@ internal sealed class Consumer(
     }
 
     /// <summary>The single active consumer is the one that attached first.</summary>
-    private bool IsActive() => !host.Exists(leases.Queue) || attachment.Id == host.Broker.Catalog
-        .List(Attachment.Kind, AclResourceType.Subscription, leases.Queue.Subscription)
+    private bool IsActive() => !host.Exists(source.Queue) || attachment.Id == host.Broker.Catalog
+        .List(Attachment.Kind, AclResourceType.Subscription, source.Queue.Subscription)
         .OrderBy(static entry => entry.Version).Select(Attachment.Of).FirstOrDefault(static one => one.Role != AttachmentRole.Owner)?.Id;
 
     private void SetBatch(IReadOnlyList<LeasedRecord> batch)

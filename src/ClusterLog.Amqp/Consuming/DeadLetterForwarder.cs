@@ -34,24 +34,24 @@ internal sealed class DeadLetterForwarder(
         }
 
         var host = new VirtualHost(route.VirtualHost, lease, broker, cache);
-        await using var leases = new QueueLeases(host, new(name, name, topic, id, QueueDefinition.Native));
+        var queue = new Queue(name, name, topic, id, QueueDefinition.Native);
         await using var writer = new QueueWriter(host, options);
         TemporaryTopics.Add(host.Access, broker, topic);
-        await host.ResolveAsync(leases.Queue, cancellationToken);
-        using var poller = new QueuePoller(host, leases);
+        await host.ResolveAsync(queue, cancellationToken);
+        await using var source = new QueueSource(host, queue);
         var warning = new DeadLetterWarning(route.VirtualHost, route.Queue, time, logger);
 
         // The buffer is created before its queue, which therefore gets time to appear.
         var start = time.GetTimestamp();
         while (IsInUse()
-            || time.GetElapsedTime(start) < host.Access.Options.RequestTimeout
+            || time.GetElapsedTime(start) < host.Client.Options.RequestTimeout
             || !await broker.TrySyncAsync().WaitAsync(cancellationToken) || IsInUse()
             || await host.Admin.Queues.CountAsync(name, cancellationToken) is not { Ready: 0, Retrying: 0, InFlight: 0 })
         {
-            var letters = await poller.ReceiveAsync(BatchRecordsMax, QueuePoller.WaitMs, cancellationToken);
+            var letters = await source.Receiver.ReceiveAsync(BatchRecordsMax, TimeSpan.FromSeconds(10), cancellationToken);
             if (letters.Count > 0 && !await broker.TrySyncAsync().WaitAsync(cancellationToken))
             {
-                leases.Settle([.. letters], SettleVerb.Release);
+                source.Receiver.Settle([.. letters], SettleVerb.Release);
                 await Task.Delay(TimeSpan.FromMilliseconds(RetryMs), time, cancellationToken);
                 continue;
             }
@@ -63,12 +63,12 @@ internal sealed class DeadLetterForwarder(
             }
 
             var errors = await Task.WhenAll(sent).WaitAsync(cancellationToken);
-            leases.Settle([.. letters.Where((_, i) => errors[i] is null)], SettleVerb.Ack);
+            source.Receiver.Settle([.. letters.Where((_, i) => errors[i] is null)], SettleVerb.Ack);
 
             // A retry later keeps one undeliverable letter from blocking the rest.
             foreach (var failed in letters.Zip(errors).Where(static pair => pair.Second is not null).GroupBy(static pair => pair.Second!.Code))
             {
-                leases.Settle([.. failed.Select(static pair => pair.First)], SettleVerb.Fail, RetryMs, failed.Key.ToString());
+                source.Receiver.Settle([.. failed.Select(static pair => pair.First)], SettleVerb.Fail, RetryMs, failed.Key.ToString());
                 warning.Report(failed.First().Second!.Message);
             }
         }

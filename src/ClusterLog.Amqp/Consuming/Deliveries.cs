@@ -1,7 +1,7 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Amqp.Consuming;
@@ -14,7 +14,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
 
     private readonly LinkedList<Entry> _unacked = [];
     private readonly Dictionary<long, LinkedListNode<Entry>> _byTag = [];
-    private readonly Dictionary<(QueueLeases, SettleVerb), List<LeasedRecord>> _unsent = [];
+    private readonly Dictionary<(QueueSource, SettleVerb), List<LeasedRecord>> _unsent = [];
     private readonly List<Entry> _decided = [];
     private TaskCompletionSource? _credited;
     private long _lastTag;
@@ -32,10 +32,10 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     /// <summary>Completes when consumers may have more credit.</summary>
     public Task Credited => (_credited ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    public IEnumerable<QueueLeases> Sources => _unacked.Concat(_decided).Select(static entry => entry.Source);
+    public IEnumerable<QueueSource> Sources => _unacked.Concat(_decided).Select(static entry => entry.Source);
 
     /// <summary>Sends basic.deliver, or basic.get-ok without a consumer tag. Without credit, the message counts as acknowledged.</summary>
-    public void Send(QueueLeases source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
+    public void Send(QueueSource source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
     {
         var message = MessageRecords.ToMessage(leased.Record, source.Queue.Name);
         if (leased.Failures > 0)
@@ -48,11 +48,11 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         message.WriteContent((consumerTag is null ? writer.Long(messagesLeft) : writer).End(), channel, connection.FrameBytesMax);
         if (credit is null)
         {
-            AddUnsent(source, HeldLease.WithoutPayload(leased), SettleVerb.Ack);
+            AddUnsent(source, Receiver.WithoutPayload(leased), SettleVerb.Ack);
             return;
         }
 
-        var entry = new Entry(_lastTag, source, HeldLease.WithoutPayload(leased), consumerTag is null ? null : credit);
+        var entry = new Entry(_lastTag, source, Receiver.WithoutPayload(leased), consumerTag is null ? null : credit);
         _byTag[_lastTag] = _unacked.AddLast(entry);
         Count(entry, 1);
     }
@@ -97,7 +97,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
 
         foreach (var ((source, verb), records) in _unsent)
         {
-            source.Settle(records, verb);
+            source.Receiver.Settle(records, verb, reason: verb == SettleVerb.Reject ? Deaths.Rejected : "");
         }
 
         _unsent.Clear();
@@ -134,10 +134,10 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         }
     }
 
-    private void AddUnsent(QueueLeases source, in LeasedRecord leased, SettleVerb verb) =>
+    private void AddUnsent(QueueSource source, in LeasedRecord leased, SettleVerb verb) =>
         (_unsent.TryGetValue((source, verb), out var records) ? records : _unsent[(source, verb)] = []).Add(leased);
 
-    private sealed record Entry(long Tag, QueueLeases Source, LeasedRecord Leased, Credit? Credit)
+    private sealed record Entry(long Tag, QueueSource Source, LeasedRecord Leased, Credit? Credit)
     {
         public SettleVerb Verb { get; set; }
     }

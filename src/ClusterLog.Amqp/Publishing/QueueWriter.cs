@@ -91,7 +91,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             Linger = TimeSpan.Zero,
             RecordBytesMax = options.MessageBytesMax,
             BufferBytesMax = options.PublishBytesMax + (2L * options.MessageBytesMax),
-            DeliveryTimeout = host.Access.Options.RequestTimeout,
+            DeliveryTimeout = host.Client.Options.RequestTimeout,
             AllowDuplicateHeaders = true,
             ReportsAtOnce = static code => code == ErrorCode.QueueFull,
         });

@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
@@ -16,6 +17,8 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
     public ILocalBroker Broker => broker;
 
     public Admin Admin => lease.Client.Admin;
+
+    public ClusterLogClient Client => lease.Client;
 
     public ClusterAccess Access => lease.Client.Access;
 
@@ -37,7 +40,7 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
     /// <summary>Waits until the client knows the queue's current topic, and not a deleted one of the same name.</summary>
     public Task ResolveAsync(Queue queue, CancellationToken cancellationToken) => TopicName.IsPattern(queue.Topic)
         ? throw AmqpException.Precondition($"{Describe("queue", queue.Name)} subscribes to a topic pattern, which AMQP cannot use")
-        : Access.RetryAsync(
+        : Client.RetryAsync(
             async token =>
             {
                 if (queue.Definition is not { Exclusive: false, AutoDelete: false, Expires: null })
@@ -45,20 +48,15 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
                     TemporaryTopics.Add(Access, broker, queue.Topic);
                 }
 
-                if (broker.FindTopic(queue.Topic) is not var (id, _) || Access.Metadata.Current.FindTopicId(queue.Topic) == id)
-                {
-                    return true;
-                }
-
-                Access.Metadata.Watch(queue.Topic);
-                return (await Access.Metadata.RefreshAsync().WaitAsync(token)).FindTopicId(queue.Topic) == id
+                return broker.FindTopic(queue.Topic) is not var (id, _)
+                    || await Client.TryFollowTopicAsync(queue.Topic, id, token)
                     ? true
                     : throw new ClusterLogException(ErrorCode.MetadataNotAvailable, $"Topic '{queue.Topic}' has not reached every broker.");
             },
             cancellationToken);
 
     /// <summary>Repeats a read of the local metadata and a conditional update while another client wins the race.</summary>
-    public Task UpdateAsync(Func<CancellationToken, Task> update, CancellationToken cancellationToken) => Access.RetryAsync(
+    public Task UpdateAsync(Func<CancellationToken, Task> update, CancellationToken cancellationToken) => Client.RetryAsync(
         async token =>
         {
             try

@@ -1,6 +1,7 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Queues;
@@ -28,8 +29,9 @@ internal sealed class MoveJob(ILocalBroker broker, TimeProvider time) : IBackgro
         string? failure = null;
         while (moved < total && failure is null && time.GetElapsedTime(start) < Slice)
         {
-            var receiver = new QueueReceiver(lease.Client, source, (int)Math.Min(total - moved, Math.Clamp(rate ?? RecordsMax, 1, RecordsMax)), LeaseMs) { Topic = source };
-            var records = await receiver.ReceiveAsync(Slice, cancellationToken);
+            var credit = (int)Math.Min(total - moved, Math.Clamp(rate ?? RecordsMax, 1, RecordsMax));
+            var options = new ReceiverOptions { Topic = source, Lease = TimeSpan.FromMilliseconds(LeaseMs) };
+            var records = await lease.Client.ReceiveOnceAsync(source, options, credit, Slice, cancellationToken);
             if (broker.FindSubscription(source)?.Version > entry.Version)
             {
                 // The queue was created again, and this task was deleted with the earlier one.

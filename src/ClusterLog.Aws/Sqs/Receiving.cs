@@ -1,8 +1,9 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using Microsoft.Extensions.Caching.Memory;
@@ -15,6 +16,7 @@ internal sealed class Receiving : IDisposable
     /// <summary>Beyond this, attempts are forgotten, and their messages return after the visibility timeout.</summary>
     private const int AttemptBytesMax = 16 << 20;
     private const int RecordOverheadBytes = 1024;
+    private const int ResponseBytesMax = 2 << 20;
 
     private readonly MemoryCache _attempts = new(new MemoryCacheOptions { SizeLimit = AttemptBytesMax });
 
@@ -29,8 +31,16 @@ internal sealed class Receiving : IDisposable
         await call.FollowAsync(queue.Topic);
         if (attempt is null || await RepeatAsync(call, queue, attempt, leaseMs) is not { } records)
         {
-            var receiver = new QueueReceiver(call.Lease.Client, queue.Topic, limit, leaseMs) { Topic = queue.Topic, PollsLong = true };
-            records = (await receiver.ReceiveAsync(wait, call.Aborted)).ConvertAll(static one => one.Leased);
+            var options = new ReceiverOptions
+            {
+                Topic = queue.Topic,
+                Lease = TimeSpan.FromMilliseconds(leaseMs),
+                BytesMax = ResponseBytesMax,
+                Exists = () => call.Broker.FindSubscription(queue.Topic) is not null,
+                ReportsAtOnce = Backpressure.Is,
+            };
+            var received = await call.Lease.Client.ReceiveOnceAsync(queue.Topic, options, limit, wait, call.Aborted);
+            records = received.ConvertAll(static one => one.Leased);
             if (attempt is not null && records.Count > 0)
             {
                 // A record shares its buffer with up to as many bytes that were not leased.
@@ -52,7 +62,7 @@ internal sealed class Receiving : IDisposable
         }
 
         var extend = new SettleCall(records, SettleVerb.Extend, leaseMs);
-        await QueueSettler.SettleAsync(call.Lease.Client, queue.Topic, [extend]);
+        await call.Lease.Client.SettleAsync(queue.Topic, [extend]);
         return extend.Failure is { } failure ? throw failure : records.Except(extend.Lost).ToList() is [_, ..] held ? held : null;
     }
 }

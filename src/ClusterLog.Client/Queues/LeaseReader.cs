@@ -1,6 +1,6 @@
 namespace ClusterLog.Client.Queues;
 
-/// <summary>Somebody who waits for records to work on. Guarded by the <see cref="LeasePoller"/>.</summary>
+/// <summary>Somebody who waits for records to work on. Guarded by the <see cref="PollLoop"/>.</summary>
 /// <param name="recordsMax">How many are wanted at most.</param>
 /// <param name="startedAt">Since when, as a timestamp.</param>
 /// <param name="endsAt">Until when, if there are none.</param>

@@ -9,6 +9,13 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     private readonly List<LeaseReader> _readers = [];
     private Exception? _end;
     private bool _isAheadOff;
+    private volatile bool _isAbandoned;
+
+    /// <summary>Raised when <see cref="IsAbandoned"/> becomes true, on any thread.</summary>
+    public event Action? Abandoned;
+
+    /// <summary>Whether the last reader was cancelled and nothing is prefetched, so that no record is wanted soon.</summary>
+    public bool IsAbandoned => _isAbandoned;
 
     /// <summary>How many more records there should be: none until half of those ahead are gone.</summary>
     public long Wanted
@@ -72,7 +79,7 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
                 throw end;
             }
 
-            _isAheadOff = false;
+            (_isAheadOff, _isAbandoned) = (false, false);
             _readers.Add(reader);
         }
 
@@ -152,8 +159,14 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
             // Who has got records meanwhile has them.
             if (_readers.Remove(reader))
             {
+                _isAbandoned = _readers.Count == 0 && ahead.Records == 0;
                 reader.Leases.SetCanceled(cancellationToken);
             }
+        }
+
+        if (_isAbandoned)
+        {
+            Abandoned?.Invoke();
         }
     }
 }

@@ -3,7 +3,7 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
 
-/// <summary>How a partition is asked for records. Owned by the <see cref="LeasePoller"/>.</summary>
+/// <summary>How a partition is asked for records. Owned by the <see cref="PollLoop"/>.</summary>
 internal sealed class PolledPartition(TopicPartition id)
 {
     public TopicPartition Id { get; } = id;

@@ -5,7 +5,7 @@ namespace ClusterLog.Client.Queues;
 
 /// <summary>
 /// The partitions that a worker asks for records: those of one topic, or of all that a subscription's patterns describe. These come and go,
-/// so brokers are asked for them again and again. Owned by the <see cref="LeasePoller"/>.
+/// so brokers are asked for them again and again. Owned by the <see cref="PollLoop"/>.
 /// </summary>
 /// <param name="access">The cluster.</param>
 /// <param name="subscription">The subscription's name.</param>
@@ -32,17 +32,25 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
     /// <summary>Whether records may wait for the acks of others, by the settings that the subscription had when it was opened.</summary>
     public bool AreAcksAwaited { get; private set; }
 
+    /// <summary>Whether the subscription is known to be deleted when nobody uses it.</summary>
+    public bool ExpiresWhenIdle { get; private set; }
+
     /// <summary>When it is time to ask again, as a timestamp; long.MaxValue for not before there is an answer.</summary>
     public long NextLookAt => IsPattern && !_isLooking ? _askedAt + access.Time.ToTimestamps(LookInterval) : long.MaxValue;
 
-    /// <summary>Finds out what the subscription is to.</summary>
+    /// <summary>Finds out what the subscription is to, unless the caller knows its topic.</summary>
     /// <exception cref="ClusterLogException">There is no such subscription, or no broker answers.</exception>
-    public async Task OpenAsync(CancellationToken cancellationToken)
+    public async Task OpenAsync(string? topic, CancellationToken cancellationToken)
     {
-        var found = await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
-        var topic = found.Topic;
-        AreAcksAwaited = found.Settings.Any(static setting =>
-            setting is (SubscriptionSetting.Order, "key") or (SubscriptionSetting.InFlightMax, not "0"));
+        if (topic is null)
+        {
+            var found = await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+            topic = found.Topic;
+            AreAcksAwaited = found.Settings.Any(static setting =>
+                setting is (SubscriptionSetting.Order, "key") or (SubscriptionSetting.InFlightMax, not "0"));
+            ExpiresWhenIdle = found.Settings.Any(static one => one is (SubscriptionSetting.IdleTimeout, not "none"));
+        }
+
         IsPattern = TopicName.IsPattern(topic);
         if (IsPattern)
         {

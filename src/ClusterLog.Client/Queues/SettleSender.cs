@@ -66,8 +66,15 @@ internal sealed class SettleSender : IAsyncDisposable
     /// <summary>Waits for the answers that are missing, for the client's request timeout at most. What is sent later fails.</summary>
     public async ValueTask DisposeAsync()
     {
+        using var deadline = new CancellationTokenSource(_access.Options.RequestTimeout, _access.Time);
+        await CloseAsync(deadline.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>As <see cref="DisposeAsync"/>, with the caller's deadline.</summary>
+    public async Task CloseAsync(CancellationToken deadline)
+    {
         var done = Task.WhenAll(_partitions.Values.Select(static partition => partition.Run));
-        await Task.WhenAny(done, Task.Delay(_access.Options.RequestTimeout, _access.Time, _stopping.Token)).ConfigureAwait(false);
+        await done.WaitAsync(deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _stopping.CancelAsync().ConfigureAwait(false);
         await done.ConfigureAwait(false);
         _stopping.Dispose();

@@ -1,5 +1,7 @@
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
@@ -11,6 +13,7 @@ namespace ClusterLog.Web.Api;
 internal static class QueueRoutes
 {
     private const int LeaseMsMax = 12 * 3600 * 1000;
+    private const int ResponseBytesMax = 2 << 20;
 
     internal enum NackAction
     {
@@ -36,8 +39,15 @@ internal static class QueueRoutes
     private static async Task<Received> ReceiveAsync(ApiCall call, string subscription, ReceiveBody? body)
     {
         var (limit, waitMs, leaseMs) = body ?? new();
-        var receiver = new QueueReceiver(call.Client, subscription, Require.Limit(limit), leaseMs is { } lease ? Lease(lease) : -1);
-        return new((await receiver.ReceiveAsync(Require.WaitTime(waitMs), call.Aborted)).ConvertAll(one => new Delivery(
+        var options = new ReceiverOptions
+        {
+            Lease = leaseMs is { } lease ? TimeSpan.FromMilliseconds(Lease(lease)) : null,
+            BytesMax = ResponseBytesMax,
+            ReportsAtOnce = Backpressure.Is,
+        };
+        var (credit, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
+        var received = await call.Client.ReceiveOnceAsync(subscription, options, credit, wait, call.Aborted);
+        return new(received.ConvertAll(one => new Delivery(
             Receipt.Of(subscription, one.Leased), one.LeasedUntil.UtcDateTime, one.Leased.Deliveries, one.Leased.Failures, new(one.Leased.Record))));
     }
 
@@ -54,7 +64,7 @@ internal static class QueueRoutes
 
         // One call each, so that each has its own error.
         var calls = records.Select(record => new SettleCall([record], verb, delayMs, reason)).ToList();
-        await QueueSettler.SettleAsync(call.Client, subscription, calls);
+        await call.Client.SettleAsync(subscription, calls);
         return new BatchResponse<Settled>([.. receipts.Zip(calls, static (receipt, one) => new Settled(receipt, ErrorOf(one)))]).ToResult(static one => one.Error);
     }
 

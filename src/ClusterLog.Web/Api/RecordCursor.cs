@@ -1,9 +1,8 @@
 using System.Globalization;
 using ClusterLog.Client;
-using ClusterLog.Client.Metadata;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Web.Api;
 
@@ -23,20 +22,19 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
     /// <summary>Resumes at <paramref name="text"/>, or else starts at <paramref name="from"/>. Fails if the caller may not read now.</summary>
     public static async Task<RecordCursor> OpenAsync(ApiCall call, string topic, int? partition, StartPosition from, string? text)
     {
-        var access = call.Client.Access;
+        var client = call.Client;
         var resumed = string.IsNullOrEmpty(text) ? null : Parse(topic, text, ref partition);
-        var found = await access.Metadata.GetCurrentTopicAsync(topic, call.Aborted);
-        TopicIds.RequireSame(topic, resumed?.TopicId ?? default, found.TopicId);
-        var recoveredAs = call.WasRecovered ? access.Metadata.ClusterUniqueId : 0;
+        var (id, partitionCount) = await client.GetTopicAsync(topic, resumed?.TopicId ?? default, call.Aborted);
+        var recoveredAs = call.WasRecovered ? client.GetClusterId() : 0;
         resumed?.RequireNoRecoverySince(recoveredAs);
-        if (partition is null && found.Partitions.Count > PartitionsMax)
+        if (partition is null && partitionCount > PartitionsMax)
         {
             throw new ArgumentException($"Topic '{topic}' has more than {PartitionsMax} partitions. Read one at a time with ?partition=.");
         }
 
-        await CheckAccessAsync(access, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
-        int[] numbers = partition is { } only ? [only] : [.. Enumerable.Range(0, found.Partitions.Count)];
-        return resumed ?? new(topic, found.TopicId, partition, await ResolveAsync(call, topic, numbers, from))
+        await CheckAccessAsync(client, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
+        int[] numbers = partition is { } only ? [only] : [.. Enumerable.Range(0, partitionCount)];
+        return resumed ?? new(topic, id, partition, await client.FindOffsetsAsync(topic, numbers, from, call.Aborted))
         {
             RecoveredAs = recoveredAs,
         };
@@ -102,34 +100,12 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
         static ArgumentException Invalid() => new("cursor and Last-Event-ID must be the 'next' of an earlier fetch, or the id of an event.");
     }
 
-    // An empty fetch. The consumer would wait out a quota, and report a denial only after a tail has sent its status.
-    private static Task<FetchResponse> CheckAccessAsync(ClusterAccess access, TopicPartition id, CancellationToken cancellationToken) => access.RetryAsync(
-        async token =>
-        {
-            var request = new FetchRequest(0, 1, 1, [new(id.Topic, id.Partition, long.MaxValue, 1)]);
-            var answer = await Backpressure.SurfaceAsync(LeaderCall.AskOnceAsync<FetchRequest, FetchResponse>(access, id, request, token));
-            return answer.Partitions is [{ Error: ErrorCode.AccessDenied }]
-                ? throw new ClusterLogException(ErrorCode.AccessDenied, $"The caller needs Read on topic '{id.Topic}'.")
-                : answer;
-        },
-        cancellationToken);
-
-    private static async Task<List<long>> ResolveAsync(ApiCall call, string topic, int[] numbers, StartPosition from)
+    // The consumer would wait out a quota, and report a denial only after a tail has sent its status.
+    private static async Task CheckAccessAsync(ClusterLogClient client, TopicPartition id, CancellationToken aborted)
     {
-        if (from.Kind == StartPositionKind.Offset)
+        if (!await client.RetryAsync(token => Backpressure.SurfaceAsync(client.MayReadAsync(id, token)), aborted))
         {
-            // Shorter partitions start at their end. An offset past the end of all stays, and the read refuses it.
-            var latest = await FindAsync(OffsetLookup.Latest);
-            var isReached = latest.Values.Any(end => end.Offset >= from.Value);
-            return [.. numbers.Select(number => isReached ? Math.Min(from.Value, latest[number].Offset) : from.Value)];
+            throw new ClusterLogException(ErrorCode.AccessDenied, $"The caller needs Read on topic '{id.Topic}'.");
         }
-
-        // The ends first, so that a record that arrives between the lookups is not skipped.
-        var ends = from.Kind == StartPositionKind.Timestamp ? await FindAsync(OffsetLookup.Latest) : null;
-        var starts = await FindAsync(OffsetLookup.ToTimestamp(from));
-        return [.. numbers.Select(number => (starts[number].Offset < 0 ? ends! : starts)[number].Offset)];
-
-        Task<IReadOnlyDictionary<int, ListedOffset>> FindAsync(long timestamp) =>
-            call.Client.Access.RetryAsync(token => new OffsetLookup(call.Client.Access).FindAsync(topic, numbers, timestamp, token), call.Aborted);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Json;
@@ -26,7 +27,7 @@ internal static class RecordRoutes
         var records = Require.Items(body.Records, "records").Select((record, i) => record.ToRecord(topic, $"records[{i}]")).ToList();
 
         // Once, instead of once per record.
-        await call.Client.Access.Metadata.GetTopicAsync(topic, call.Aborted);
+        await call.Client.RequireTopicAsync(topic, call.Aborted);
         var results = await Task.WhenAll(records.ConvertAll(record => SendAsync(call, record)));
         return new BatchResponse<Produced>(results).ToResult(static result => result.Error);
     }
@@ -63,10 +64,10 @@ internal static class RecordRoutes
     // In random order: each request has a new consumer, so a backlog in the first partition would starve the others.
     private static async Task<List<RecordJson>?> ReadAvailableAsync(ApiCall call, string topic, RecordCursor position, int limit)
     {
-        var (access, options) = (call.Client.Access, position.ToOptions());
-        var partitions = options.Partitions ?? Enumerable.Range(0, (await access.Metadata.GetTopicAsync(topic, call.Aborted)).Partitions.Count);
-        options = options with { UntilEnd = true, Partitions = [.. partitions.OrderBy(_ => access.Backoff.NextDouble())] };
-        return await ReadAsync(call, options, limit, access.Options.RequestTimeout);
+        var options = position.ToOptions();
+        var partitions = options.Partitions ?? await call.Client.GetShuffledPartitionsAsync(topic, call.Aborted);
+        options = options with { UntilEnd = true, Partitions = partitions };
+        return await ReadAsync(call, options, limit, call.Client.Options.RequestTimeout);
     }
 
     /// <summary>Null if the time is up before the first record.</summary>

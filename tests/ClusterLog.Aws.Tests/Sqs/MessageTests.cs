@@ -1,7 +1,7 @@
 using Amazon.SQS.Model;
 using ClusterLog.Aws.Tests.Clusters;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Queues;
+using ClusterLog.Client.FrontEnds;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
 
 namespace ClusterLog.Aws.Tests.Sqs;
@@ -62,14 +62,13 @@ public sealed class MessageTests(AwsCluster aws)
         await Assert.ThrowsAsync<MessageNotInflightException>(() => aws.Sqs[0].ChangeMessageVisibilityAsync(url, first.ReceiptHandle, 0, Token));
     }
 
-    [Theory]
-    [InlineData("abandoned-long", true)]
-    [InlineData("abandoned-short", false)]
-    public async Task Poll_Cancelled_KeepsNoLaterMessage(string queue, bool pollsLong)
+    [Fact]
+    public async Task Poll_Cancelled_KeepsNoLaterMessage()
     {
-        var url = await aws.CreateAsync(queue);
+        var url = await aws.CreateAsync("abandoned");
         using var leaving = new CancellationTokenSource();
-        var poll = new QueueReceiver(aws.Native, queue, 1, 3_600_000) { PollsLong = pollsLong }.ReceiveAsync(TimeSpan.FromHours(1), leaving.Token);
+        var hour = TimeSpan.FromHours(1);
+        var poll = aws.Native.ReceiveOnceAsync("abandoned", new() { Lease = hour }, 1, hour, leaving.Token);
         Assert.Null((await aws.Sqs[0].ReceiveMessageAsync(new ReceiveMessageRequest(url) { WaitTimeSeconds = 1 }, Token)).Messages);
 
         await leaving.CancelAsync();

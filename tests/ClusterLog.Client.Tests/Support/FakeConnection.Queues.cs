@@ -26,9 +26,19 @@ internal sealed partial class FakeConnection
 
     private async Task AnswerReceiveAsync(uint id, ReceiveRequest request)
     {
+        var isInterrupt = request is { PollId: not 0, Partitions: [] };
+        FakeSubscription? subscription;
         lock (_cluster.Gate)
         {
-            _cluster.Subscriptions.GetValueOrDefault(request.Subscription)?.Receives.Add(request);
+            subscription = _cluster.Subscriptions.GetValueOrDefault(request.Subscription);
+            if (isInterrupt)
+            {
+                subscription?.Interrupts.Add(request.PollId);
+            }
+            else
+            {
+                subscription?.Receives.Add(request);
+            }
         }
 
         _cluster.SignalChange();
@@ -37,9 +47,11 @@ internal sealed partial class FakeConnection
         {
             var changed = _cluster.Changed;
             (ErrorCode Error, ReceiveResponse? Response) result;
+            bool isInterrupted;
             lock (_cluster.Gate)
             {
-                result = Receive(request);
+                isInterrupted = subscription?.Interrupts.Contains(request.PollId) == true;
+                result = isInterrupt ? default : Receive(request);
             }
 
             if (result.Error != ErrorCode.None)
@@ -48,7 +60,7 @@ internal sealed partial class FakeConnection
                 return;
             }
 
-            if (result.Response is not null || timeout.IsCompleted)
+            if (result.Response is not null || timeout.IsCompleted || isInterrupted)
             {
                 await AnswerAsync(id, result.Response ?? new ReceiveResponse(string.Empty, -1, 0, [], []));
                 return;

@@ -79,6 +79,11 @@ internal sealed class FakeQueue
             return IsOld ? ErrorCode.InvalidArgument : ErrorCode.None;
         }
 
+        if (item.Verb == SettleVerb.Return && IsOld)
+        {
+            return ErrorCode.InvalidArgument;
+        }
+
         if (!Array.TrueForAll(offsets, offset => Outstanding.TryGetValue(offset, out var lease) && lease.Token == item.Token))
         {
             return ErrorCode.LeaseLost;
@@ -120,6 +125,9 @@ internal sealed class FakeQueue
                 break;
             case SettleVerb.Release:
                 (lease.IsReady, lease.Token) = (true, 0);
+                break;
+            case SettleVerb.Return:
+                (lease.IsReady, lease.Token, lease.Deliveries) = (true, 0, lease.Deliveries - 1);
                 break;
             case SettleVerb.Fail:
                 (lease.IsReady, lease.Token, lease.Failures) = (true, 0, lease.Failures + 1);

@@ -32,6 +32,9 @@ internal sealed class FakeSubscription(CreateSubscriptionRequest request)
     /// <summary>What was asked for, in the order of its arrival.</summary>
     public List<ReceiveRequest> Receives { get; } = [];
 
+    /// <summary>The ids of the polls that were interrupted.</summary>
+    public HashSet<long> Interrupts { get; } = [];
+
     public List<SettleRequest> Settles { get; } = [];
 
     /// <summary>Every Settle waits for this before it is served.</summary>

@@ -7,7 +7,7 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Queues;
 
 /// <content>What comes of answers, and of errors.</content>
-internal sealed partial class LeasePoller
+internal sealed partial class PollLoop
 {
     // A broker may not have heard of a new topic or subscription yet. With the default pauses this is some four seconds.
     private const int UnknownFailuresMax = 8;
@@ -30,13 +30,19 @@ internal sealed partial class LeasePoller
             return;
         }
 
+        if (poll is { IsEmpty: false, Given: [] })
+        {
+            // It was interrupted before it was sent.
+            return;
+        }
+
         asked.ForEach(static partition => (partition.Failures, partition.UnknownFailures) = (0, 0));
-        if (poll.Given is null)
+        if (poll.IsEmpty)
         {
             asked.ForEach(partition => partition.EmptyAt = poll.StartedAt);
         }
 
-        if (_options.ReceivesAhead && poll.Given is { } given && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
+        if (_options.Prefetch > 0 && poll.Given is [var given] && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
         {
             // Its records go back with those of the polls that are under way.
             _answered.Enqueue(poll);
@@ -46,13 +52,10 @@ internal sealed partial class LeasePoller
         TakeLeases(poll);
     }
 
-    private void TakeLeases(LeasePoll poll)
-    {
-        if (poll.Given is not { } given)
-        {
-            return;
-        }
+    private void TakeLeases(LeasePoll poll) => poll.Given.ForEach(given => TakeLeases(poll, given));
 
+    private void TakeLeases(LeasePoll poll, ReceiveResponse given)
+    {
         foreach (var source in poll.Partitions.Where(partition => partition.Id == new TopicPartition(given.Topic, given.Partition)))
         {
             source.GaveAt = _access.Time.GetTimestamp();
@@ -60,11 +63,7 @@ internal sealed partial class LeasePoller
 
         var records = _decoder.Decode(given, out var error);
         ClientMeter.CountConsumed(given.Topic, records.Count, subscription: _subscription);
-        if (_leases.Add(records, TimeSpan.FromMilliseconds(given.LeaseMs)))
-        {
-            _onSooner();
-        }
-
+        _keeper.Add(records, TimeSpan.FromMilliseconds(given.LeaseMs));
         if (error is not null)
         {
             // Where that is for good the record goes the way of all that cannot be processed.
@@ -111,8 +110,8 @@ internal sealed partial class LeasePoller
             : 0;
 
         // Of a pattern, one topic more or less says nothing about the subscription.
-        var isNewOne = unknown > 0 && (unknown < UnknownFailuresMax || _topics.IsPattern);
-        if (!error.IsTransient && !isNewOne)
+        var isNewOne = unknown > 0 && (unknown < UnknownFailuresMax || _topics.IsPattern || _options.Exists is not null);
+        if ((!error.IsTransient && !isNewOne) || _options.ReportsAtOnce?.Invoke(error.Code) == true)
         {
             throw error;
         }
@@ -137,7 +136,7 @@ internal sealed partial class LeasePoller
     {
         try
         {
-            await _access.Metadata.CatchUpAsync(failures).WaitAsync(_access.Stopping).ConfigureAwait(false);
+            await _access.Metadata.CatchUpAsync(failures).WaitAsync(_stopping.Token).ConfigureAwait(false);
         }
         catch (Exception error) when (error is ClusterLogException or OperationCanceledException or ObjectDisposedException)
         {

@@ -6,14 +6,14 @@ namespace ClusterLog.Client.Queues;
 /// Where records come one by one, a broker gets two polls that share what is wanted of it. One of them waits there while the answer
 /// to the other is on its way, so that the next record is leased in its own commit too (ADR 0029).
 /// </content>
-internal sealed partial class LeasePoller
+internal sealed partial class PollLoop
 {
     // Brokers whose last answer had some records, and room for as many again.
     private readonly HashSet<BrokerAddress> _trickling = [];
 
     private void NoteTrickle(LeasePoll poll)
     {
-        var isTrickle = _options.ReceivesAhead && poll.Given is { } given && 2 * given.Leases.Sum(static lease => lease.Count) < poll.RecordsMax;
+        var isTrickle = _options.Prefetch > 0 && poll.Given.Count > 0 && 2 * poll.RecordCount < poll.RecordsMax;
         _ = isTrickle ? _trickling.Add(poll.Broker) : _trickling.Remove(poll.Broker);
     }
 
@@ -29,7 +29,7 @@ internal sealed partial class LeasePoller
         {
             if (_underWay.FindAll(poll => poll.Broker == broker) is [{ IsSpare: false } alone] && wantedOfEach > alone.RecordsMax)
             {
-                var endsAt = _access.Time.GetTimestampIn(WaitMax);
+                var endsAt = Math.Max(alone.EndsAt, _access.Time.GetTimestampIn(LeasePoll.ShortWait));
                 Send(new LeasePoll(broker, alone.Partitions, now, endsAt) { RecordsMax = wantedOfEach - alone.RecordsMax, IsSpare = true });
             }
         }

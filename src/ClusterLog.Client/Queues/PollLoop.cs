@@ -1,48 +1,47 @@
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.FrontEnds;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
 
 /// <summary>
-/// Gets records of a subscription, as many as are wanted: one loop keeps a long poll at each broker that leads partitions of its topics, and
-/// hands out what they give.
+/// The loop of a <see cref="Receiver"/>. While records are wanted it keeps a poll at each broker that leads partitions
+/// of the subscription, and hands out what they give.
 /// </summary>
-internal sealed partial class LeasePoller : IAsyncDisposable
+internal sealed partial class PollLoop : IAsyncDisposable
 {
+    private readonly Lock _stopGate = new();
     private readonly ConcurrentQueue<LeasePoll> _answered = new();
     private readonly HashSet<Task> _running = [];
     private readonly CancellationTokenSource _stopping;
     private readonly AsyncSignal _signal = new();
     private readonly ClusterAccess _access;
     private readonly string _subscription;
-    private readonly WorkerOptions _options;
+    private readonly ReceiverOptions _options;
     private readonly LeaseTable _leases;
     private readonly LeaseReaders _readers;
-    private readonly Action _onSooner;
+    private readonly LeaseKeeper _keeper;
     private readonly PolledTopics _topics;
     private readonly ITimer _timer;
     private readonly Task _run;
     private ClusterLogException? _lastError;
-    private int _disposed;
 
     // Each partition is being asked, so nothing more can be before an answer wakes the loop.
     private volatile bool _isAskingAll;
 
-    /// <param name="access">The cluster.</param>
-    /// <param name="subscription">The subscription's name.</param>
-    /// <param name="options">Those of the worker.</param>
-    /// <param name="leases">Where the records go.</param>
-    /// <param name="readers">Who wants them.</param>
-    /// <param name="onSooner">Told when leases have come that are to be looked at sooner than those before.</param>
-    public LeasePoller(
-        ClusterAccess access, string subscription, WorkerOptions options, LeaseTable leases, LeaseReaders readers, Action onSooner)
+    public PollLoop(
+        ClusterAccess access, string subscription, ReceiverOptions options, LeaseKeeper keeper, LeaseReaders readers)
     {
-        (_access, _subscription, _options, _leases, _readers, _onSooner) = (access, subscription, options, leases, readers, onSooner);
+        (_access, _subscription, _options) = (access, subscription, options);
+        (_keeper, _leases, _readers) = (keeper, keeper.Leases, readers);
         _topics = new PolledTopics(access, subscription, _signal.Set);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         _timer = access.Time.CreateTimer(
             static state => ((AsyncSignal)state!).Set(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         access.Metadata.Changed += _signal.Set;
+        readers.Abandoned += _signal.Set;
+        keeper.Requeued += _signal.Set;
         _run = Task.Run(RunAsync);
     }
 
@@ -59,53 +58,67 @@ internal sealed partial class LeasePoller : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Gets no more. Waits for the polls that are under way, half a second at most if brokers answer at all: what they still give waits among the
-    /// leases then.
-    /// </summary>
+    /// <inheritdoc cref="Receiver.StopReceivingAsync"/>
+    public Task StopAsync()
+    {
+        // The source is disposed only after the loop has ended.
+        lock (_stopGate)
+        {
+            return _run.IsCompleted ? _run : Task.WhenAll(_stopping.CancelAsync(), _run);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
-        {
-            return;
-        }
-
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _run.ConfigureAwait(false);
-        _access.Metadata.Changed -= _signal.Set;
+        await StopAsync().ConfigureAwait(false);
         await _timer.DisposeAsync().ConfigureAwait(false);
-        _stopping.Dispose();
+        lock (_stopGate)
+        {
+            _stopping.Dispose();
+        }
     }
 
     private async Task RunAsync()
     {
+        Exception? failure = null;
         try
         {
             await ProcessAsync(_stopping.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException)
-        {
-            _readers.Close(new ObjectDisposedException(nameof(Worker)));
-        }
         catch (Exception error)
         {
             // Not swallowed: whoever wants records gets it.
-            _readers.Close(error);
+            failure = error is OperationCanceledException ? null : _options.IsDeleted ? Deleted() : error;
         }
 
-        await Task.WhenAll(_running).ConfigureAwait(false);
-        foreach (var poll in _answered)
+        _readers.Close(failure ?? new ObjectDisposedException(nameof(Worker)));
+        _access.Metadata.Changed -= _signal.Set;
+        _underWay.ForEach(static poll => poll.Interrupt());
+        while (true)
         {
-            TakeLeases(poll);
-        }
+            _running.RemoveWhere(static task => task.IsCompleted);
+            while (_answered.TryDequeue(out var poll))
+            {
+                TakeLeases(poll);
+            }
 
-        await Task.WhenAll(_running).ConfigureAwait(false);
+            // After each answer, so that a slow leader does not hold up the records of the others.
+            _keeper.ReturnWaiting();
+            if (_running.Count == 0)
+            {
+                return;
+            }
+
+            await Task.WhenAny(_running).ConfigureAwait(false);
+        }
     }
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        await _topics.OpenAsync(cancellationToken).ConfigureAwait(false);
-        while (true)
+        // Stopping is a signal, because an exception for each stateless request would be slow.
+        using var stop = cancellationToken.Register(_signal.Set);
+        await _topics.OpenAsync(_options.Topic, cancellationToken).ConfigureAwait(false);
+        while (!cancellationToken.IsCancellationRequested)
         {
             _isAskingAll = false;
             TakeTopics();
@@ -124,20 +137,24 @@ internal sealed partial class LeasePoller : IAsyncDisposable
             }
 
             LookForTopics(now, cancellationToken);
-            StartPolls(now);
-            Arm(now);
-            await _signal.WaitAsync(cancellationToken).ConfigureAwait(false);
+            var wanted = Math.Min(_readers.Wanted, _options.InFlightMax - _leases.Count);
+            var wakeAt = wanted > 0 ? StartPolls(wanted, now) : EndPolls(now);
+            Arm(now, wakeAt);
+            await _signal.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
+
+    private ClusterLogException Deleted() =>
+        new(ErrorCode.UnknownSubscription, $"Subscription '{_subscription}' was deleted.");
 
     /// <summary>Whether a reader's time is over, and there is nothing for it.</summary>
     private bool IsInVain(LeaseReader reader, long now) =>
         now >= reader.EndsAt && (_leases.Count >= _options.InFlightMax || _topics.WereEmptyAt(reader.StartedAt));
 
-    private void Arm(long now)
+    private void Arm(long now, long wakeAt)
     {
         // Also for those whose time is over: they may still have to learn that a topic is gone.
-        var next = _readers.NextEnd(now) ?? long.MaxValue;
+        var next = Math.Min(wakeAt, _readers.NextEnd(now) ?? long.MaxValue);
         next = _topics.NextLookAt > now && _readers.Wanted > 0 ? Math.Min(next, _topics.NextLookAt) : next;
         foreach (var partition in _topics.Partitions)
         {
