@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.State.Queues;
 
 /// <content>
 /// Records that are aside. The partition's leader has looked at them, and picks by its own rules which of them come next: here it only
-/// counts that each is delivered by one lease at a time, and of each key one.
+/// counts that each is delivered by one lease at a time, and each key by one lease.
 /// </content>
 internal sealed partial class PartitionQueue
 {
@@ -54,13 +54,22 @@ internal sealed partial class PartitionQueue
     }
 
     /// <summary>Takes picked records as far as they are aside still, their key is free, and there is room for them.</summary>
+    /// <param name="keys">With key batches: the keys of earlier picks, and whether more of each may follow.</param>
     /// <returns>How many it has leased.</returns>
-    private long LeasePick(QueuePick pick, long room, in Grant grant)
+    private long LeasePick(QueuePick pick, long room, Dictionary<ulong, bool>? keys, in Grant grant)
     {
         var leased = 0L;
         foreach (var (first, end) in Aside.RangesIn(pick.First, pick.First + pick.Count))
         {
-            if (leased >= room || Runs.IsHeld(pick.Key))
+            var isFree = keys is not null && keys.TryGetValue(pick.Key, out var mayFollow)
+                ? mayFollow
+                : !Runs.IsHeld(pick.Key);
+            if (keys is not null && pick.Key != 0)
+            {
+                keys[pick.Key] = isFree && leased < room;
+            }
+
+            if (leased >= room || !isFree)
             {
                 break;
             }

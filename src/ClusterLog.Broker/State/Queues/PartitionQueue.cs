@@ -79,10 +79,11 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         var isZero = change.Limits.Isolation != IsolationMode.Off && change.LeaseMs <= 1;
         var grant = new Grant(token, now + Math.Max(1, change.LeaseMs), leases, IsIsolated: isZero);
         long room = change.RecordsMax;
+        var keys = change.Rules.HasFlag(LeaseRules.KeyBatches) ? new Dictionary<ulong, bool>() : null;
         foreach (var pick in change.Picks ?? [])
         {
             room -= LeaseDue(change.IsStrict ? pick.Priority : 0, room, change, now, grant);
-            room -= LeasePick(pick, Math.Min(room, change.Limits.RoomForNew(Runs)), grant);
+            room -= LeasePick(pick, Math.Min(room, change.Limits.RoomForNew(Runs)), keys, grant);
         }
 
         room -= LeaseDue(rankMin: 0, room, change, now, grant);
@@ -146,6 +147,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             }
 
             var places = due.State == RunState.Leased ? due.Count : change.Limits.RoomForWaiting(Runs);
+            places = due.Key == 0 ? places : 1;
             var run = due.Cut(due.First, Math.Min(due.End, due.First + Math.Min(room - count, places)));
             Runs.Remove(run.First, run.End);
             if (run.State == RunState.Leased)
@@ -156,6 +158,31 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
             count += run.Count;
             Give(run, grant);
+            if (run is { Key: not 0, IsSuspect: false } && change.Rules.HasFlag(LeaseRules.KeyBatches))
+            {
+                count += LeaseRestOfKey(run.Key, Math.Min(room - count, change.Limits.RoomForWaiting(Runs)), now, grant);
+            }
+        }
+
+        return count;
+    }
+
+    /// <summary>Leases the records that wait behind the first of a key, up to one that cannot be delivered.</summary>
+    /// <returns>How many it has leased.</returns>
+    private long LeaseRestOfKey(ulong key, long room, long now, in Grant grant)
+    {
+        var rest = Runs.Keys.Of(key)
+            .Skip(1)
+            .TakeWhile(run => run is { State: RunState.Waiting, IsSuspect: false } && run.At <= now)
+            .Take((int)room)
+            .ToList();
+        var count = 0L;
+        for (var i = 0; i < rest.Count && count < room; i++)
+        {
+            var run = rest[i].Cut(rest[i].First, Math.Min(rest[i].End, rest[i].First + room - count));
+            Runs.Remove(run.First, run.End);
+            Give(run, grant);
+            count += run.Count;
         }
 
         return count;
@@ -164,26 +191,43 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <summary>Dead-letters expired records, or queues them as suspects. False if they are simply to be leased again.</summary>
     private bool TryWithdrawExpired(QueueRun run, LeaseChange change, long now)
     {
-        var dies = Dies(run, change.FailuresMax) && Suspects.IsToBlame(run, change.Limits.Isolation);
-        var expired = Suspects.Expire(run, change, now);
-        if (!dies && !expired.IsSuspect)
+        if (Runs.Keys.IsInBatch(run))
+        {
+            // This was the key's last lease to end. Its records start again from the lowest offset.
+            foreach (var lapsed in Runs.Keys.Of(run.Key).Where(static one => one.State == RunState.Leased).ToList())
+            {
+                WithdrawExpired(lapsed, change, now);
+            }
+
+            return true;
+        }
+
+        if (!DiesOfExpiry(run, change) && !Suspects.Expire(run, change, now).IsSuspect)
         {
             return false;
         }
 
+        WithdrawExpired(run, change, now);
+        return true;
+    }
+
+    private void WithdrawExpired(QueueRun run, LeaseChange change, long now)
+    {
         Runs.Remove(run.First, run.End);
         _counts += new QueueCounts(Expired: run.Count);
-        if (dies)
+        if (DiesOfExpiry(run, change))
         {
             Bury(run, now, "the lease ran out");
         }
         else
         {
-            Runs.Add(expired with { State = RunState.Waiting, Token = 0 });
+            var token = change.Rules.HasFlag(LeaseRules.KeepsTokens) ? run.Token : 0;
+            Runs.Add(Suspects.Expire(run, change, now) with { State = RunState.Waiting, Token = token });
         }
-
-        return true;
     }
+
+    private bool DiesOfExpiry(QueueRun run, LeaseChange change) =>
+        Dies(run, change.FailuresMax) && Suspects.IsToBlame(run, change.Limits.Isolation);
 
     private QueueRun? FirstDue(long now, int rankMin, QueueLimits limits, bool skipsSuspects) => limits.RoomForWaiting(Runs) > 0
         ? Runs.FirstDue(now, rankMin, limits.AllowsSuspects && !skipsSuspects)

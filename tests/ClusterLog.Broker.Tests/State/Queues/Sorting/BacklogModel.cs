@@ -31,6 +31,12 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
     private long _now = 1;
     private bool _isReading;
 
+    /// <summary>Whether half of the receives accept several records of a key.</summary>
+    public bool KeyBatches { get; init; }
+
+    /// <summary>How many records were delivered behind another of their key.</summary>
+    public int Batched { get; private set; }
+
     /// <summary>Whether every record that is the queue's business is done.</summary>
     public bool IsDone => Queue.Next == _log.Count && Queue.Aside.Count == 0 && Queue.Runs.Records == 0;
 
@@ -102,10 +108,14 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
     {
         List<QueuePick> picks = [];
         var isReady = _backlog.HasReady(_now, Queue);
-        _backlog.Take(random.Next(1, 6), _now, Queue, picks);
+        var rules = KeyBatches && random.Next(2) == 0 ? LeaseRules.KeyBatches : LeaseRules.None;
+        _backlog.Take(random.Next(1, 6), _now, Queue, picks, rules == LeaseRules.KeyBatches);
         Assert.Equal(isReady, picks.Count > 0);
         Propose(
-            new LeaseChange(Subscription, random.Next(1, 6), LeaseMs, FailuresMax: 0, new(OutstandingMax), picks),
+            new LeaseChange(Subscription, random.Next(1, 6), LeaseMs, FailuresMax: 0, new(OutstandingMax), picks)
+            {
+                Rules = rules,
+            },
             _ => _backlog.Settle(picks, Queue));
     }
 
@@ -140,7 +150,7 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
 
         foreach (var lease in outcomes[0].Leases)
         {
-            Judge(lease, entry.Now);
+            Judge(lease, outcomes[0].Leases, (LeaseChange)entry.Change, entry.Now);
         }
 
         entry.Then?.Invoke(outcomes[0]);
@@ -196,7 +206,7 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
 
     private void Propose(QueueChange change, Action<QueueOutcome?> then) => _entries.Enqueue(new Entry(change, _now) { Then = then });
 
-    private void Judge(QueueLease lease, long now)
+    private void Judge(QueueLease lease, IReadOnlyList<QueueLease> all, LeaseChange change, long now)
     {
         for (var offset = lease.First; offset < lease.First + lease.Count; offset++)
         {
@@ -206,7 +216,14 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
             Assert.True(record.NotBefore <= now, $"{record} is delivered at {now}");
             if (record.Key != 0)
             {
-                Assert.Equal(1, Queue.Runs.InOrder.Where(run => run.Key == record.Key).Sum(static run => run.Count));
+                // The key's leased records are its first ones, and all belong to this receive.
+                var ofKey = Queue.Runs.InOrder.Where(run => run.Key == record.Key).ToList();
+                var leased = ofKey.Where(static run => run.State == RunState.Leased).ToList();
+                Assert.Equal(ofKey.Take(leased.Count), leased);
+                Assert.All(leased, run => Assert.Contains(all, one => (one.First, one.Token) == (run.First, run.Token)));
+                Assert.True(change.Rules == LeaseRules.KeyBatches || leased is [{ Count: 1 }]);
+                Assert.True(KeyBatches || ofKey.Count == 1);
+                Batched += offset > leased[0].First ? 1 : 0;
                 Assert.True(lease.Deliveries > 1 || FirstMissed(record, now) is null, $"{record} overtakes {FirstMissed(record, now)} at {now}");
             }
         }

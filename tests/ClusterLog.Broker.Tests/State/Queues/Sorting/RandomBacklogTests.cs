@@ -17,7 +17,7 @@ public sealed class RandomBacklogTests
     public void Records_OfAnyKind_AreDeliveredOnTimeAndInOrder(int order, int seed)
     {
         var random = new Random(seed);
-        var model = new BacklogModel((QueueOrder)order, random);
+        var model = new BacklogModel((QueueOrder)order, random) { KeyBatches = seed % 2 == 0 };
         for (var step = 0; step < Steps; step++)
         {
             Step(model, random);
@@ -37,6 +37,7 @@ public sealed class RandomBacklogTests
 
         Assert.True(model.IsDone, $"{model.Delivered} of {model.Business} records were delivered");
         Assert.Equal(model.Business, model.Delivered);
+        Assert.Equal(model.KeyBatches && (QueueOrder)order == QueueOrder.Key, model.Batched > 0);
     }
 
     private static void Step(BacklogModel model, Random random)
