@@ -35,24 +35,6 @@ public sealed partial class Admin
     }
 
     /// <summary>
-    /// Has the records of dead letters worked on again, by this subscription alone: the same records, with the same offsets, and as if they
-    /// had never failed. It takes the letters that are there when it begins, in the order of their topic.
-    /// If it ends early, a record may come once more than it should, and none is lost.
-    /// </summary>
-    /// <param name="subscription">The subscription's name.</param>
-    /// <param name="options">Which letters, and how fast; default all.</param>
-    /// <param name="cancellationToken">Ends the call after the current batch, which gets one request timeout to finish.</param>
-    /// <exception cref="ClusterLogException">As of <see cref="ReadDeadLettersAsync"/>.</exception>
-    public Task<RedriveResult> RedriveAsync(
-        string subscription, RedriveOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(subscription);
-        options ??= new RedriveOptions();
-        options.Validate();
-        return new Redriver(_access, subscription, options).RunAsync(cancellationToken);
-    }
-
-    /// <summary>
     /// Gives up the dead letters of a subscription that are left, and tells how many. They leave a dead-letter queue, and
     /// stay in a plain topic. Records that they held back, with <c>dead.keys=park</c>, go on.
     /// </summary>

@@ -1,13 +1,22 @@
+using System.Collections.ObjectModel;
+
 namespace ClusterLog.Client;
 
 /// <summary>Which dead letters are to be worked on again, and how; see <see cref="Admin.RedriveAsync"/>.</summary>
 public sealed record RedriveOptions
 {
+    private static readonly Func<ConsumedRecord, bool> All = static _ => true;
+
     /// <summary>
-    /// Which letters, by what they hold; default all. Their headers say what has happened, as
-    /// <c>letter.GetHeader("clusterlog.failed.reason")</c>.
+    /// Selects letters by a condition; default all. Brokers cannot evaluate it, so the redrive runs in this process and
+    /// not as a job. Prefer <see cref="Headers"/>.
     /// </summary>
-    public Func<ConsumedRecord, bool> Where { get; init; } = static _ => true;
+    public Func<ConsumedRecord, bool> Where { get; init; } = All;
+
+    /// <summary>
+    /// Selects the letters that have all these header values, such as <c>clusterlog.failed.reason</c>; default all.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>How many at most, the oldest letters first; default all there are.</summary>
     public long RecordsMax { get; init; } = long.MaxValue;
@@ -16,10 +25,25 @@ public sealed record RedriveOptions
     public double? Rate { get; init; }
 
     /// <summary>
-    /// Whether to produce each record anew to the topic that it came from, instead of having the original come again: for originals that
-    /// retention has deleted. All who read the topic get the copies. Default false.
+    /// Whether to produce a copy of each record, which all readers of its topic get. Default false: the original is
+    /// requeued, and a missing one is copied only into a topic with <c>cleanup=acked</c> and no other subscription.
     /// </summary>
     public bool Copies { get; init; }
+
+    /// <summary>Whether the subscription is itself a dead-letter queue, whose own records are moved as copies.</summary>
+    internal bool IsMove { get; init; }
+
+    /// <summary>The queue that a move fills; null for each record's source.</summary>
+    internal string? Destination { get; init; }
+
+    /// <summary>Whether an interrupted run may still hold leases, which have to end first.</summary>
+    internal bool IsResumed { get; init; }
+
+    /// <summary>Whether cancelling <see cref="Admin.RedriveAsync"/> leaves its job running.</summary>
+    internal bool OutlivesCaller { get; init; }
+
+    /// <summary>Receives the counts after each batch.</summary>
+    internal Action<RedriveResult>? OnProgress { get; init; }
 
     /// <summary>Changes each copy before it is produced.</summary>
     internal Func<ProducerRecord, ProducerRecord>? EditCopy { get; init; }
@@ -27,10 +51,21 @@ public sealed record RedriveOptions
     /// <summary>Receives the position of each stored copy, on any thread.</summary>
     internal Action<DeliveryReport>? OnCopied { get; init; }
 
+    /// <summary>Whether it has code that only this process can run.</summary>
+    internal bool HasDelegates =>
+        Where != All || EditCopy is not null || OnCopied is not null || OnProgress is not null;
+
+    internal bool Selects(ConsumedRecord letter) =>
+        Where(letter) && Headers.All(header => letter.GetHeader(header.Key) == header.Value);
+
     internal void Validate()
     {
         ArgumentNullException.ThrowIfNull(Where);
+        ArgumentNullException.ThrowIfNull(Headers);
         ArgumentOutOfRangeException.ThrowIfLessThan(RecordsMax, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Rate ?? 1, 0);
+        if (Rate is <= 0 or double.NaN)
+        {
+            throw new ArgumentOutOfRangeException(nameof(Rate), Rate, "The rate must be positive.");
+        }
     }
 }

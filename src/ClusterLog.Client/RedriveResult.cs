@@ -1,10 +1,10 @@
 namespace ClusterLog.Client;
 
-/// <summary>What has come of <see cref="Admin.RedriveAsync"/>.</summary>
-/// <param name="Redriven">How many records are to be worked on again.</param>
+/// <summary>The result of <see cref="Admin.RedriveAsync"/>.</summary>
+/// <param name="Redriven">How many records will be delivered again, as originals or as copies.</param>
 /// <param name="Gone">
-/// How many letters stay where they are since their originals are deleted, or other records have taken their offsets:
-/// <see cref="RedriveOptions.Copies"/> is for them. With that, how many stay since their topics are deleted or no
-/// longer read by the subscription.
+/// How many dead letters stay because their originals are deleted, replaced or expired, and no copy was produced; see
+/// <see cref="RedriveOptions.Copies"/>. Also those whose topic is deleted or no longer read by the subscription, and
+/// those whose copy the subscription would filter out.
 /// </param>
 public sealed record RedriveResult(long Redriven, long Gone);

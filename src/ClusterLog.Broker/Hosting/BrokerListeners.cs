@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Hosting.Redrives;
 using ClusterLog.Broker.Replication.Peers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -127,6 +128,11 @@ internal sealed class BrokerListeners : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime>(new EmbeddedLifetime());
         builder.Services.AddRoutingCore();
         options.AddHttpServices?.Invoke(builder.Services);
+        if (options.RunRedrive is not null)
+        {
+            builder.Services.AddHostedService<RedriveSupervisor>();
+        }
+
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(static sockets =>
         {

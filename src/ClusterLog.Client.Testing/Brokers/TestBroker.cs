@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Client.Redrives;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Testing.Brokers;
@@ -14,8 +15,11 @@ internal sealed class TestBroker(BrokerOptions options, ILoggerFactory loggers) 
 
     public bool IsRunning => _host is not null;
 
-    public async Task StartAsync(CancellationToken cancellationToken) =>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        options.RunRedrive = RedriveRunner.RunAsync;
         _host ??= await BrokerHost.StartAsync(options, loggers, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Waits until a new cluster can do all that its version can. It gets there in steps.</summary>
     public Task WaitForClusterAsync(CancellationToken cancellationToken) =>

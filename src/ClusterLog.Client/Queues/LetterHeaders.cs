@@ -12,6 +12,7 @@ internal static class LetterHeaders
     public const string Offset = Prefix + "offset";
     public const string Attempts = Prefix + "attempts";
     public const string Subscription = Prefix + "subscription";
+    public const string Id = Prefix + "id";
     public const string MessageId = Prefix + "message.id";
 
     /// <summary>Present if the value is not the record's: <c>batch</c> for a record batch that holds it, or <c>omitted</c>.</summary>

@@ -98,6 +98,7 @@ internal sealed class BrokerRunner
         WebHosting.AddTo(options);
         GatewayHosting.AddTo(options);
         BackupHosting.AddTo(options);
+        RedriveHosting.AddTo(options);
         return RestartingBroker.StartAsync(options, loggers, Logger, _time, _console.DiskLayer);
     }
 

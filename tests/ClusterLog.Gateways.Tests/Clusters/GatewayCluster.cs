@@ -65,6 +65,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
         {
             configure?.Invoke(options);
             WebHosting.AddTo(options);
+            RedriveHosting.AddTo(options);
             GatewayHosting.AddTo(options);
             options.MapHttp += application => cluster.Services.Add(application.Services);
             cluster.Brokers.Add(await BrokerHost.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));

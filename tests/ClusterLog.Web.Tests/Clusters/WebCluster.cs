@@ -53,6 +53,7 @@ internal sealed class WebCluster : IAsyncDisposable
         {
             configure(options);
             WebHosting.AddTo(options);
+            RedriveHosting.AddTo(options);
             options.MapHttp += application => cluster.Services = application.Services;
             cluster.Brokers.Add(await BrokerHost.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
         }

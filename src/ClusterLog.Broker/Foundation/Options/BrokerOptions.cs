@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Storage.Foundation;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -134,6 +135,9 @@ internal sealed class BrokerOptions
 
     /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }
+
+    /// <summary>Runs a redrive job with the client library. Without it, clients redrive themselves. Not a setting.</summary>
+    internal Func<RedriveRun, Task>? RunRedrive { get; set; }
 
     /// <summary>
     /// Where <see cref="Cluster"/> and <see cref="Join"/> are both given, a broker that is none of the first members joins.

@@ -43,6 +43,11 @@ internal sealed class CatalogService(ClientServices services)
             PushRules.Check(request, change.Entry);
         }
 
+        foreach (var change in changes.Where(RedriveRules.IsAboutJob))
+        {
+            RedriveRules.Check(request, change.Entry);
+        }
+
         return [.. changes.Select(change => change with { Entry = Stamp(request, change.Entry) })];
     }
 
@@ -54,7 +59,8 @@ internal sealed class CatalogService(ClientServices services)
         }
 
         var command = new AlterCatalogCommand(changeId, Admit(request, changes));
-        var audited = changes.Take(AuditedChangesMax).Select(static change => $"{change.Action} {change.Entry.Key}");
+        var audited = changes.Take(AuditedChangesMax)
+            .Select(static change => $"{change.Action} {change.Entry.Key}{RedriveRules.Describe(change)}");
         request.AuditChange("catalog", $"changes={changes.Count} {string.Join("; ", audited)}");
         return await CommitAsync(request, command, timeoutMs);
     }

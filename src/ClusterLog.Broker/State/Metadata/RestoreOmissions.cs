@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -20,6 +21,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         [
             .. plan.Topics.SelectMany(OfTopic),
             .. OfSubscriptions(),
+            .. OfRedrives(),
             .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
         ];
         return found.Count <= ListedMax
@@ -73,6 +75,12 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         }
     }
 
+    private IEnumerable<string> OfRedrives() =>
+        from entry in Source.Catalog.List(StoredRedrive.Kind)
+        where StoredRedrive.Of(entry) is { IsActive: true }
+            && plan.Subscriptions.Any(one => one.Name == entry.OwnerSubscription)
+        select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. Its remaining dead letters stay.";
+
     private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
         .Where(topic => !plan.Names.Contains(topic.Name) && !IsTemporary(topic.Name))
         .Where(static topic => topic is not { IsInternal: true, Name: InternalTopics.Groups })
@@ -101,7 +109,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         ];
     }
 
-    private IEnumerable<string> OfCatalog() => Source.Catalog.Entries
+    private IEnumerable<string> OfCatalog() => plan.Definitions
         .Where(entry => !IsTemporary(entry.OwnerTopic)
             && !IsTemporary(Source.Subscriptions.GetValueOrDefault(entry.OwnerSubscription)?.Topic ?? ""))
         .Where(entry => target.Catalog.Find(entry.Key)?.Value.Span.SequenceEqual(entry.Value.Span) != true)
@@ -116,7 +124,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return "Users, access keys, ACLs and quotas are restored only with the whole cluster.";
         }
 
-        var isQueue = Source.Catalog.Entries.ToLookup(RestorePlan.DefinesQueue);
+        var isQueue = plan.Definitions.ToLookup(RestorePlan.DefinesQueue);
         if (!plan.Names.Contains(plan.NewName)
             && isQueue[true].FirstOrDefault(entry => plan.Names.Contains(entry.OwnerSubscription)) is { } queue)
         {

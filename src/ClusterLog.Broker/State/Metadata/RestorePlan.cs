@@ -4,6 +4,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -28,6 +29,10 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
 
     public IEnumerable<SubscriptionInfo> Subscriptions =>
         Source.Subscriptions.Values.Where(one => one.Patterns is null ? Names.Contains(one.Topic) : IsWhole);
+
+    /// <summary>The catalog without redrive jobs. A restore must not start to deliver dead letters by itself.</summary>
+    public IEnumerable<CatalogEntry> Definitions =>
+        Source.Catalog.Entries.Where(static entry => entry.Key.Kind != StoredRedrive.Kind);
 
     /// <summary>The id that a restored subscription had in the backup.</summary>
     public static LogIndex OriginalId(TopicInfo topic, SubscriptionInfo subscription) => new((ulong)(subscription.CreationId ^ topic.CreationId));
@@ -90,7 +95,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     private IEnumerable<MetadataCommand> PendingCatalog(MetadataSnapshot target)
     {
         var (queues, bytes) = (Subscriptions.Where(TakesEntries).Select(static one => one.Name).ToHashSet(), 0);
-        return Source.Catalog.Entries
+        return Definitions
             .Where(entry => IsWhole || (DefinesQueue(entry) && queues.Contains(entry.OwnerSubscription)))
             .Where(entry => target.Catalog.Find(entry.Key) is null
                 && (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))

@@ -1,0 +1,44 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Rejects a redrive job that could never run. Each request of the job is authorized as its user's.</summary>
+internal static class RedriveRules
+{
+    public static bool IsAboutJob(CatalogChange change) =>
+        change is { Action: CatalogAction.Put, Entry.Key.Kind: StoredRedrive.Kind };
+
+    public static void Check(ServiceRequest request, CatalogEntry entry)
+    {
+        var (services, user) = (request.Services, request.Caller.Principal);
+        request.Access.Subscription(entry.Key.Resource, AclOperation.Alter);
+        FeatureGate.Require(FeatureLevel.QueueModel, "a redrive job", services.Metadata);
+        if (services.Options.RunRedrive is null)
+        {
+            throw new BrokerException(ErrorCode.FeatureLevelTooLow, "This broker's host runs no redrive jobs.");
+        }
+
+        var job = StoredRedrive.Of(entry)
+            ?? throw new BrokerException(ErrorCode.InvalidArgument, "The redrive job is malformed.");
+        var hasAccount = user.IsAnonymous || services.Metadata.Snapshot.Security.Users.ContainsKey(user.Name);
+        if (job.State <= RedriveState.Running && !hasAccount)
+        {
+            throw new BrokerException(ErrorCode.UnknownUser, $"{user} needs an account to start a redrive job.");
+        }
+    }
+
+    /// <summary>What the audit log says about a change besides its key; empty unless it puts a job.</summary>
+    public static string Describe(CatalogChange change) => StoredRedrive.Of(change.Entry) switch
+    {
+        null => string.Empty,
+        { State: RedriveState.Cancelling } => " action=cancel",
+        { IsMove: true } job => $" action=move total={job.Total} destination={job.Destination}",
+        var job => $" action=redrive total={job.Total} copies={(job.Copies ? "true" : "false")}",
+    };
+}

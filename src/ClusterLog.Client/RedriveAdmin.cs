@@ -1,0 +1,216 @@
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Redrives;
+
+namespace ClusterLog.Client;
+
+/// <summary>
+/// Manages redrive jobs. A job runs in the brokers with the rights of the user who started it, and survives the death
+/// of its caller and of any broker. Needs feature level 22. Thread safe.
+/// </summary>
+public sealed class RedriveAdmin
+{
+    /// <summary>How many ended jobs of a subscription a new one keeps.</summary>
+    private const int EndedKeptMax = 10;
+
+    /// <summary>How often a lost race for a catalog entry is retried, and a missing job is looked for.</summary>
+    private const int AttemptsMax = 8;
+
+    private const int PollMsMin = 20;
+    private const int PollMsMax = 500;
+
+    private readonly ClusterAccess _access;
+    private readonly Admin _admin;
+
+    internal RedriveAdmin(ClusterAccess access, Admin admin) => (_access, _admin) = (access, admin);
+
+    /// <summary>Starts a job and returns without waiting for it. See <see cref="Admin.RedriveAsync"/>.</summary>
+    /// <exception cref="ArgumentException">The options have a <see cref="RedriveOptions.Where"/>.</exception>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.FeatureLevelTooLow"/>; <see cref="ErrorCode.UnknownSubscription"/>;
+    /// <see cref="ErrorCode.UnknownUser"/>: the caller has no account that the brokers could act as.
+    /// </exception>
+    public async Task<RedriveJob> StartAsync(
+        string subscription, RedriveOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        options ??= new RedriveOptions();
+        options.Validate();
+        if (options.HasDelegates)
+        {
+            throw new ArgumentException("Brokers cannot evaluate Where. Use Headers.", nameof(options));
+        }
+
+        var total = Math.Min(
+            options.RecordsMax, await CountAsync(subscription, options, cancellationToken).ConfigureAwait(false));
+        var job = new StoredRedrive
+        {
+            StartedMs = _access.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+
+            // A move takes records from a live queue, so only its count ends it.
+            Limit = options.IsMove ? total : options.RecordsMax,
+            Rate = options.Rate ?? 0,
+            Copies = options.Copies,
+            IsMove = options.IsMove,
+            Destination = options.Destination ?? string.Empty,
+            Headers = [.. options.Headers],
+            Total = total,
+        };
+        return await UpdateAsync(subscription, entries => Add(subscription, job, entries), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Lists active and recently ended jobs, by subscription and then newest first.</summary>
+    /// <param name="subscription">Default: all that the caller may describe.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    public async Task<IReadOnlyList<RedriveJob>> ListAsync(
+        string? subscription = null, CancellationToken cancellationToken = default)
+    {
+        var entries = await ReadAsync(subscription, cancellationToken).ConfigureAwait(false);
+        if (subscription is not null && entries.Count == 0)
+        {
+            // Tells an unknown or forbidden subscription from one without jobs.
+            await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        }
+
+        return [.. entries.Select(RedriveJob.Of).OfType<RedriveJob>()];
+    }
+
+    /// <summary>Reads a job's progress.</summary>
+    /// <exception cref="ClusterLogException"><see cref="ErrorCode.InvalidArgument"/>: there is no such job.</exception>
+    public async Task<RedriveJob> GetAsync(string subscription, long id, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        for (var attempt = 1; attempt <= AttemptsMax; attempt++)
+        {
+            var jobs = await ListAsync(subscription, cancellationToken).ConfigureAwait(false);
+            if (jobs.FirstOrDefault(job => job.Id == id) is { } found)
+            {
+                return found;
+            }
+
+            // The broker that answered may lag.
+            await PauseAsync(PollMsMin * attempt, cancellationToken).ConfigureAwait(false);
+        }
+
+        throw new ClusterLogException(
+            ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no redrive job {id}.");
+    }
+
+    /// <summary>Waits until a job has ended, in whatever state. Cancelling the wait leaves the job running.</summary>
+    /// <inheritdoc cref="GetAsync"/>
+    public async Task<RedriveJob> WaitAsync(string subscription, long id, CancellationToken cancellationToken = default)
+    {
+        for (var pauseMs = PollMsMin; ; pauseMs = Math.Min(pauseMs + (pauseMs / 2), PollMsMax))
+        {
+            if (await GetAsync(subscription, id, cancellationToken).ConfigureAwait(false) is { IsActive: false } ended)
+            {
+                return ended;
+            }
+
+            await PauseAsync(pauseMs, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Asks a job to stop after its current batch. A job that has ended stays as it is.</summary>
+    /// <inheritdoc cref="GetAsync"/>
+    public async Task<RedriveJob> CancelAsync(
+        string subscription, long id, CancellationToken cancellationToken = default)
+    {
+        var known = await GetAsync(subscription, id, cancellationToken).ConfigureAwait(false);
+        var key = StoredRedrive.KeyOf(subscription, id);
+        return await UpdateAsync(subscription, Cancel, cancellationToken).ConfigureAwait(false);
+
+        (RedriveJob, CatalogChange[]) Cancel(List<CatalogEntry> entries)
+        {
+            var entry = entries.Find(one => one.Key == key);
+            if (entry is null || StoredRedrive.Of(entry) is not { State: <= RedriveState.Running } job)
+            {
+                return ((entry is null ? null : RedriveJob.Of(entry)) ?? known, []);
+            }
+
+            var changed = entry with { Value = (job with { State = RedriveState.Cancelling }).Encode() };
+            return (RedriveJob.Of(changed)!, [CatalogChange.Put(changed, entry.Version)]);
+        }
+    }
+
+    private static (RedriveJob, CatalogChange[]) Add(string subscription, StoredRedrive job, List<CatalogEntry> entries)
+    {
+        if (job.IsMove && entries.Exists(static one => StoredRedrive.Of(one) is { IsMove: true, IsActive: true }))
+        {
+            throw new ClusterLogException(ErrorCode.QueueInUse, $"Queue '{subscription}' already has a move task.");
+        }
+
+        var id = entries.Count == 0 ? 1 : StoredRedrive.IdOf(entries[0].Key) + 1;
+        var entry = job.ToEntry(StoredRedrive.KeyOf(subscription, id));
+        var outdated = entries.Where(static one => StoredRedrive.Of(one) is not { IsActive: true }).Skip(EndedKeptMax);
+        CatalogChange[] changes =
+            [CatalogChange.Put(entry, CatalogChange.Absent), .. outdated.Select(static one => CatalogChange.Delete(one.Key))];
+        return (RedriveJob.Of(entry)!, changes);
+    }
+
+    private async Task<long> CountAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken)
+    {
+        if (options.IsMove)
+        {
+            // Only the SQS gateway moves, and it knows the feature level.
+            return (await _admin.Queues.CountAsync(subscription, cancellationToken).ConfigureAwait(false)).Ready;
+        }
+
+        // An older broker would store the job and never run it. It names no letter topics.
+        var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        if (found.Letters.Count == 0)
+        {
+            throw DeadLetterQueue.TopicOf(found.Settings) is null
+                ? new ClusterLogException(
+                    ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no topic for dead letters.")
+                : new ClusterLogException(ErrorCode.FeatureLevelTooLow, "Redrive jobs need feature level 22.");
+        }
+
+        // Several topics are the queues behind one exchange, which hold the same letters.
+        var (letters, count) = (new WaitingLetters(_access, subscription), 0L);
+        foreach (var topic in found.Letters.Where(static topic => !topic.IsBuffer))
+        {
+            count = Math.Max(count, (await letters.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false)).Count);
+        }
+
+        return count;
+    }
+
+    private async Task<RedriveJob> UpdateAsync(
+        string subscription,
+        Func<List<CatalogEntry>, (RedriveJob Job, CatalogChange[] Changes)> plan,
+        CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var (job, changes) = plan(await ReadAsync(subscription, cancellationToken).ConfigureAwait(false));
+            try
+            {
+                if (changes.Length > 0)
+                {
+                    // Not cancelled: the caller has to learn of a job that it has started.
+                    await _admin.Catalog.ChangeAsync(changes, CancellationToken.None).ConfigureAwait(false);
+                }
+
+                return job;
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && attempt < AttemptsMax)
+            {
+                // Another job took the number, or this one recorded its progress.
+            }
+        }
+    }
+
+    private async Task<List<CatalogEntry>> ReadAsync(string? subscription, CancellationToken cancellationToken) =>
+    [
+        .. (await _admin.Catalog.ListAsync(StoredRedrive.Kind, cancellationToken).ConfigureAwait(false))
+            .Where(entry => subscription is null || entry.Key.Resource == subscription)
+            .OrderBy(static entry => entry.Key.Resource, StringComparer.Ordinal)
+            .ThenByDescending(static entry => StoredRedrive.IdOf(entry.Key)),
+    ];
+
+    private Task PauseAsync(int milliseconds, CancellationToken cancellationToken) =>
+        Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _access.Time, cancellationToken);
+}

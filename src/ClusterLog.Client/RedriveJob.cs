@@ -1,0 +1,53 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Redrives;
+
+namespace ClusterLog.Client;
+
+/// <summary>A redrive that runs, or ran, in the brokers. Its counts lag by up to a second while it runs.</summary>
+/// <param name="Subscription">The subscription whose dead letters it redrives.</param>
+/// <param name="Id">Its number among the jobs of that subscription.</param>
+/// <param name="State">Its state.</param>
+/// <param name="Total">The dead letters at its start, up to its limit, whether or not its headers select them.</param>
+/// <param name="Redriven">As <see cref="RedriveResult.Redriven"/>.</param>
+/// <param name="Gone">As <see cref="RedriveResult.Gone"/>.</param>
+public sealed record RedriveJob(string Subscription, long Id, RedriveState State, long Total, long Redriven, long Gone)
+{
+    /// <summary>The user who started it, or who cancelled it.</summary>
+    public string User { get; init; } = string.Empty;
+
+    /// <summary>When it was requested.</summary>
+    public DateTimeOffset StartedAt { get; init; }
+
+    /// <summary>Its limit in letters per second; null for none.</summary>
+    public double? Rate { get; init; }
+
+    /// <summary>Whether it is an SQS move task, which moves the records of the subscription itself.</summary>
+    public bool IsMove { get; init; }
+
+    /// <summary>The queue that a move task fills; null if each record returns to its source.</summary>
+    public string? Destination { get; init; }
+
+    /// <summary>The error with which it failed; null unless it did.</summary>
+    public ErrorCode? Error { get; init; }
+
+    /// <summary>The message of <see cref="Error"/>.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Whether it has yet to end.</summary>
+    public bool IsActive => State <= RedriveState.Cancelling;
+
+    /// <summary>Null if the entry is malformed.</summary>
+    internal static RedriveJob? Of(CatalogEntry entry) => StoredRedrive.Of(entry) is { } job
+        ? new(entry.Key.Resource, StoredRedrive.IdOf(entry.Key), job.State, job.Total, job.Redriven, job.Gone)
+        {
+            User = entry.Writer,
+            StartedAt = DateTimeOffset.FromUnixTimeMilliseconds(job.StartedMs),
+            Rate = job.Rate > 0 ? job.Rate : null,
+            IsMove = job.IsMove,
+            Destination = job.Destination.Length > 0 ? job.Destination : null,
+            Error = job.State == RedriveState.Failed ? job.Error : null,
+            Failure = job.State == RedriveState.Failed ? job.Failure : null,
+        }
+        : null;
+}

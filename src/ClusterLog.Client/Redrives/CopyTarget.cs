@@ -1,0 +1,74 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Client.Redrives;
+
+/// <summary>A topic that gets copies, and the subscription that has to deliver them, as they are now.</summary>
+/// <param name="reader">Null if the caller may write to a queue but not describe its subscription.</param>
+internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription? reader)
+{
+    public string Topic => topic.Name;
+
+    public int Partitions => topic.Partitions.Count;
+
+    public bool DeletesAcked => Find(topic.Config, TopicSetting.Cleanup) == "acked";
+
+    /// <summary>Null if the topic or the subscription is deleted, or the subscription reads other topics.</summary>
+    public static async Task<CopyTarget?> FindAsync(
+        Admin admin, string subscription, string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var described = await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+            var reader = await FindReaderAsync(admin, subscription, cancellationToken).ConfigureAwait(false);
+            return reader is null || Reads(reader, topic) ? new(described, reader) : null;
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownTopic or ErrorCode.UnknownSubscription)
+        {
+            return null;
+        }
+    }
+
+    public static bool Reads(SubscriptionDescription subscription, string topic) => subscription.Topic == topic
+        || subscription.Partitions.Any(partition => partition.Topic == topic)
+        || subscription.Unanswered.Any(partition => partition.Topic == topic);
+
+    /// <summary>
+    /// How many letters fit within the depth limits of the fullest partition. With <c>drop-oldest</c>, more would push
+    /// out the copies before them. Waiting records are assumed to be as large as these letters.
+    /// </summary>
+    public int CountRoom(IReadOnlyList<LeasedRecord> letters)
+    {
+        var partitions = reader?.Partitions.Where(one => reader.Topic == Topic || one.Topic == Topic).ToList() ?? [];
+        var waiting = partitions.Select(static one => one.Ready + one.Delayed + one.Waiting).DefaultIfEmpty().Max();
+        var inFlight = partitions.Select(static one => one.InFlight).DefaultIfEmpty().Max();
+        var bytes = Math.Max(1, letters.Max(static letter => letter.Record.PayloadBytes));
+        var room = Math.Min(Capacity(reader?.Settings) - waiting, Capacity(topic.Config) - waiting - inFlight);
+        return (int)Math.Clamp(room, 0, letters.Count);
+
+        long Capacity(IEnumerable<KeyValuePair<string, string>>? settings) => Math.Min(
+            Limit(settings, SubscriptionSetting.DepthRecords),
+            Math.Max(1, Limit(settings, SubscriptionSetting.DepthBytes) / bytes));
+    }
+
+    private static async Task<SubscriptionDescription?> FindReaderAsync(
+        Admin admin, string subscription, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await admin.DescribeSubscriptionAsync(subscription, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            // A move task needs only Write on its destination.
+            return null;
+        }
+    }
+
+    private static long Limit(IEnumerable<KeyValuePair<string, string>>? settings, string name) =>
+        SizeParser.TryParse(Find(settings, name), out var limit) && limit > 0 ? limit : long.MaxValue;
+
+    /// <summary>Empty if the setting is off.</summary>
+    private static string Find(IEnumerable<KeyValuePair<string, string>>? settings, string name) =>
+        settings?.FirstOrDefault(setting => setting.Key == name).Value is { } value and not "none" ? value : "";
+}

@@ -1,0 +1,90 @@
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Client.Redrives;
+
+/// <summary>
+/// Letters that a redrive leases, which keeps them from concurrent redrives. Those that it does not remove stay leased
+/// until it ends.
+/// </summary>
+/// <param name="queue">Null in a move, which takes every record of the worker's queue.</param>
+internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, RedriveOptions options) : ILetterSource
+{
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    public static async Task<ILetterSource> OpenAsync(
+        ClusterAccess access, string subscription, RedriveOptions options, CancellationToken cancellationToken)
+    {
+        if (options.IsResumed)
+        {
+            var leased = options.IsMove ? subscription : RedriveSubscription.NameOf(subscription);
+            await WaitForLeasesAsync(access, leased, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (options.IsMove)
+        {
+            return new LeasingSource(new Worker(access, subscription, new() { Lease = Lease }), null, options);
+        }
+
+        var letters = new DeadLetterQueue(access, subscription);
+        return new LeasingSource(await letters.OpenAsync(cancellationToken).ConfigureAwait(false), letters, options);
+    }
+
+    public async Task<IReadOnlyList<LeasedRecord>> TakeAsync(int lettersMax, CancellationToken cancellationToken)
+    {
+        if (queue is null)
+        {
+            return await worker.ReceiveAsync(lettersMax, PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+
+        while (await queue.TakeAsync(worker, lettersMax, cancellationToken).ConfigureAwait(false) is [_, ..] taken)
+        {
+            if (taken.Where(letter => options.Selects(letter.Record)).ToList() is [_, ..] selected)
+            {
+                return selected;
+            }
+        }
+
+        return [];
+    }
+
+    public async Task<IReadOnlyList<LeasedRecord>> ConfirmAsync(
+        IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await worker.ExtendAsync(letters, Lease, cancellationToken).ConfigureAwait(false);
+            return letters;
+        }
+        catch (LeaseLostException error)
+        {
+            var lost = error.Records.Select(static one => (one.Record.Partition, one.Record.Offset)).ToHashSet();
+            return [.. letters.Where(one => !lost.Contains((one.Record.Partition, one.Record.Offset)))];
+        }
+    }
+
+    public Task RemoveAsync(IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken) =>
+        DeadLetterQueue.FinishAsync(worker, letters, cancellationToken);
+
+    public ValueTask DisposeAsync() => worker.DisposeAsync();
+
+    /// <summary>Waits for up to one lease, so that the letters of a run that died are neither missed nor overtaken.</summary>
+    private static async Task WaitForLeasesAsync(ClusterAccess access, string name, CancellationToken cancellationToken)
+    {
+        var (queues, start) = (new Admin(access).Queues, access.Time.GetTimestamp());
+        try
+        {
+            while (access.Time.GetElapsedTime(start) < Lease + (4 * PollInterval)
+                && await queues.CountAsync(name, cancellationToken).ConfigureAwait(false)
+                    is { InFlight: > 0 } or { Retrying: > 0 })
+            {
+                await Task.Delay(PollInterval, access.Time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownSubscription)
+        {
+            // The earlier run ended before it leased anything.
+        }
+    }
+}

@@ -1,0 +1,202 @@
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
+
+namespace ClusterLog.Client.Redrives;
+
+/// <summary>Produces copies of dead letters' records, if their subscription will deliver them. One call at a time.</summary>
+internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
+{
+    private const string IdPrefix = "redrive-";
+
+    private readonly Admin _admin = new(access);
+    private IReadOnlyList<SubscriptionDescription>? _subscriptions;
+
+    /// <summary>Why the first requested copy that could not be made was left; null if there was none.</summary>
+    public ClusterLogException? Refusal { get; private set; }
+
+    /// <summary>Whether any copy was stored.</summary>
+    public bool HasCopied { get; private set; }
+
+    /// <summary>False if copies only stand in for missing originals. A letter that gets none is then no error.</summary>
+    private bool AreRequested => redrive.Copies || redrive.IsMove;
+
+    /// <summary>Copies the letters in their order.</summary>
+    /// <exception cref="ClusterLogException">A letter does not say where it came from. Nothing was copied.</exception>
+    public async Task<CopyBatch> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
+    {
+        // The size limit is the broker's to enforce.
+        var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
+        options.RecordBytesMax = (int)options.BufferBytesMax;
+        var producer = new Producer(access, options);
+        await using var closing = producer.ConfigureAwait(false);
+        var batch = new CopyBatch();
+        foreach (var topic in letters.GroupBy(TopicOf))
+        {
+            try
+            {
+                await CopyAsync(producer, topic.Key, [.. topic], batch, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ClusterLogException error)
+            {
+                batch.Failure ??= error;
+            }
+        }
+
+        return batch;
+    }
+
+    /// <summary>
+    /// The message id that makes a repeated copy of this letter a duplicate. The timestamp tells it from a record whose
+    /// offset a recovery reused, and the value from an edited copy.
+    /// </summary>
+    private static string IdOf(ConsumedRecord letter, ProducerRecord copy)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var place = $"{letter.TopicId}/{letter.Partition}/{letter.Offset}/{letter.Timestamp.ToUnixTimeMilliseconds()}";
+        hash.AppendData(Encoding.UTF8.GetBytes(letter.GetHeader(LetterHeaders.Id) ?? place));
+        hash.AppendData(copy.Value.GetValueOrDefault().Span);
+        return IdPrefix + Convert.ToHexStringLower(hash.GetHashAndReset(), 0, 16);
+    }
+
+    private string? TopicOf(LeasedRecord letter) => redrive.IsMove
+        ? redrive.Destination ?? letter.Record.GetHeader(LetterHeaders.Subscription)
+        : LetterOriginals.PartitionOf(letter).Topic;
+
+    private async Task CopyAsync(
+        Producer producer, string? topic, LeasedRecord[] letters, CopyBatch batch, CancellationToken cancellationToken)
+    {
+        if (await FindTargetAsync(topic, cancellationToken).ConfigureAwait(false) is not { } target)
+        {
+            batch.Gone += letters.Length;
+            Refusal ??= !redrive.IsMove ? null
+                : topic is null ? Refuse(letters[0], ErrorCode.InvalidArgument, StoredRedrive.NoSourceFailure)
+                : Refuse(letters[0], ErrorCode.UnknownSubscription, $"queue '{topic}' does not exist.");
+            return;
+        }
+
+        var room = target.CountRoom(letters);
+        batch.Postponed.AddRange(letters[room..]);
+        List<(LeasedRecord Letter, Task<ClusterLogException?> Sent)> copies = [];
+        foreach (var letter in letters[..room])
+        {
+            var copy = ToCopy(letter, target);
+            copies.Add((letter, TrySendAsync(producer, letter, copy, cancellationToken)));
+            if (copy.MessageId is not null)
+            {
+                // A topic that still remembers the id does not store the copy. That has to be known before the next.
+                await copies[^1].Sent.ConfigureAwait(false);
+            }
+        }
+
+        await Task.WhenAll(copies.Select(static one => one.Sent)).ConfigureAwait(false);
+        foreach (var (letter, sent) in copies)
+        {
+            Account(letter, await sent.ConfigureAwait(false), batch);
+        }
+    }
+
+    private async Task<CopyTarget?> FindTargetAsync(string? topic, CancellationToken cancellationToken)
+    {
+        var target = string.IsNullOrEmpty(topic) ? null : await CopyTarget
+            .FindAsync(_admin, redrive.IsMove ? topic : subscription, topic, cancellationToken).ConfigureAwait(false);
+        if (target is null || AreRequested)
+        {
+            return target;
+        }
+
+        // Every reader of a topic gets a copy, so one that nobody asked for goes only into a queue of its own.
+        if (!target.DeletesAcked)
+        {
+            return null;
+        }
+
+        _subscriptions ??= await _admin.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
+        var isShared = _subscriptions.Any(one => one.Name != subscription && CopyTarget.Reads(one, target.Topic));
+        return isShared ? null : target;
+    }
+
+    private ProducerRecord ToCopy(LeasedRecord letter, CopyTarget target)
+    {
+        var record = letter.Record;
+        var partition = redrive.IsMove ? int.MaxValue : LetterOriginals.PartitionOf(letter).Partition;
+
+        // Only a leased letter is safe from concurrent redrives. Others need the id that identifies their letter.
+        var id = redrive.IsMove || letter.Deliveries == 0 ? null : record.GetHeader(LetterHeaders.MessageId);
+        var copy = new ProducerRecord(target.Topic, record.Value)
+        {
+            Key = record.Key,
+
+            // The topic may have been created again with fewer.
+            Partition = partition < target.Partitions ? partition : null,
+            Delivery = record.Delivery.OfCopy(),
+            MessageId = id?.StartsWith(IdPrefix, StringComparison.Ordinal) == false ? id : null,
+            Headers = [.. LetterHeaders.OfOriginal(record)],
+        };
+        return redrive.EditCopy?.Invoke(copy) ?? copy;
+    }
+
+    /// <returns>Null once the copy is stored.</returns>
+    private async Task<ClusterLogException?> TrySendAsync(
+        Producer producer, LeasedRecord letter, ProducerRecord copy, CancellationToken cancellationToken)
+    {
+        if (letter.Record.GetHeader(LetterHeaders.Content) is not null)
+        {
+            return new(ErrorCode.InvalidArgument, "it holds no copy of its record.");
+        }
+
+        try
+        {
+            var ownId = IdOf(letter.Record, copy);
+            var report = await SendAsync(copy.MessageId ?? ownId).ConfigureAwait(false);
+            if (report.IsDuplicate && copy.MessageId is not null)
+            {
+                // The duplicate may be the original, which will not be delivered again.
+                report = await SendAsync(redrive.Copies ? null : ownId).ConfigureAwait(false);
+            }
+
+            if (report.IsDuplicate && letter.Deliveries == 1 && !redrive.IsMove)
+            {
+                // No interrupted run had this letter: it was redriven before, and made pending again on purpose.
+                report = await SendAsync(null).ConfigureAwait(false);
+            }
+
+            HasCopied = true;
+            redrive.OnCopied?.Invoke(report);
+            return null;
+        }
+        catch (ClusterLogException error)
+        {
+            return error;
+        }
+
+        async Task<DeliveryReport> SendAsync(string? id) =>
+            await producer.ProduceAsync(copy with { MessageId = id }, cancellationToken).ConfigureAwait(false);
+    }
+
+    private void Account(LeasedRecord letter, ClusterLogException? error, CopyBatch batch)
+    {
+        switch (error?.Code)
+        {
+            case null:
+                batch.Copied.Add(letter);
+                break;
+            case ErrorCode.AccessDenied when !AreRequested:
+            case ErrorCode.InvalidArgument or ErrorCode.InvalidBatch or ErrorCode.KeyRequired:
+            case ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge:
+                batch.Gone++;
+                Refusal ??= AreRequested ? Refuse(letter, error.Code, error.Message) : null;
+                break;
+            default:
+                batch.Failure ??= error;
+                break;
+        }
+    }
+
+    private static ClusterLogException Refuse(LeasedRecord letter, ErrorCode code, string reason) => new(
+        code,
+        $"The letter at offset {letter.Record.Offset} of {letter.Record.Partition} cannot be redriven as a copy, "
+        + $"and stays: {reason}");
+}
