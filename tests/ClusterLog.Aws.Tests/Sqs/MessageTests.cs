@@ -2,6 +2,7 @@ using Amazon.SQS.Model;
 using ClusterLog.Aws.Tests.Clusters;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Protocol;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
 
 namespace ClusterLog.Aws.Tests.Sqs;
@@ -60,6 +61,18 @@ public sealed class MessageTests(AwsCluster aws)
 
         Assert.Equal("2", (await aws.ReceiveAsync(url, 1))[0].Attributes["ApproximateReceiveCount"]);
         await Assert.ThrowsAsync<MessageNotInflightException>(() => aws.Sqs[0].ChangeMessageVisibilityAsync(url, first.ReceiptHandle, 0, Token));
+    }
+
+    [Fact]
+    public async Task Receive_AfterAReceiverGaveTheMessageBackUnseen_CountsOneReceive()
+    {
+        var url = await aws.CreateAsync("returned");
+        await aws.Sqs[0].SendMessageAsync(url, "unseen", Token);
+        await using var receiver = aws.Native.OpenReceiver("returned", new());
+
+        receiver.Settle(await receiver.ReceiveAsync(1, Timeout.InfiniteTimeSpan, Token), SettleVerb.Return);
+
+        Assert.Equal("1", (await aws.ReceiveAsync(url, 1))[0].Attributes["ApproximateReceiveCount"]);
     }
 
     [Fact]

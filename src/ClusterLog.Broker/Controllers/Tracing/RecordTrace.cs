@@ -62,8 +62,9 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
         switch (change)
         {
             case SettleChange { Verb: not SettleVerb.Isolate } settle when IsIn(settle.First, settle.First + settle.Count):
+                var kind = (WorkEventKind)(settle.Verb == SettleVerb.Return ? SettleVerb.Release : settle.Verb);
                 _events.Add(new TracedEvent(
-                    entry.Value, (WorkEventKind)settle.Verb, now, settle.Token, settle.At, Deliveries: 0, settle.Reason));
+                    entry.Value, kind, now, settle.Token, settle.At, Deliveries: 0, settle.Reason));
                 break;
             case DiscardChange { Reason: not DiscardReason.Purged } discard when discard.Ranges.Any(range => IsIn(range.First, range.End)):
                 _events.Add(new TracedEvent(entry.Value, WorkEventKind.Skipped, now, Token: 0, UntilMs: 0, Deliveries: 0, discard.ReasonText));

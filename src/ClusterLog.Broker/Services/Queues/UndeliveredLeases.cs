@@ -19,7 +19,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
         {
             var (partition, subscription) = asked;
             var released = leases.Select(static lease => new SettledItem(
-                lease.First, lease.Count, lease.Token, SettleVerb.Release, DelayMs: 0, Reason: string.Empty));
+                lease.First, lease.Count, lease.Token, SettleVerb.Return, DelayMs: 0, Reason: string.Empty));
             shards.Post(partition.Group, new SettleWork(
                 partition, subscription, [.. released], randomOf(partition.Group))
             {

@@ -80,7 +80,7 @@ internal sealed partial class PartitionQueue
     /// </summary>
     private static long CountHeld(List<QueueRun> runs, SettleChange change)
     {
-        var needsLease = change.Verb is SettleVerb.Extend or SettleVerb.Isolate;
+        var needsLease = change.Verb is SettleVerb.Extend or SettleVerb.Isolate or SettleVerb.Return;
         var count = 0L;
         foreach (var run in runs)
         {
@@ -155,8 +155,9 @@ internal sealed partial class PartitionQueue
             case SettleVerb.Ack:
                 _counts += new QueueCounts(Acked: run.Count, WorkedMs: run.Count * _leaseTimes.Since(run.Token, now));
                 break;
-            case SettleVerb.Release:
+            case SettleVerb.Release or SettleVerb.Return:
                 _counts += new QueueCounts(Released: run.Count);
+                run = change.Verb == SettleVerb.Return ? run with { Deliveries = run.Deliveries - 1 } : run;
                 Runs.Add(run with { State = RunState.Waiting, Token = token, At = change.At, IsIsolated = false });
                 break;
             case SettleVerb.Fail when !Dies(run, change.FailuresMax):

@@ -102,7 +102,7 @@ internal sealed class SettleWork(
     {
         var isValid = item is { Count: >= 1, Offset: >= 0 } && item.Offset <= long.MaxValue - item.Count && item.Verb switch
         {
-            SettleVerb.Ack => true,
+            SettleVerb.Ack or SettleVerb.Return => true,
             SettleVerb.Isolate => queues.CanIsolate,
             SettleVerb.Release or SettleVerb.Extend => IsDelay(item.DelayMs),
             SettleVerb.Fail => item.DelayMs == -1 || IsDelay(item.DelayMs),
@@ -157,8 +157,11 @@ internal sealed class SettleWork(
             return;
         }
 
+        // Older replicas cannot read Return.
+        var verb = item.Verb == SettleVerb.Return && !_queues!.HasQueueModel ? SettleVerb.Release : item.Verb;
         var at = item.Verb switch
         {
+            SettleVerb.Return => DueAt(unixNow, delayMs: 0),
             SettleVerb.Release => DueAt(unixNow, item.DelayMs),
             SettleVerb.Extend => unixNow + item.DelayMs,
             _ => 0,
@@ -168,7 +171,7 @@ internal sealed class SettleWork(
             item.Offset,
             count,
             item.Token,
-            item.Verb,
+            verb,
             at,
             FailuresMax: 0,
             item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty)

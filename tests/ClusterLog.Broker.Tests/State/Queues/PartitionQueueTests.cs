@@ -146,6 +146,15 @@ public sealed class PartitionQueueTests
     }
 
     [Fact]
+    public void Return_OfALease_CostsNoDeliveryEvenIfRepeated()
+    {
+        Lease(1, 0, 1);
+        Assert.Equal(ErrorCode.None, Settle(SettleVerb.Return, 10, 1, 1, at: 5));
+        Assert.Equal(ErrorCode.LeaseLost, Settle(SettleVerb.Return, 10, 1, 1, at: 5));
+        Assert.Equal([new QueueLease(10, 1, 2, Deliveries: 1, Failures: 0)], Lease(2, 5, 1));
+    }
+
+    [Fact]
     public void Fail_OfALease_MakesItWaitUntilItHasFailedTooOften()
     {
         foreach (var failures in new[] { 1, 2 })
