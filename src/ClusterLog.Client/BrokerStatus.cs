@@ -40,5 +40,5 @@ public sealed record BrokerStatus(
     internal bool HasNoBackupSchedule { get; init; }
 
     /// <summary>Its totals; null unless they were requested and its version reports them.</summary>
-    internal Protocol.Messages.StatusSummary? Summary { get; init; }
+    internal BrokerTotals? Summary { get; init; }
 }

@@ -22,7 +22,7 @@ public sealed record WorkerOptions
 
     /// <summary>
     /// How many records are received before anybody asks for them, up to four times as many while they are taken quickly; default 0. Spares
-    /// those who take few at a time the wait for a commit; one who is told that there are none may hear it half a second later.
+    /// those who take few at a time the wait for a commit.
     /// </summary>
     public int Prefetch { get; init; }
 

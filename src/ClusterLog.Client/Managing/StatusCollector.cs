@@ -126,7 +126,7 @@ internal static class StatusCollector
                 Reasons = answer.Response?.Health?.Reasons ?? [],
                 LostPartitions = answer.Response?.Health?.Lost ?? 0,
                 HasNoBackupSchedule = answer.Response?.Health?.HasNoBackupSchedule ?? false,
-                Summary = answer.Response?.Summary,
+                Summary = BrokerTotals.Of(answer.Response?.Summary),
             };
         });
 

@@ -1,12 +1,11 @@
 using ClusterLog.Client;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Web.Ui.Cluster;
 
 namespace ClusterLog.Web.Tests.Ui;
 
 public sealed class ClusterFiguresTests
 {
-    private static readonly StatusSummary Idle = new(1, 4, 4, 2, 0, 0, 0, 500, 1000, 0, 0, 0, 0, [100, 200], [0, 0, 0]);
+    private static readonly BrokerTotals Idle = new(1, 4, 4, 2, 0, 0, 0, 500, 1000, 0, 0, 0, 0, [100, 200], [0, 0, 0]);
 
     [Fact]
     public void Health_WithEveryPartitionLed_HasNoProblems() => Assert.Empty(HealthReport.Of(Status(Broker(1, Idle), Broker(2, Idle))).Problems);
@@ -49,6 +48,6 @@ public sealed class ClusterFiguresTests
 
     private static ClusterStatus Status(params BrokerStatus[] brokers) => new("test", new(1), brokers, []);
 
-    private static BrokerStatus Broker(int id, StatusSummary? summary, int uptimeSeconds = 10) =>
+    private static BrokerStatus Broker(int id, BrokerTotals? summary, int uptimeSeconds = 10) =>
         new(new(id), "", "", "", true, "", TimeSpan.FromSeconds(uptimeSeconds), null) { Summary = summary };
 }

@@ -1,12 +1,11 @@
 using ClusterLog.Client;
-using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Web.Ui.Cluster;
 
 /// <summary>Cluster-wide rates and latency between two polls. A broker that restarted or missed one of them is left out.</summary>
 internal sealed class Traffic(ClusterStatus earlier, ClusterStatus later)
 {
-    private readonly (StatusSummary Before, StatusSummary After, double Seconds)[] _brokers =
+    private readonly (BrokerTotals Before, BrokerTotals After, double Seconds)[] _brokers =
     [
         .. from before in earlier.Brokers
            join after in later.Brokers on before.Id equals after.Id
@@ -14,7 +13,7 @@ internal sealed class Traffic(ClusterStatus earlier, ClusterStatus later)
            select (before.Summary!, after.Summary!, (after.Uptime - before.Uptime)!.Value.TotalSeconds),
     ];
 
-    public double PerSecond(Func<StatusSummary, long> counter) =>
+    public double PerSecond(Func<BrokerTotals, long> counter) =>
         _brokers.Sum(broker => Math.Max(0, counter(broker.After) - counter(broker.Before)) / broker.Seconds);
 
     /// <summary>A quantile of produce latency, interpolated within its bucket as Prometheus does. 0 without requests.</summary>
