@@ -102,6 +102,26 @@ internal sealed class DeliveryBlock
         header.Attributes.HasDeliveries && header.DeliveryBytes > LengthBytes
         && batch[header.DeliveriesAt + LengthBytes] != ThreeFields;
 
+    /// <summary>A bit for each priority that a batch with a block names. Allocates nothing, and never throws.</summary>
+    public static uint PrioritiesOf(ReadOnlyMemory<byte> batch, in RecordBatchHeader header)
+    {
+        var reader = new WireReader(batch[Math.Min(header.DeliveriesAt + LengthBytes, batch.Length)..]);
+        WireArray.ReadHeader(ref reader, ColumnCount);
+        if (!reader.Ok || reader.TryReadNil())
+        {
+            return 0;
+        }
+
+        var priorities = 0u;
+        var count = reader.PeekType() == MessagePackType.Array ? reader.ReadArrayHeader() : 1;
+        for (var i = 0; i < count && reader.Ok; i++)
+        {
+            priorities |= 1u << ReadPriority(ref reader);
+        }
+
+        return reader.Ok ? priorities : 0;
+    }
+
     /// <summary>Reads the block of a batch; one without gives an empty block. Never throws for what the bytes hold.</summary>
     /// <param name="batch">The whole batch.</param>
     /// <param name="header">Its header.</param>

@@ -192,6 +192,7 @@ public class DeliveryBlockTests
             byte[] batch = [.. golden[..RecordBatchHeader.Size], .. mutator.Mutate(golden.AsSpan(RecordBatchHeader.Size)).Span];
             var header = HeaderOf(batch);
             Assert.InRange(header.RecordsAt, RecordBatchHeader.Size, batch.Length);
+            var priorities = DeliveryBlock.PrioritiesOf(batch, header);
             if (!DeliveryBlock.TryRead(batch, header, out var block, out var problem))
             {
                 Assert.NotEmpty(problem);
@@ -200,6 +201,8 @@ public class DeliveryBlockTests
             }
 
             accepted++;
+            var expected = Enumerable.Range(0, header.RecordCount).Aggregate(1u, (all, at) => all | (1u << block[at].Priority));
+            Assert.True(expected == (priorities | 1), $"seed {seed}, batch {i}");
             Assert.All(Enumerable.Range(0, header.RecordCount), record =>
             {
                 Assert.True(block[record].Priority <= DeliveryAttributes.PriorityMax, $"seed {seed}, batch {i}");

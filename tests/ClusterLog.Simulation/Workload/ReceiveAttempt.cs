@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -54,12 +55,22 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
 
     private async void ServeAsync(BrokerLife life, ClientCall call, PartitionInfo partition, SubscriptionInfo subscription)
     {
+        // Workers see up to two competitors, so that leases are cut to shares.
+        var consumers = new ConsumerCount(life.Time);
+        for (var i = 0; i <= worker.Plan.Number % 3; i++)
+        {
+            consumers.Enter();
+        }
+
+        var awaitedEnd = long.MaxValue;
         while (true)
         {
             var waiter = new ReceiveWaiter();
             var work = new ReceiveWork(partition, subscription, recordsMax, bytesMax, worker.Plan.LeaseMs, waiter)
             {
                 DeadlineMilliseconds = life.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+                Consumers = consumers,
+                AwaitedEnd = awaitedEnd,
                 Holder = $"worker {worker.Plan.Number}",
                 Isolation = worker.Plan.Number % 2 == 0 ? IsolationMode.ByBroker : IsolationMode.ByClient,
                 KeyBatches = worker.KeyBatches,
@@ -76,6 +87,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
                 return;
             }
 
+            awaitedEnd = received.AwaitedEnd is { } end ? Math.Min(awaitedEnd, end) : long.MaxValue;
             if (received.Leases.Count == 0)
             {
                 waiter.Rest();

@@ -1,3 +1,7 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Services.Queues;
@@ -8,6 +12,29 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed record ReceiveArguments(
     string Subscription, IReadOnlyList<TopicPartitions> Partitions, int LeaseMs, int MaxWaitMs, int MaxRecords, int MaxBytes, bool Isolates, long PollId = 0)
 {
+    /// <summary>The most records of one answer; who asks for more gets these.</summary>
+    private const int RecordsMax = 10_000;
+
     /// <inheritdoc cref="ReceiveRequest.KeyBatches"/>
     public bool KeyBatches { get; init; }
+
+    /// <summary>The same within the broker's limits.</summary>
+    /// <exception cref="BrokerException">InvalidArgument: no records, or a lease out of range.</exception>
+    public ReceiveArguments Check(LimitOptions limits)
+    {
+        if (MaxRecords < 1 || LeaseMs is < -1 or > (int)SubscriptionSettings.DurationMsMax)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"A receive asks for 1 record or more and a lease of -1 to {SubscriptionSettings.DurationMsMax} ms; "
+                + $"found {MaxRecords} and {LeaseMs} ms.");
+        }
+
+        return this with
+        {
+            MaxRecords = Math.Min(MaxRecords, RecordsMax),
+            MaxBytes = Math.Clamp(MaxBytes, 1, limits.FetchBytesMax),
+            MaxWaitMs = (int)Math.Clamp(MaxWaitMs, 0, limits.FetchWaitMax.TotalMilliseconds),
+        };
+    }
 }

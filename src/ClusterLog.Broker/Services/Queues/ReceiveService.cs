@@ -4,9 +4,9 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -16,9 +16,6 @@ namespace ClusterLog.Broker.Services.Queues;
 /// </summary>
 internal sealed class ReceiveService(ClientServices services)
 {
-    /// <summary>The most records of one answer; who asks for more gets these.</summary>
-    private const int RecordsMax = 10_000;
-
     /// <summary>How often a waiting receive checks whether its connection has settled the suspect that it holds.</summary>
     private const int SuspectPollMs = 50;
 
@@ -30,17 +27,43 @@ internal sealed class ReceiveService(ClientServices services)
 
     private static readonly ReceiveResult Nothing = new(string.Empty, -1, 0, [], []);
 
+    private readonly Dispatchers _dispatchers = new(services);
     private readonly LeaseReader _reader = services.ColdFetches.Leases;
     private readonly UndeliveredLeases _undelivered = new(services.Shards, services.Clock, services.RandomOf);
 
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
     {
         request.Access.Subscription(body.Subscription, AclOperation.Read);
-        body = Check(body with { MaxBytes = request.Caller.Quota.LimitFetch(body.MaxBytes) });
+        body = (body with { MaxBytes = request.Caller.Quota.LimitFetch(body.MaxBytes) }).Check(services.Options.Limits);
         request.Weigh(body.MaxBytes);
         using var poll = body.PollId == 0 ? null : request.Caller.Polls.Begin(request, body.PollId);
         List<AskedPartition> partitions =
             [.. body.Partitions.SelectMany(static topic => topic.Partitions.Select(partition => new AskedPartition(topic.Topic, partition)))];
+        if (partitions.Count == 0 && body.MaxWaitMs == 0)
+        {
+            // It only interrupts another receive, and is no consumer.
+            return Nothing;
+        }
+
+        var dispatcher = _dispatchers.Enter(body.Subscription);
+        ReceiveResult? result = null;
+        try
+        {
+            return result = await PollAsync(request, body, partitions, poll, dispatcher);
+        }
+        finally
+        {
+            dispatcher.Consumers.Leave(isAnswered: result is not null);
+        }
+    }
+
+    private async Task<ReceiveResult> PollAsync(
+        ServiceRequest request,
+        ReceiveArguments body,
+        List<AskedPartition> partitions,
+        NamedPolls.Poll? poll,
+        Dispatcher dispatcher)
+    {
         ReceiveResult? result = null;
         while (result is null)
         {
@@ -49,7 +72,8 @@ internal sealed class ReceiveService(ClientServices services)
             body = poll?.TryWait(waiter) == false ? body with { MaxWaitMs = 0 } : body;
             try
             {
-                (result, var pause) = await TryAnswerAsync(request, body, partitions, waiter);
+                await dispatcher.SortByUrgencyAsync(partitions);
+                (result, var pause) = await TryAnswerAsync(request, body, partitions, waiter, dispatcher.Consumers);
                 if (result is null)
                 {
                     waiter.Rest();
@@ -67,9 +91,9 @@ internal sealed class ReceiveService(ClientServices services)
                     var topicId = partitions.Find(one => one.Found.Partition?.Group == lease.Address.Group)?.Found.TopicId ?? Guid.Empty;
                     result = await TryGiveAsync(request, body, new(lease.Address, lease.Subscription) { TopicId = topicId }, received);
                 }
-                else
+                else if (wokenBy is { } group)
                 {
-                    OnWoken(partitions, wokenBy, goesOn);
+                    dispatcher.OnWoken(partitions, group, goesOn);
                 }
             }
         }
@@ -77,58 +101,28 @@ internal sealed class ReceiveService(ClientServices services)
         return result;
     }
 
-    private ReceiveArguments Check(ReceiveArguments body)
-    {
-        if (body.MaxRecords < 1 || body.LeaseMs is < -1 or > (int)SubscriptionSettings.DurationMsMax)
-        {
-            throw new BrokerException(
-                ErrorCode.InvalidArgument,
-                $"A receive asks for 1 record or more and a lease of -1 to {SubscriptionSettings.DurationMsMax} ms; found "
-                + $"{body.MaxRecords} and {body.LeaseMs} ms.");
-        }
-
-        return body with
-        {
-            MaxRecords = Math.Min(body.MaxRecords, RecordsMax),
-            MaxBytes = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax),
-            MaxWaitMs = (int)Math.Clamp(body.MaxWaitMs, 0, services.Options.Limits.FetchWaitMax.TotalMilliseconds),
-        };
-    }
-
-    /// <summary>A partition has woken this request alone for what it has: that one is asked first, or wakes somebody else.</summary>
-    private void OnWoken(List<AskedPartition> partitions, GroupId? wokenBy, bool goesOn)
-    {
-        if (wokenBy is not { } group)
-        {
-            return;
-        }
-
-        if (!goesOn)
-        {
-            services.Shards.Post(group, new NudgeWork(group));
-            return;
-        }
-
-        var snapshot = services.Metadata.Snapshot;
-        var first = partitions.FindIndex(asked => snapshot.FindPartition(asked.Topic, asked.Partition)?.Group == group);
-        if (first > 0)
-        {
-            (partitions[0], partitions[first]) = (partitions[first], partitions[0]);
-        }
-    }
-
     /// <summary>Looks through the partitions once.</summary>
     /// <param name="waiter">Is left behind where nothing is ready.</param>
     /// <returns>The result, or else how long to wait at most before the next look.</returns>
     private async Task<(ReceiveResult? Result, TimeSpan Pause)> TryAnswerAsync(
-        ServiceRequest request, ReceiveArguments body, List<AskedPartition> partitions, ReceiveWaiter waiter)
+        ServiceRequest request,
+        ReceiveArguments body,
+        List<AskedPartition> partitions,
+        ReceiveWaiter waiter,
+        ConsumerCount consumers)
     {
         var left = TimeSpan.FromMilliseconds(body.MaxWaitMs) - services.Time.GetElapsedTime(request.StartedAt);
         var isLast = left <= TimeSpan.Zero || services.IsStopping;
         var (nextDueAt, isBeingSorted, refusal) = (long.MaxValue, false, (BrokerException?)null);
         var holdsSuspect = await request.Caller.Suspects.HoldsAsync(body.Subscription, services);
+        var awaitedUrgency = -1;
         foreach (var partition in partitions)
         {
+            if (partition.Urgency < awaitedUrgency)
+            {
+                break;
+            }
+
             request.Access.Queue(body.Subscription, partition.Topic);
             if (SubscribedPartition.TryFind(services, body.Subscription, partition.Topic, partition.Partition, out var asked) is { } unfit)
             {
@@ -138,7 +132,7 @@ internal sealed class ReceiveService(ClientServices services)
 
             partition.Found = asked;
             services.CatalogPeers.Activity.Touch(asked.Subscription, (long)left.TotalMilliseconds);
-            var received = await AskAsync(body, asked, HolderOf(request), holdsSuspect, isLast ? null : waiter);
+            var received = await AskAsync(request, body, partition, holdsSuspect, isLast ? null : waiter, consumers);
             if (received.Code != ErrorCode.None)
             {
                 refusal ??= new BrokerException(received.Code, received.Message) { Leader = received.Leader };
@@ -146,6 +140,12 @@ internal sealed class ReceiveService(ClientServices services)
             else if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received) is { } given)
             {
                 return (given, default);
+            }
+
+            if (received.AwaitedEnd is { } end)
+            {
+                partition.AwaitedEnd = Math.Min(partition.AwaitedEnd, end);
+                (awaitedUrgency, isBeingSorted) = (partition.Urgency, true);
             }
 
             // Where retention has deleted what was leased, there may be more.
@@ -159,37 +159,50 @@ internal sealed class ReceiveService(ClientServices services)
             throw refusal;
         }
 
-        if (isLast)
+        if (awaitedUrgency < 0)
         {
-            if (isBeingSorted && !services.IsStopping && -left < SortingMax)
-            {
-                // Who does not wait wants to hear of all that is there.
-                return (null, SortingPause);
-            }
-
-            // Callers that do not wait take an empty answer to mean that the queue is drained.
-            return isBeingSorted && body.MaxWaitMs == 0
-                ? throw new BrokerException(
-                    ErrorCode.LeaderNotAvailable, $"The leader is still scanning for records of '{body.Subscription}'.")
-                : (Nothing, default);
+            partitions.ForEach(static partition => partition.AwaitedEnd = long.MaxValue);
         }
 
         var due = Math.Clamp(nextDueAt - services.Clock.EarliestMs, 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
-        return (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
+        return isLast ? AnswerEmpty(body, isBeingSorted, overdue: -left)
+            : (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
+    }
+
+    private (ReceiveResult? Result, TimeSpan Pause) AnswerEmpty(ReceiveArguments body, bool isBeingSorted, TimeSpan overdue)
+    {
+        if (isBeingSorted && !services.IsStopping && overdue < SortingMax)
+        {
+            // Who does not wait wants to hear of all that is there.
+            return (null, SortingPause);
+        }
+
+        // Callers that do not wait take an empty answer to mean that the queue is drained.
+        return isBeingSorted && body.MaxWaitMs == 0
+            ? throw new BrokerException(
+                ErrorCode.LeaderNotAvailable, $"The leader is still scanning for records of '{body.Subscription}'.")
+            : (Nothing, default);
     }
 
     private async Task<Received> AskAsync(
-        ReceiveArguments body, SubscribedPartition asked, string holder, bool holdsSuspect, ReceiveWaiter? waiter)
+        ServiceRequest request,
+        ReceiveArguments body,
+        AskedPartition asked,
+        bool holdsSuspect,
+        ReceiveWaiter? waiter,
+        ConsumerCount consumers)
     {
-        var (partition, subscription) = asked;
+        var (partition, subscription) = asked.Found;
         var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, LeaseMs(body, subscription), waiter)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
-            Holder = holder,
+            Holder = HolderOf(request),
+            Consumers = consumers,
+            AwaitedEnd = asked.AwaitedEnd,
             Isolation = IsolationOf(body, subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,
         };
-        asked.Post(services, work);
+        asked.Found.Post(services, work);
         return await work.Answer;
     }
 
@@ -272,23 +285,4 @@ internal sealed class ReceiveService(ClientServices services)
 
     private static int LeaseMs(ReceiveArguments body, SubscriptionInfo subscription) =>
         Math.Max(1, body.LeaseMs >= 0 ? body.LeaseMs : (int)subscription.Settings.LeaseMs);
-
-    /// <summary>A partition that a receive asks, again and again.</summary>
-    private sealed class AskedPartition(string topic, int partition)
-    {
-        private long _end = long.MaxValue;
-
-        public string Topic => topic;
-
-        public int Partition => partition;
-
-        public SubscribedPartition Found { get; set; }
-
-        /// <summary>Whether the log is yet to be read for records that were there when this was first asked: more may always come.</summary>
-        public bool HadBefore((long First, long HighWatermark) unsorted)
-        {
-            _end = Math.Min(_end, unsorted.HighWatermark);
-            return unsorted.First < _end;
-        }
-    }
 }

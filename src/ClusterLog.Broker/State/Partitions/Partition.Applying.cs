@@ -76,6 +76,11 @@ internal sealed partial class Partition
     /// <returns>How many records its producer had sent.</returns>
     private int ApplyDeliveries(LogEntry entry, in RecordBatchHeader header)
     {
+        if (DeliveryBlock.PrioritiesOf(entry.Payload, header) is > 1 and var priorities)
+        {
+            Queues.Priorities.Add(priorities, entry.NextOffset);
+        }
+
         if (!DeliveryBlock.MayHaveMessageIds(entry.Payload.Span, header))
         {
             DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);

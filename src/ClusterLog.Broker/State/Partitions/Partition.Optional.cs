@@ -91,6 +91,11 @@ internal sealed partial class Partition
         {
             Queues.Restore(table ?? new QueueTable());
         }
+
+        if (DeliveriesFrom < HighWatermark)
+        {
+            Queues.Priorities.AddUnknown(HighWatermark);
+        }
     }
 
     private void RestoreMessageIds(MessageIdSpan? span)

@@ -3,6 +3,8 @@ namespace ClusterLog.Broker.State.Queues;
 /// <summary>The leased, or the waiting runs of a <see cref="RunSet"/>, by when they are due, and by which of them come first then.</summary>
 internal sealed class DueRuns
 {
+    private const int CountedRunsMax = 4_096;
+
     public static readonly Comparer<QueueRun> ByTime =
         Comparer<QueueRun>.Create((a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.First.CompareTo(b.First));
 
@@ -36,6 +38,10 @@ internal sealed class DueRuns
 
         return rankMin == 0 ? FirstOf(_all, now) : null;
     }
+
+    /// <summary>How many records are due; too few if they are in thousands of runs, to keep this fast.</summary>
+    public long CountDue(long now) =>
+        _all.Take(CountedRunsMax).TakeWhile(run => run.At <= now).Sum(static run => run.Count);
 
     public void Add(QueueRun run)
     {

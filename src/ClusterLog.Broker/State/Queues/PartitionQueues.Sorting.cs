@@ -37,7 +37,8 @@ internal sealed partial class PartitionQueues
     public bool HasUncommitted(long first, long end) => end > _partition.StableOffset || _partition.Aborted.Overlaps(first, end);
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
-    public LeasedPicks? Pick(SubscriptionInfo subscription, int recordsMax, bool keyBatches = false)
+    public LeasedPicks? Pick(
+        SubscriptionInfo subscription, int recordsMax, bool keyBatches = false, int keysMax = int.MaxValue)
     {
         if (BacklogOf(subscription) is not { } backlog)
         {
@@ -45,7 +46,7 @@ internal sealed partial class PartitionQueues
         }
 
         List<QueuePick> picks = [];
-        backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks, keyBatches);
+        backlog.Take(recordsMax, UnixNow, QueueOf(subscription), picks, keyBatches, keysMax);
         var keepsPriorities = Replica.Services.FeatureLevel() >= FeatureLevel.KeptPriorities;
         return new LeasedPicks(backlog, keepsPriorities ? picks : picks.ConvertAll(static pick => pick with { Priority = 0 }));
     }
@@ -108,12 +109,16 @@ internal sealed partial class PartitionQueues
         || _partition.DeliveriesFrom < _partition.HighWatermark
         || Table.Find(subscription.Id) is { Aside.Count: > 0 };
 
-    private BacklogGap? FindGap(Backlog backlog, PartitionQueue queue)
+    private BacklogGap? FindGap(Backlog backlog, PartitionQueue queue) =>
+        backlog.FindGap(queue, SortableEnd(queue)) is { } gap ? _share.Of(gap) : null;
+
+    /// <summary>One past the last record that can be sorted now.</summary>
+    private long SortableEnd(PartitionQueue queue)
     {
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
         var bytesMax = Replica.Services.AsideBytesMax / Math.Max(1, _partition.Address.Subscriptions.Length);
         var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
-        return backlog.FindGap(queue, hasRoom ? _partition.StableOffset : queue.Next) is { } gap ? _share.Of(gap) : null;
+        return hasRoom && queue.AsideRoom >= BacklogGap.RecordsMax ? _partition.StableOffset : queue.Next;
     }
 
     /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>

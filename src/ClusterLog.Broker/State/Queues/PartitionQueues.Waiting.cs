@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.State.Queues;
 /// </content>
 internal sealed partial class PartitionQueues
 {
+    /// <summary>How soon a receive that waits for more urgent records looks again, should none of them wake it.</summary>
+    private const int HeldBackMs = 100;
+
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
     // The last two entries that have followed a batch at once.
@@ -37,13 +40,22 @@ internal sealed partial class PartitionQueues
     public long AwaitNews(ReceiveWork asked)
     {
         var subscription = asked.Subscription;
-        if (HasReady(subscription, asked.Isolation))
+        if (!asked.IsHeldBack && HasReady(subscription, asked.Isolation))
         {
             return 0;
         }
 
         var (queue, backlog) = (QueueOf(subscription), BacklogOf(subscription));
         var dueAt = NextDueOf(queue, backlog, LimitsOf(subscription) with { Isolation = asked.Isolation });
+        if (asked.IsHeldBack)
+        {
+            dueAt = UnixNow + HeldBackMs;
+        }
+        else
+        {
+            OnDrained(subscription);
+        }
+
         if (backlog is not null)
         {
             CallSorter(backlog, queue);
@@ -77,7 +89,9 @@ internal sealed partial class PartitionQueues
             if (!waiters.IsEmpty && !IsSorted(subscription))
             {
                 var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, LimitsOf(subscription));
-                waiters.Lease(Math.Min(records, free), Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
+                var count = Math.Min(records, free);
+                var share = ShareOfAppended(subscription, count, waiters.Consumers);
+                waiters.Lease(count, share, Math.Max(1, sizeBytes / records), Replica.NowMilliseconds, _requests);
             }
         }
 
@@ -124,5 +138,7 @@ internal sealed partial class PartitionQueues
         }
 
         _waiting.Clear();
+        _shares.Clear();
+        Priorities.IsUnused = false;
     }
 }

@@ -20,6 +20,12 @@ internal sealed class QueueWaiters(GroupId group)
     /// <summary>Whether nobody waits.</summary>
     public bool IsEmpty => _waiting.Count == 0;
 
+    /// <summary>How many receives are waiting now.</summary>
+    public int Count => _waiting.Count(static one => !one.Waiter.IsDone);
+
+    /// <summary>How many consumers compete for the queue, whether they wait or not. Somebody must be waiting.</summary>
+    public int Consumers => _waiting[^1].Asked.Consumers?.Value ?? 1;
+
     /// <summary>Adds someone who waits.</summary>
     /// <param name="asked">What they have asked for in vain.</param>
     /// <param name="toldDueAt">When they look again by themselves, in Unix milliseconds; <see cref="long.MaxValue"/> for never.</param>
@@ -51,15 +57,16 @@ internal sealed class QueueWaiters(GroupId group)
 
     /// <summary>Records were appended: asks for them in the name of those that rest, and have waited for longest.</summary>
     /// <param name="count">How many.</param>
+    /// <param name="share">The most for each.</param>
     /// <param name="recordBytes">The size of each, about.</param>
     /// <param name="nowMilliseconds">On the shard's clock.</param>
     /// <param name="requests">Gets what has to be proposed.</param>
-    public void Lease(long count, long recordBytes, long nowMilliseconds, Queue<QueueWork> requests)
+    public void Lease(long count, long share, long recordBytes, long nowMilliseconds, Queue<QueueWork> requests)
     {
         for (var i = 0; i < _waiting.Count && count > 0; i++)
         {
             var (waiter, asked, _) = _waiting[i];
-            var room = asked.RoomFor(recordBytes);
+            var room = (int)Math.Min(asked.RoomFor(recordBytes), share);
             if (waiter.IsResting && asked.Again(room, nowMilliseconds) is var lease && waiter.TryWakeFor(lease))
             {
                 requests.Enqueue(lease);

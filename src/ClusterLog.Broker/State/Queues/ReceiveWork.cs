@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -23,6 +24,9 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
 
     /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
     public bool HasUndelivered { get; init; }
+
+    /// <summary>Set if nothing was leased because more urgent records may come: the partition's high watermark.</summary>
+    public long? AwaitedEnd { get; init; }
 
     /// <summary>Who leads the partition, where another replica does and that is known.</summary>
     public (ReplicaId Replica, Term Term) Leader { get; init; }
@@ -57,6 +61,18 @@ internal sealed class ReceiveWork(
 
     /// <summary>Whether it may take several records of one key, once the feature level allows it.</summary>
     public bool KeyBatches { get; init; }
+
+    /// <summary>The consumers that share the records; null to take all that there is room for.</summary>
+    public ConsumerCount? Consumers { get; init; }
+
+    /// <summary>
+    /// Urgent records from this offset on are not waited for, since they came after the receive began to wait.
+    /// Otherwise a steady stream of them would hold it back for ever.
+    /// </summary>
+    public long AwaitedEnd { get; init; } = long.MaxValue;
+
+    /// <summary>Whether it has to wait for more urgent records.</summary>
+    public bool IsHeldBack { get; private set; }
 
     /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
     public Task<Received> Answer => _answer.Task;
@@ -102,12 +118,22 @@ internal sealed class ReceiveWork(
     {
         AddOpening(queues, subscription, changes);
         _leasedAt = unixNow;
-        var room = RoomFor(queues.RecordBytes);
+        var wanted = RoomFor(queues.RecordBytes);
+        var share = queues.ShareOf(subscription, wanted, Consumers?.Value ?? 1);
+
+        // Key batches are shared out by keys, so that the records of a key stay together.
+        var room = KeyBatches && subscription.Settings.IsByKey ? wanted : share;
+        room = queues.RoomByPriority(subscription, room, AwaitedEnd);
+        if (room == 0)
+        {
+            return;
+        }
+
         var limits = queues.LimitsOf(subscription) with { Isolation = queues.CanIsolate ? Isolation : IsolationMode.Off };
         var rules = !queues.HasQueueModel ? LeaseRules.None
             : KeyBatches ? LeaseRules.KeepsTokens | LeaseRules.KeyBatches
             : LeaseRules.KeepsTokens;
-        _picks = queues.Pick(subscription, room, rules.HasFlag(LeaseRules.KeyBatches));
+        _picks = queues.Pick(subscription, room, rules.HasFlag(LeaseRules.KeyBatches), keysMax: share);
         if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
         {
             // Others have got it in this turn.
@@ -133,15 +159,19 @@ internal sealed class ReceiveWork(
     protected override void OnCompleted()
     {
         SettlePicks();
+        _queues!.OnLeased(subscription, _leases);
+        IsHeldBack = _leases.Count == 0
+            && _queues.RoomByPriority(subscription, RoomFor(_queues.RecordBytes), AwaitedEnd) == 0;
         if (_leases.Count > 0 && Holder.Length > 0)
         {
-            _queues!.Note(new LeaseNote(subscription.Id, _leasedAt, leaseMs, Holder, _leases));
+            _queues.Note(new LeaseNote(subscription.Id, _leasedAt, leaseMs, Holder, _leases));
         }
 
         _answer.TryGive(new Received(
             ErrorCode.None, string.Empty, _leases, _leases.Count > 0 ? long.MaxValue : _queues!.AwaitNews(this))
         {
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
+            AwaitedEnd = IsHeldBack ? _queues.Bounds.HighWatermark : null,
             HasUndelivered = _leases.Count == 0 && _queues!.HasUndelivered,
             Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription) : default,
         });

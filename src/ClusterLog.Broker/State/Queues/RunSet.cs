@@ -83,6 +83,9 @@ internal sealed class RunSet
     /// <summary>The same of leased ones alone.</summary>
     public QueueRun? FirstExpired(long now, int rankMin) => _expiries.First(now, rankMin);
 
+    /// <inheritdoc cref="DueRuns.CountDue"/>
+    public (long Expired, long Retries) CountDue(long now) => (_expiries.CountDue(now), _retries.CountDue(now));
+
     /// <summary>The dead records that have any of the letters from one number on; null for none.</summary>
     public QueueRun? FindDead(long letter, long count = 1) =>
         _dead.TryGetValue(new QueueRun(0, count, RunState.Dead) { At = letter }, out var run) ? run : null;

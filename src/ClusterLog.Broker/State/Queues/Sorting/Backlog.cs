@@ -80,11 +80,25 @@ internal sealed partial class Backlog
     /// <param name="queue">As it is now.</param>
     /// <param name="picks">Gets them, those that come first in front.</param>
     /// <param name="keyBatches">Whether several records of one key may be picked.</param>
-    public void Take(int recordsMax, long now, PartitionQueue queue, List<QueuePick> picks, bool keyBatches = false)
+    /// <param name="keysMax">Of key batches: the most keys.</param>
+    public void Take(
+        int recordsMax,
+        long now,
+        PartitionQueue queue,
+        List<QueuePick> picks,
+        bool keyBatches = false,
+        int keysMax = int.MaxValue)
     {
         PassDue(now);
+        _countedKeys.Clear();
         for (; recordsMax > 0 && Choose(now, queue) is { } window && window.TryTake(out var record); recordsMax--)
         {
+            if (keyBatches && (record.Key == 0 || _countedKeys.Add(record.Key)) && --keysMax < 0)
+            {
+                window.Add(record);
+                break;
+            }
+
             _picked.Add(record.Offset, record);
             if (keyBatches)
             {

@@ -19,6 +19,9 @@ internal sealed class ReadyWindow(int recordsMax)
     /// <summary>Whether it is time to read what lies beyond the horizon.</summary>
     public bool IsLow => Count < recordsMax / 4;
 
+    /// <summary>The key of each record, in no order.</summary>
+    public IEnumerable<ulong> Keys => _records.UnorderedItems.Select(static item => item.Element.Key);
+
     /// <summary>The record with the lowest offset.</summary>
     public bool TryPeek(out SortedRecord first) => _records.TryPeek(out first, out _);
 
