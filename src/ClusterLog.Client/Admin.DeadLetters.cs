@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
@@ -19,19 +18,16 @@ public sealed partial class Admin
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Ends the enumeration with <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="ClusterLogException">There is no such subscription, or it has no topic for dead letters.</exception>
-    public async IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(
-        string subscription, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(
+        string subscription, CancellationToken cancellationToken = default) =>
+        ReadDeadLettersFromAsync(subscription, null, 0, cancellationToken);
+
+    /// <summary>Reads them from an offset in one of their topics, by default the subscription's dead-letter topic.</summary>
+    internal IAsyncEnumerable<ConsumedRecord> ReadDeadLettersFromAsync(
+        string subscription, string? topic, long offset, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        var waiting = new WaitingLetters(_access, subscription);
-        var letters = await waiting.FindAsync(cancellationToken).ConfigureAwait(false) is { } topics
-            ? topics.ToAsyncEnumerable().SelectMany(
-                one => waiting.ReadAsync(one.Topic, 0, long.MaxValue, skipsLeased: false, cancellationToken))
-            : new DeadLetterQueue(_access, subscription).PeekAsync(cancellationToken);
-        await foreach (var letter in letters.ConfigureAwait(false))
-        {
-            yield return letter;
-        }
+        return new WaitingLetters(_access, subscription).ReadAllAsync(topic, offset, cancellationToken);
     }
 
     /// <summary>

@@ -7,8 +7,8 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Queues;
 
 /// <summary>
-/// Reads and removes a subscription's dead letters, wherever they wait. It takes no leases, so it disturbs neither a
-/// redrive nor the consumers of a dead-letter queue. Thread safe.
+/// Reads and removes a subscription's dead letters, wherever they wait. From feature level 22 it takes no leases, so it
+/// disturbs neither a redrive nor the consumers of a dead-letter queue. Thread safe.
 /// </summary>
 internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 {
@@ -49,6 +49,43 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
                 {
                     yield return letter;
                 }
+            }
+        }
+    }
+
+    /// <summary>Reads topic after topic, from an offset in one of them. Without a topic, an offset is in the last.</summary>
+    /// <exception cref="ClusterLogException">OffsetOutOfRange: the position is in none of the topics.</exception>
+    public async IAsyncEnumerable<ConsumedRecord> ReadAllAsync(
+        string? topic, long offset, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (await FindAsync(cancellationToken).ConfigureAwait(false) is not { } topics)
+        {
+            var leased = new DeadLetterQueue(access, subscription).PeekAsync(cancellationToken);
+            await foreach (var letter in leased.ConfigureAwait(false))
+            {
+                if (letter.Offset.Value >= offset)
+                {
+                    yield return letter;
+                }
+            }
+
+            yield break;
+        }
+
+        topic ??= topics[offset == 0 ? 0 : topics.Count - 1].Topic;
+        var rest = topics.SkipWhile(one => one.Topic != topic).ToList();
+        if (rest.Count == 0 || (offset > 0 && offset > (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).End))
+        {
+            throw new ClusterLogException(
+                ErrorCode.OffsetOutOfRange, $"The cursor {offset} is past the end of the dead letters in {topic}/0.");
+        }
+
+        foreach (var one in rest)
+        {
+            var letters = ReadAsync(one.Topic, one.Topic == topic ? offset : 0, long.MaxValue, false, cancellationToken);
+            await foreach (var letter in letters.ConfigureAwait(false))
+            {
+                yield return letter;
             }
         }
     }
