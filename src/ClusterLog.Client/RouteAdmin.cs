@@ -66,12 +66,15 @@ public sealed class RouteAdmin
 
         async Task RemoveAsync(CatalogSnapshot catalog)
         {
-            if (catalog.Find(key) is not { } entry)
+            var entry = catalog.Find(key) ?? (existed || route.StoredKey is not null
+                ? null
+                : catalog.Entries.FirstOrDefault(one => IsListedAs(route, Find(catalog, one.Key))));
+            if (entry is null)
             {
                 return;
             }
 
-            existed = true;
+            (key, existed) = (entry.Key, true);
             if (route is ExchangeDefinition)
             {
                 await ApplyAsync(ExchangeChanges.Delete(catalog, key.Resource), cancellationToken).ConfigureAwait(false);
@@ -147,6 +150,19 @@ public sealed class RouteAdmin
             !a.Attributes.Except(b.Attributes).Any() && !a.Tags.Except(b.Tags).Any(),
         (SnsSubscriptionDefinition a, SnsSubscriptionDefinition b) => !a.Attributes.Except(b.Attributes).Any(),
         _ => true,
+    };
+
+    /// <summary>
+    /// Whether text from a listing names this route. Its key can differ: a listing shows typed arguments as text, and
+    /// the stored name of an exchange whose given name is not recorded.
+    /// </summary>
+    private static bool IsListedAs(RouteDefinition typed, RouteDefinition? listed) => (typed, listed) switch
+    {
+        (ExchangeDefinition a, ExchangeDefinition b) => (a.VirtualHost, a.Name) == (b.VirtualHost, b.Name),
+        (BindingDefinition a, BindingDefinition b) =>
+            a with { ArgumentTable = b.ArgumentTable, StoredKey = b.StoredKey } == b
+            && a.Arguments.ToHashSet().SetEquals(b.Arguments),
+        _ => false,
     };
 
     private static Exchange GetExchange(CatalogSnapshot catalog, string virtualHost, string name) =>

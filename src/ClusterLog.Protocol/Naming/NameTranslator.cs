@@ -41,7 +41,7 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
                 ? Resolve(setting.Value, virtualHost)
                 : setting.Value);
 
-    /// <summary>Resolves the name or prefix of a topic or subscription rule. <c>*</c> is the whole virtual host.</summary>
+    /// <summary>Resolves the name or prefix of a topic or subscription rule. <c>*</c> is a virtual host.</summary>
     /// <exception cref="ArgumentException">No rule can match exactly the queues that were meant.</exception>
     public AclEntry Resolve(AclEntry acl, string? virtualHost)
     {
@@ -57,7 +57,8 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
             return acl with { ResourceName = Resolve(acl.ResourceName, virtualHost) };
         }
 
-        var (prefix, host) = (isAll ? "" : acl.ResourceName, QueueName.Create(SecurityNames.Any, virtualHost).VirtualHost);
+        var prefix = isAll ? "" : acl.ResourceName;
+        var host = QueueName.Create(SecurityNames.Any, virtualHost).VirtualHost;
         if (isAll && host == QueueNames.DefaultVirtualHost)
         {
             throw new ArgumentException("'*' cannot be limited to the virtual host '/'. Name no virtual host for all.");

@@ -17,8 +17,11 @@ public class NameTranslatorTests
     [InlineData("jobs", "/prod", "'{0}' at {0}/1@7", "'jobs' (vhost /prod) at jobs/1@7 (vhost /prod)")]
     [InlineData("__x", "/", "\e[1m{0}\e[0m", "\e[1m__x (vhost /)\e[0m")]
     [InlineData("é\e[2J\n", "a\tb", "{0}", @"é\u001b[2J\n (vhost a\tb)")]
-    public void Show_ResolvedName_ReplacesItsStoredName(string name, string? host, string format, string expected) =>
-        Assert.Equal(expected, _names.Show(format.Replace("{0}", _names.Resolve(name, host), StringComparison.Ordinal)));
+    public void Show_ResolvedName_ReplacesItsStoredName(string name, string? host, string format, string expected)
+    {
+        var text = format.Replace("{0}", _names.Resolve(name, host), StringComparison.Ordinal);
+        Assert.Equal(expected, _names.Show(text));
+    }
 
     [Theory]
     [InlineData("eu._.*", "* (vhost eu)")]
@@ -74,6 +77,9 @@ public class NameTranslatorTests
     [InlineData("""{"Name":"\ud800"}""")]
     [InlineData("[]")]
     [InlineData("{")]
-    public void Read_ForeignOrMalformedEntry_IsIgnored(string json) =>
-        Assert.Null(QueueNameEntry.Read(QueueNameEntry.For(new("a b"))[0] with { Value = Encoding.UTF8.GetBytes(json) }));
+    public void Read_ForeignOrMalformedEntry_IsIgnored(string json)
+    {
+        var entry = QueueNameEntry.For(new("a b"))[0] with { Value = Encoding.UTF8.GetBytes(json) };
+        Assert.Null(QueueNameEntry.Read(entry));
+    }
 }
