@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using ClusterLog.Cli.Commands;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Commands.Bench;
+using ClusterLog.Cli.Commands.Routes;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
@@ -31,6 +32,9 @@ internal sealed class CommandLine
         ("transaction", TransactionCommand.Create),
         ("subscription", SubscriptionCommand.Create),
         ("queue", QueueCommand.Create),
+        ("exchange", ExchangeCommand.Create),
+        ("binding", BindingCommand.Create),
+        ("sns", SnsCommand.Create),
         ("catalog", CatalogCommand.Create),
         ("push", PushCommand.Create),
         ("dlq", DeadLetterCommand.Create),

@@ -38,7 +38,8 @@ internal static class QueueListCommand
 
     private static string[] ToRow(QueueSummaryJson queue)
     {
-        long?[] counts = [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
+        long?[] counts =
+            [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
         return [queue.Name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
     }
 }

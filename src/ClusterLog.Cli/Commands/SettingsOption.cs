@@ -10,21 +10,22 @@ internal static class SettingsOption
     /// <param name="description">What it sets.</param>
     /// <param name="example">A setting, for who writes it otherwise.</param>
     /// <param name="names">The settings that there are, for the shell to complete.</param>
-    public static Option<Dictionary<string, string>?> New(string description, string example, IEnumerable<string> names)
+    public static Option<Dictionary<string, string>?> New(
+        string description, string example, IEnumerable<string> names, string optionName = "--config")
     {
-        var option = new Option<Dictionary<string, string>?>("--config")
+        var option = new Option<Dictionary<string, string>?>(optionName)
         {
             Description = description,
             HelpName = "NAME=VALUE",
             Arity = ArgumentArity.OneOrMore,
-            CustomParser = result => Read(result, example),
+            CustomParser = result => Read(result, optionName, example),
         };
         option.CompletionSources.Clear();
         option.CompletionSources.Add([.. names.Select(name => name + "=")]);
         return option;
     }
 
-    private static Dictionary<string, string>? Read(ArgumentResult result, string example)
+    private static Dictionary<string, string>? Read(ArgumentResult result, string optionName, string example)
     {
         var settings = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var token in result.Tokens)
@@ -32,13 +33,13 @@ internal static class SettingsOption
             var at = token.Value.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0)
             {
-                result.AddError($"--config must be NAME=VALUE, such as {example}; found '{token.Value}'.");
+                result.AddError($"{optionName} must be NAME=VALUE, such as {example}; found '{token.Value}'.");
                 return null;
             }
 
             if (!settings.TryAdd(token.Value[..at], token.Value[(at + 1)..]))
             {
-                result.AddError($"--config names each setting once; found '{token.Value[..at]}' more often.");
+                result.AddError($"{optionName} names each setting once; found '{token.Value[..at]}' more often.");
                 return null;
             }
         }

@@ -18,7 +18,7 @@ internal static class SubscriptionConfigOption
     public static Option<Dictionary<string, string>?> New() =>
         SettingsOption.New("Subscription setting; repeatable", "lease=5m", SubscriptionSetting.All);
 
-    /// <summary>The option of a command whose dead-letter topic must exist, and so can be a queue's given name.</summary>
+    /// <summary>For a command whose dead-letter topic must exist, and so can be a queue's given name.</summary>
     public static Option<Dictionary<string, string>?> ForExistingTopic(CliHost host)
     {
         var option = New();

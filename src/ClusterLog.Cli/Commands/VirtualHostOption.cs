@@ -15,7 +15,7 @@ internal static class VirtualHostOption
     /// <summary>Gives the option to each command that takes a queue's name.</summary>
     public static void AddTo(Command command)
     {
-        if (command.Arguments.Any(static one => one is NameArgument) || command.Options.Any(static one => one is NameOption))
+        if (command.Arguments.OfType<NameArgument>().Any() || command.Options.OfType<NameOption>().Any())
         {
             command.Options.Add(Create());
         }
@@ -62,8 +62,11 @@ internal static class VirtualHostOption
     internal sealed class NameOption : Option<string>
     {
         public NameOption(CliHost host, bool takesPatterns, string name, params string[] aliases)
-            : base(name, aliases) => CustomParser = result => Resolve(host, result, (names, virtualHost) => takesPatterns
+            : base(name, aliases)
+        {
+            CustomParser = result => Resolve(host, result, (names, virtualHost) => takesPatterns
                 ? names.ResolveTopics(result.Tokens[0].Value, virtualHost)
                 : names.Resolve(result.Tokens[0].Value, virtualHost));
+        }
     }
 }

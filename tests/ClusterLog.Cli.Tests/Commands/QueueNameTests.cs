@@ -21,9 +21,10 @@ public sealed class QueueNameTests : BackupTestBase
 
         // Records are data, and stay as they are.
         Assert.Equal($"{stored}\n", await RunAsync("consume NAME --vhost /prod"));
-        Assert.StartsWith(
-            $"{Shown}/0 (vhost /prod)\t0\t", await RunAsync($"subscription peek -- {stored}"), StringComparison.Ordinal);
-        foreach (var command in (string[])["topic list", "subscription list", "cluster status", "queue list", "catalog"])
+        var peeked = await RunAsync($"subscription peek -- {stored}");
+        Assert.StartsWith($"{Shown}/0 (vhost /prod)\t0\t", peeked, StringComparison.Ordinal);
+        string[] listings = ["topic list", "subscription list", "cluster status", "queue list", "catalog"];
+        foreach (var command in listings)
         {
             var text = await RunAsync(command);
             Assert.Contains(Shown, text, StringComparison.Ordinal);
@@ -54,6 +55,44 @@ public sealed class QueueNameTests : BackupTestBase
             $"'{Shown}' (vhost /prod)",
             await RunAsync("subscription describe NAME --vhost /prod", ExitCode.Failed),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RouteCommands_CreateListAndDelete()
+    {
+        const string Binding = "NAME .. --vhost eu --routing-key a.# --argument x=1";
+        await RunAsync("queue create .. --vhost eu");
+        Assert.Contains("exchange list", await RunAsync($"binding create {Binding}", ExitCode.Failed));
+        await RunAsync("exchange create NAME --type topic --vhost eu");
+        await RunAsync("exchange create NAME --type fanout --vhost eu", ExitCode.Failed);
+        await RunAsync("exchange create NAME --type fanout --vhost eu --if-not-exists");
+        await RunAsync($"binding create {Binding}");
+        await RunAsync("sns topic create news --tag team=a");
+        await RunAsync("sns subscription create news t --attribute RawMessageDelivery=true");
+
+        Assert.Equal($"{Shown} eu topic no no -", await RowsAsync("exchange list"));
+        Assert.Equal($"{Shown} eu queue .. a.# x=1", await RowsAsync("binding list"));
+        Assert.Equal("", await RowsAsync("binding list --vhost /"));
+        Assert.Equal("news team=a", await RowsAsync("sns topic list"));
+        var listed = JsonElement.Parse(await RunAsync("sns subscription list -o json")).GetProperty("subscriptions");
+        Assert.Equal("true", $"{listed[0].GetProperty("attributes").GetProperty("RawMessageDelivery")}");
+
+        string[] deletions =
+        [
+            $"binding delete {Binding}",
+            "exchange delete NAME --vhost eu --yes",
+            "sns subscription delete news t --yes",
+            "sns topic delete news --yes",
+        ];
+        foreach (var deletion in deletions)
+        {
+            Assert.StartsWith("Deleted ", await RunAsync(deletion), StringComparison.Ordinal);
+            Assert.Contains("UnknownRoute", await RunAsync(deletion, ExitCode.Failed), StringComparison.Ordinal);
+            Assert.Contains("\"none\"", await RunAsync($"{deletion} --if-exists -o json"), StringComparison.Ordinal);
+        }
+
+        async Task<string> RowsAsync(string line) => string.Join(
+            ' ', (await RunAsync(line)).Split('\n', 2)[1].Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
     }
 
     private async Task<string> RunAsync(string line, int exitCode = ExitCode.Success, string input = "")
