@@ -62,7 +62,8 @@ internal sealed class ApiRequests(
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
-        context.Features.Set(new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered, Names = names });
+        var call = new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered, Names = names };
+        context.Features.Set(call);
         try
         {
             await next(context);

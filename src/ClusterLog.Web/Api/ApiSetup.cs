@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.OpenApi;
@@ -19,8 +18,7 @@ internal static class ApiSetup
         services.AddSingleton<JsonBodies>();
         services.ConfigureHttpJsonOptions(static json => ApiJson.Configure(json.SerializerOptions));
         services.AddHttpContextAccessor().AddOptions<JsonOptions>().Configure<IHttpContextAccessor>(
-            static (json, requests) => json.SerializerOptions.TypeInfoResolver = json.SerializerOptions.TypeInfoResolver!
-                .WithAddedModifier(type => RequestNames.AddGivenNames(type, requests)));
+            static (json, requests) => RequestNames.AddTo(json.SerializerOptions, requests));
         services.Configure<RouteHandlerOptions>(static handlers => handlers.ThrowOnBadRequest = true);
         services.AddOpenApi(static openApi =>
         {
@@ -41,6 +39,7 @@ internal static class ApiSetup
         SubscriptionRoutes.Map(api);
         QueueRoutes.Map(api);
         DeadLetterRoutes.Map(api);
+        RoutingRoutes.Map(api);
         GroupRoutes.Map(api);
         ClusterRoutes.Map(api);
         SecurityRoutes.Map(api);

@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using Microsoft.OpenApi;
 
@@ -39,15 +41,17 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
         {
             if (request.RouteValues[parameter] is string segment)
             {
-                var name = (string?)request.Query[NameParameter];
-                request.RouteValues[parameter] = name is null || segment == "-"
-                    ? names.Resolve(name ?? segment)
-                    : throw new ArgumentException("With the query parameter 'name', the name in the path must be '-'.");
+                request.RouteValues[parameter] = names.Resolve(NameIn(segment, request.Query[NameParameter]));
             }
         }
 
         return names;
     }
+
+    /// <summary>The name in a path segment, or in the query parameter <c>name</c> that replaces it.</summary>
+    public static string NameIn(string segment, string? name) => name is null || segment == "-"
+        ? name ?? segment
+        : throw new ArgumentException("With the query parameter 'name', the name in the path must be '-'.");
 
     public static void Describe(OpenApiOperation operation, string? pattern)
     {
@@ -67,7 +71,20 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
     }
 
     /// <summary>Adds a field such as <c>givenTopic</c> beside each stored name, and translates error details.</summary>
-    public static void AddGivenNames(JsonTypeInfo type, IHttpContextAccessor requests)
+    public static void AddTo(JsonSerializerOptions json, IHttpContextAccessor requests) =>
+        json.TypeInfoResolver = json.TypeInfoResolver!.WithAddedModifier(type => AddGivenNames(type, requests));
+
+    [return: NotNullIfNotNull(nameof(name))]
+    public string? Resolve(string? name) => name is null ? null : Translator.Resolve(name, VirtualHost);
+
+    public string ResolveTopics(string topics) => Translator.ResolveTopics(topics, VirtualHost);
+
+    public Dictionary<string, string> Resolve(Dictionary<string, string> settings) =>
+        Translator.Resolve(settings, VirtualHost);
+
+    public AclEntry[] Resolve(AclEntry[] acls) => Array.ConvertAll(acls, acl => Translator.Resolve(acl, VirtualHost));
+
+    private static void AddGivenNames(JsonTypeInfo type, IHttpContextAccessor requests)
     {
         foreach (var property in type.Properties.ToArray())
         {
@@ -92,23 +109,14 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
         NameTranslator? Current() => requests.HttpContext?.Features.Get<RequestNames>()?.Translator;
     }
 
-    [return: NotNullIfNotNull(nameof(name))]
-    public string? Resolve(string? name) => name is null ? null : Translator.Resolve(name, VirtualHost);
-
-    public string ResolveTopics(string topics) => Translator.ResolveTopics(topics, VirtualHost);
-
-    public Dictionary<string, string> Resolve(Dictionary<string, string> settings) =>
-        Translator.Resolve(settings, VirtualHost);
-
-    public AclEntry[] Resolve(AclEntry[] acls) => Array.ConvertAll(acls, acl => Translator.Resolve(acl, VirtualHost));
-
     // Request bodies are nested in their route classes, and get no such fields.
     private static bool HoldsStoredName(Type type, string field) => field switch
     {
         "name" => type == typeof(TopicSummary)
             || type == typeof(TopicDescription)
             || type == typeof(SubscriptionDescription),
-        "topic" or "subscription" or "resourceName" => !type.IsNested,
+        "topic" or "subscription" or "resourceName" =>
+            !type.IsNested && !type.IsAssignableTo(typeof(RouteDefinition)),
         _ => false,
     };
 }

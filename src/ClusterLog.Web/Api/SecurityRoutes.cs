@@ -31,9 +31,11 @@ internal static class SecurityRoutes
             .Named("deleteRole", "Delete a role");
         all.MapList("/acls", static call => call.Security.ListAclsAsync(call.Aborted), static one => one.ToString()).Named("listAcls", "List ACLs");
         all.MapPost("/acls", static (ApiCall call, AclsBody body) =>
-                call.Security.AddAclsAsync(call.Names.Resolve(Require.Items(body.Acls, "acls")), call.Aborted).NoContentAsync())
+                call.Security.AddAclsAsync(call.Names.Resolve(Require.Items(body.Acls, "acls")), call.Aborted)
+                    .NoContentAsync())
             .Named("addAcls", "Add ACLs");
-        all.MapPost("/acls/remove", static (ApiCall call, AclsBody body) => RemoveAclsAsync(call, body).NoContentAsync())
+        all.MapPost("/acls/remove", static (ApiCall call, AclsBody body) =>
+                RemoveAclsAsync(call, body).NoContentAsync())
             .Named("removeAcls", "Remove ACLs");
         all.MapList("/quotas", ListQuotasAsync, static one => one.User).Named("listQuotas", "List quotas");
         all.MapPatch("/quotas/{user}", static (ApiCall call, string user, Quota body) => call.Security.SetQuotaAsync(user, body, call.Aborted).NoContentAsync())

@@ -34,8 +34,8 @@ public sealed class QueueNameTests(SecureCluster secure)
         await using var client = secure.ConnectAdmin();
         await client.Admin.Queues.CreateAsync(new QueueName("a b", "acl"), null, WebCluster.Cancellation);
         await client.Admin.Queues.CreateAsync(new QueueName("a:b", "acl"), null, WebCluster.Cancellation);
-        const string Rule =
-            "{'acls':[{'principal':'User:named','resourceType':'subscription','resourceName':'a b','operation':'read'}]}";
+        const string Rule = "{'acls':[{'principal':'User:named','resourceType':'subscription',"
+            + "'resourceName':'a b','operation':'read'}]}";
 
         await secure.Admin.OkAsync("POST acls?vhost=acl", Rule);
         (await user.OkAsync("GET queues")).Has("items/name", "a b").Has("items/virtualHost", "acl");

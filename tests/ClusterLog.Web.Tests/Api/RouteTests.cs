@@ -15,6 +15,9 @@ public sealed class RouteTests(SecureCluster secure)
     {
         await secure.CreateUserAsync("vault");
         await secure.Admin.OkAsync("POST subscriptions", "{'name':'vault','topic':'vault'}");
+        await secure.Admin.OkAsync("POST exchanges", "{'name':'vault','type':'fanout'}");
+        await secure.Admin.OkAsync("POST bindings", BodyOf("createBinding"));
+        await secure.Admin.OkAsync("POST sns/topics", "{'name':'vault'}");
         var (anonymous, nobody) = (secure.Cluster.Connect(), await secure.CreateUserAsync("nobody"));
         var paths = JsonNode.Parse((await anonymous.OkAsync("GET /openapi/v1.json")).Text)!["paths"]!.AsObject();
         Assert.Contains("/api/v1/topics", paths.Select(static path => path.Key));
@@ -27,7 +30,14 @@ public sealed class RouteTests(SecureCluster secure)
             var reply = await nobody.SendAsync(request, BodyOf(id));
             _ = id switch
             {
-                "listTopics" or "listGroups" or "listSubscriptions" or "listQueues" or "countDeadLetters" => reply.Has("items", ""),
+                "listTopics" or "listGroups" or "listSubscriptions" or "countDeadLetters" => reply.Has("items", ""),
+                "listQueues" or "listExchanges" or "listBindings" or "listSnsTopics" or "listSnsSubscriptions" =>
+                    reply.Has("items", ""),
+
+                // The caller cannot see the exchange or SNS topic.
+                "createBinding" or "createSnsSubscription" => reply.IsProblem(404, "UnknownTopic"),
+                "deleteExchange" or "deleteBinding" or "deleteSnsTopic" or "deleteSnsSubscription" =>
+                    reply.IsProblem(404, "UnknownRoute"),
                 "describeCaller" => reply.Has("user", "nobody"),
                 _ => reply.IsProblem(403, "AccessDenied"),
             };
@@ -55,6 +65,9 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST subscriptions/x/nack", "{'receipts':[],'action':'release,reject'}", "one of")]
     [InlineData("POST subscriptions/x/receive", "{'waitMs':-1}", "waitMs")]
     [InlineData("POST acls", "{'acls':[{'principal':'User:x','resourceType':'topic','resourceName':'x','operation':'read,write'}]}", "one of")]
+    [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "exchange type")]
+    [InlineData("POST bindings", "{'source':'amq.headers','destination':'x','arguments':{'a':null}}", "null")]
+    [InlineData("POST sns/topics", "{'name':'a b'}", "name")]
     [InlineData("PUT users/x/password", "{}", "password")]
     [InlineData("GET topics?limit=0", null, "limit")]
     [InlineData("GET topics?limit=many", null, "limit")]
@@ -75,7 +88,10 @@ public sealed class RouteTests(SecureCluster secure)
 
     private static string? BodyOf(string operationId) => operationId switch
     {
-        "createTopic" => "{'name':'x'}",
+        "createExchange" => "{'name':'x','type':'fanout'}",
+        "createBinding" or "deleteBinding" => "{'source':'vault','destination':'vault'}",
+        "createSnsSubscription" => "{'topic':'vault','queue':'vault'}",
+        "createTopic" or "createSnsTopic" => "{'name':'x'}",
         "configureTopic" or "configureSubscription" => "{'overflow':'hold'}",
         "resizeTopic" => "{'partitions':2}",
         "trimTopic" => "{'before':'latest'}",

@@ -99,7 +99,8 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
         }
         catch (Exception error) when (Failure.IsExpected(error))
         {
-            Snackbar.Add(Display(Failure.Describe(error)), Severity.Error, static options => options.RequireInteraction = true);
+            var text = Display(Failure.Describe(error));
+            Snackbar.Add(text, Severity.Error, static options => options.RequireInteraction = true);
             return false;
         }
         finally

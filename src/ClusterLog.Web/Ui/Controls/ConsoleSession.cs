@@ -22,7 +22,7 @@ internal sealed class ConsoleSession(
 
     public ClusterLogClient Client => _lease is { Ended.IsCancellationRequested: false } ? _lease.Client : throw SessionStore.Ended();
 
-    /// <summary>Translates between given and stored queue names. It knows recorded names once it is connected.</summary>
+    /// <summary>Translates queue names. It knows the recorded ones once the session is connected.</summary>
     public NameTranslator Names { get; private set; } = new(static _ => null);
 
     /// <summary>Completes when the tab is visible and connected.</summary>

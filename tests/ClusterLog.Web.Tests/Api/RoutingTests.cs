@@ -1,0 +1,47 @@
+using ClusterLog.Web.Tests.Clusters;
+
+namespace ClusterLog.Web.Tests.Api;
+
+public sealed class RoutingTests(SecureCluster secure)
+{
+    private readonly HttpCaller _admin = secure.Admin;
+
+    [Fact]
+    public async Task Exchange_WithBindings_IsCreatedPagedAndDeleted()
+    {
+        const string Binding = "{'source':'..','destination':'a/b','virtualHost':'web','toExchange':true,"
+            + "'routingKey':'k','arguments':{'n':'1'}}";
+        await _admin.OkAsync("POST exchanges", "{'name':'..','type':'topic','virtualHost':'web'}");
+        (await _admin.SendAsync("POST bindings", Binding)).IsProblem(404, "UnknownTopic");
+        await _admin.OkAsync("POST exchanges", "{'name':'a/b','type':'fanout','virtualHost':'web'}");
+        (await _admin.SendAsync("POST exchanges", "{'name':'a/b','type':'topic','virtualHost':'web'}"))
+            .IsProblem(409, "CatalogConflict");
+        await _admin.OkAsync("POST bindings", Binding);
+
+        var first = (await _admin.OkAsync("GET exchanges?vhost=web&limit=1")).Has("items/name", "..");
+        (await _admin.OkAsync($"GET exchanges?vhost=web&cursor={first["next"]}")).Has("items/name", "a/b");
+        (await _admin.OkAsync("GET bindings?vhost=web")).Has("items/source", "..").Has("items/arguments/n", "1");
+
+        await _admin.OkAsync("POST bindings/remove", Binding);
+        (await _admin.SendAsync("POST bindings/remove", Binding)).IsProblem(404, "UnknownRoute");
+        await _admin.OkAsync("DELETE exchanges/-?name=..&vhost=web");
+        await _admin.OkAsync("DELETE exchanges/a%2Fb?vhost=web");
+        (await _admin.OkAsync("GET exchanges?vhost=web")).Has("items", "");
+    }
+
+    [Fact]
+    public async Task SnsTopic_WithASubscription_IsCreatedListedAndDeleted()
+    {
+        await _admin.OkAsync("POST sns/topics", "{'name':'web-news','tags':{'team':7}}");
+        var created = await _admin.OkAsync(
+            "POST sns/subscriptions", "{'topic':'web-news','queue':'q','attributes':{'RawMessageDelivery':true}}");
+        (await _admin.OkAsync("GET sns/subscriptions?topic=web-news"))
+            .Has("items/id", created["id"]).Has("items/queue", "q").Has("items/attributes/RawMessageDelivery", "true");
+        Assert.Contains("web-news", (await _admin.OkAsync("GET sns/topics"))["items/name"]);
+
+        await _admin.OkAsync($"DELETE sns/topics/web-news/subscriptions/{created["id"]}");
+        (await _admin.OkAsync("GET sns/subscriptions?topic=web-news")).Has("items", "");
+        await _admin.OkAsync("DELETE sns/topics/web-news");
+        (await _admin.SendAsync("DELETE sns/topics/web-news")).IsProblem(404, "UnknownRoute");
+    }
+}
