@@ -8,8 +8,8 @@ namespace ClusterLog.Client;
 /// <param name="Next">No record from it on was ever handed out, or looked at.</param>
 /// <param name="HighWatermark">One past the last committed record.</param>
 /// <param name="InFlight">Records under a lease that has not expired.</param>
-/// <param name="Waiting">Records that are retrying: released or failed, and not due again yet.</param>
-/// <param name="Dead">Records that are on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.</param>
+/// <param name="Waiting">The same as <see cref="Retrying"/>.</param>
+/// <param name="Dead">Dead-lettering records, on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.</param>
 public sealed record SubscriptionProgress(
     int Partition,
     Offset LowWatermark,
@@ -41,6 +41,9 @@ public sealed record SubscriptionProgress(
 
     /// <summary>What has happened in the last minute.</summary>
     public SubscriptionActivity LastMinute { get; init; } = new(0, 0, 0, 0);
+
+    /// <summary>Records that were released or have failed, and are not due again yet.</summary>
+    public long Retrying => Waiting;
 
     /// <summary>Records that are due and wait for a worker, including due retries and expired leases.</summary>
     public long Ready => Math.Max(0, HighWatermark.Value - Next.Value - Uncounted + Aside - Delayed);

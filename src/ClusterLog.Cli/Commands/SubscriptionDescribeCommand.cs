@@ -15,8 +15,8 @@ internal static class SubscriptionDescribeCommand
             "Show a subscription's settings and backlog per partition",
             new("Print a table", "clusterlog subscription describe mails"),
             new(
-                "Print the backlog",
-                "clusterlog subscription describe mails -o json | jq '.ready + .inFlight + .waiting'"))
+                "Print the depth",
+                "clusterlog subscription describe mails -o json | jq '.ready + .delayed + .inFlight + .retrying'"))
         {
             subscription,
         };

@@ -15,16 +15,13 @@ internal static class SubscriptionPeekCommand
     public static Command Create(CliHost host)
     {
         var subscription = SubscriptionArgument.Existing(host);
-        var state = Options.Choice(
-            "--state",
-            "Show records that are next, not yet due, leased, awaiting a retry, or blocking "
-            + "their key", WorkState.Ready);
+        var state = CreateStateOption();
         var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "peek",
             "Print a subscription's records without leasing them",
             new("Show the next records", "clusterlog subscription peek mails --limit 10"),
-            new("Show leased records", "clusterlog subscription peek mails --state leased"))
+            new("Show records in flight", "clusterlog subscription peek mails --state in-flight"))
         {
             subscription, state, limit,
         };
@@ -38,6 +35,26 @@ internal static class SubscriptionPeekCommand
             parse.GetValue(limit),
             cancellationToken));
         return command;
+    }
+
+    private static Option<WorkState> CreateStateOption()
+    {
+        string[] names = ["ready", "delayed", "in-flight", "retrying", "parked"];
+        var option = Options.Create(
+            "--state",
+            string.Join('|', names),
+            "Show records in this state. Default: ready",
+            "one of " + string.Join(", ", names),
+            static (string text, out WorkState state) =>
+            {
+                // The released names "leased" and "waiting" keep working.
+                var name = text.Replace("-", string.Empty, StringComparison.Ordinal);
+                return Enum.TryParse(name, ignoreCase: true, out state) && name.All(char.IsAsciiLetter);
+            });
+        option.DefaultValueFactory = static _ => WorkState.Ready;
+        option.CompletionSources.Clear();
+        option.CompletionSources.Add(names);
+        return option;
     }
 
     private static async Task<int> RunAsync(

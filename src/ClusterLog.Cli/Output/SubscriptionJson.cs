@@ -22,6 +22,9 @@ internal sealed record SubscriptionJson(
     IReadOnlyList<SubscriptionPartitionJson> Partitions,
     IReadOnlyList<string> Unanswered)
 {
+    /// <summary>The name that `queue count` uses. Released scripts read <see cref="Waiting"/>.</summary>
+    public long Retrying => Waiting;
+
     /// <summary>Takes over what the client told.</summary>
     public static SubscriptionJson From(SubscriptionDescription subscription) => new(
         subscription.Name,
@@ -67,7 +70,11 @@ internal sealed record SubscriptionPartitionJson(
     long Waiting,
     long Dead,
     long Parked,
-    double? OldestSeconds);
+    double? OldestSeconds)
+{
+    /// <inheritdoc cref="SubscriptionJson.Retrying"/>
+    public long Retrying => Waiting;
+}
 
 /// <summary>What has become of a subscription's records in the last minute.</summary>
 internal sealed record SubscriptionActivityJson(

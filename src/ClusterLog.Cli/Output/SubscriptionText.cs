@@ -9,7 +9,8 @@ namespace ClusterLog.Cli.Output;
 /// <summary>Subscriptions for people.</summary>
 internal static class SubscriptionText
 {
-    private static readonly string[] Figures = [">READY", ">DELAYED", ">IN FLIGHT", ">WAITING", ">DEAD", ">PARKED", ">OLDEST"];
+    private static readonly string[] Figures =
+        [">READY", ">DELAYED", ">IN FLIGHT", ">RETRYING", ">DEAD-LETTERING", ">PARKED", ">OLDEST"];
 
     /// <summary>All subscriptions, one a line.</summary>
     public static string List(IReadOnlyList<SubscriptionDescription> subscriptions, Palette palette)
@@ -45,7 +46,7 @@ internal static class SubscriptionText
 
         table.Add(["all", .. Row(subscription.Partitions)]);
         table.AppendTo(text, palette);
-        text.Append("Dead letters that wait: ").Append(Letters(subscription)).Append('\n');
+        text.Append("Dead letters: ").Append(Letters(subscription)).Append('\n');
         text.Append(Describe(LastMinute(subscription.Partitions))).Append('\n');
         if (subscription.Unanswered.Count > 0)
         {
@@ -103,8 +104,9 @@ internal static class SubscriptionText
     {
         var produced = lately.Produced is { } count ? HumanFormat.Count(count) : TopicText.Unknown;
         var time = lately.ProcessingTime is { } mean ? $" after {HumanFormat.Duration(mean)} on average" : string.Empty;
-        return $"Last minute: {produced} came, {HumanFormat.Count(lately.Acked)} done{time}, {HumanFormat.Count(lately.Failed)} failed; "
-            + $"{HumanFormat.Count(lately.Delivered)} handed out, {HumanFormat.Count(lately.Redelivered)} of them again.";
+        return $"Last minute: {produced} produced, {HumanFormat.Count(lately.Acked)} acknowledged{time}, "
+            + $"{HumanFormat.Count(lately.Failed)} failed, {HumanFormat.Count(lately.Delivered)} delivered "
+            + $"({HumanFormat.Count(lately.Redelivered)} redelivered).";
     }
 
     private static string Letters(SubscriptionDescription subscription) =>
@@ -115,7 +117,7 @@ internal static class SubscriptionText
         TopicText.Number(partitions.Sum(static one => one.Ready)),
         TopicText.Number(partitions.Sum(static one => one.Delayed)),
         TopicText.Number(partitions.Sum(static one => one.InFlight)),
-        TopicText.Number(partitions.Sum(static one => one.Waiting)),
+        TopicText.Number(partitions.Sum(static one => one.Retrying)),
         TopicText.Number(partitions.Sum(static one => one.Dead)),
         TopicText.Number(partitions.Sum(static one => one.Parked)),
         partitions.Max(static one => one.TimeLag) is { } age ? HumanFormat.Duration(age) : TopicText.Unknown,

@@ -110,11 +110,19 @@ public sealed class RecordCountTests : IDisposable
     {
         Write(true, true);
         _topic.Settle(_topic.Receive()[0], SettleVerb.Release, delay: TimedTopic.Hour);
-        Assert.Equal((0, 1, 1), (Count.Ready, Count.Retrying, Count.InFlight));
+        AssertStates(ready: 0, retrying: 1, inFlight: 1);
 
         _topic.Pass(2 * TimedTopic.Hour);
 
-        Assert.Equal((2, 0, 0), (Count.Ready, Count.Retrying, Count.InFlight));
+        AssertStates(ready: 2, retrying: 0, inFlight: 0);
+    }
+
+    private void AssertStates(long ready, long retrying, long inFlight)
+    {
+        Assert.Equal((ready, retrying, inFlight), (Count.Ready, Count.Retrying, Count.InFlight));
+        Assert.Equal((ready, retrying, inFlight), (Peek(WorkState.Ready), Peek(WorkState.Retrying), Peek(WorkState.InFlight)));
+
+        long Peek(WorkState state) => Partition.Queues.Peek(Hand.Info.Subscriptions[0], state, 10).Sum(static run => run.Count);
     }
 
     /// <summary>Runs transactions of one record each. Each commits, aborts, or stays open (null).</summary>

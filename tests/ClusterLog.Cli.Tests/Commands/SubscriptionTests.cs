@@ -76,12 +76,12 @@ public sealed class SubscriptionTests
             audit: to topics orders.*
             lease=30s
 
-            PARTITION     READY  DELAYED  IN FLIGHT  WAITING  DEAD  PARKED  OLDEST
-            orders.eu/0       8        0          0        0     0       0     0 s
-            orders.eu/12      1        0          0        0     0       0     0 s
-            all               9        0          0        0     0       0     0 s
-            Dead letters that wait: ?
-            Last minute: ? came, 0 done, 0 failed; 0 handed out, 0 of them again.
+            PARTITION     READY  DELAYED  IN FLIGHT  RETRYING  DEAD-LETTERING  PARKED  OLDEST
+            orders.eu/0       8        0          0         0               0       0     0 s
+            orders.eu/12      1        0          0         0               0       0     0 s
+            all               9        0          0         0               0       0     0 s
+            Dead letters: ?
+            Last minute: ? produced, 0 acknowledged, 0 failed, 0 delivered (0 redelivered).
             Nobody tells of 1 partition now: orders.us/0.
 
             """,
@@ -98,8 +98,8 @@ public sealed class SubscriptionTests
         using var runner = NewRunner();
         Assert.Equal(0, await runner.RunAsync("subscription", "list"));
         Assert.Equal(
-            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  WAITING  DEAD  PARKED      OLDEST  DEAD LETTERS\n"
-            + "mails         orders   1003       20         10        5     1       2  3 min 05 s            17\n",
+            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  RETRYING  DEAD-LETTERING  PARKED      OLDEST  DEAD LETTERS\n"
+            + "mails         orders   1003       20         10         5               1       2  3 min 05 s            17\n",
             runner.Output);
     }
 
@@ -113,12 +113,12 @@ public sealed class SubscriptionTests
             mails: to topic orders
             lease=30s, failures.max=5
 
-            PARTITION  READY  DELAYED  IN FLIGHT  WAITING  DEAD  PARKED      OLDEST
-                    0   1003       20         10        5     1       2  3 min 05 s
-                    2      0        0          0        0     0       0         0 s
-                  all   1003       20         10        5     1       2  3 min 05 s
-            Dead letters that wait: 17
-            Last minute: 4,200 came, 4,000 done after 40.0 ms on average, 5 failed; 1,500 handed out, 20 of them again.
+            PARTITION  READY  DELAYED  IN FLIGHT  RETRYING  DEAD-LETTERING  PARKED      OLDEST
+                    0   1003       20         10         5               1       2  3 min 05 s
+                    2      0        0          0         0               0       0         0 s
+                  all   1003       20         10         5               1       2  3 min 05 s
+            Dead letters: 17
+            Last minute: 4,200 produced, 4,000 acknowledged after 40.0 ms on average, 5 failed, 1,500 delivered (20 redelivered).
             Nobody tells of 1 partition now: 1.
 
             """,

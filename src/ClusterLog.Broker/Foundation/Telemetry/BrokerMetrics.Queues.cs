@@ -62,12 +62,12 @@ internal sealed partial class BrokerMetrics
 
     private void ObserveQueues(GaugeCache gauges)
     {
-        Depth("ready", "Records not yet delivered", static depth => depth.Ready);
-        Depth("delayed", "Estimated records not yet due", static depth => depth.Delayed);
-        Depth("leased", "Leased records", static depth => depth.Leased);
-        Depth("waiting", "Records awaiting redelivery", static depth => depth.Waiting);
-        Depth("dead", "Records waiting to be dead-lettered", static depth => depth.Dead);
-        Depth("parked", "Dead letters that block their keys", static depth => depth.Parked);
+        Depth("ready", "Ready records: due and not in flight", static depth => depth.Ready);
+        Depth("delayed", "Delayed records: not due for their first delivery (estimated)", static depth => depth.Delayed);
+        Depth("leased", "Records in flight: under a lease that has not expired", static depth => depth.Leased);
+        Depth("waiting", "Retrying records: not due for their next delivery", static depth => depth.Waiting);
+        Depth("dead", "Dead-lettering records: their dead letters are not stored yet", static depth => depth.Dead);
+        Depth("parked", "Parked records: dead letters that block their keys", static depth => depth.Parked);
         _meter.CreateObservableGauge(
             Prefix + "subscription.dead_letters",
             () => gauges.Read().Survey.LetterDepths.Select(static depth =>

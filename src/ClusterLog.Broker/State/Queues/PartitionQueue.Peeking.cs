@@ -13,6 +13,8 @@ internal sealed partial class PartitionQueue
         WorkState.Ready => Due(RunState.Leased, now).Concat(Due(RunState.Waiting, now)).OrderBy(static run => run.DueOrder),
         WorkState.Leased => Runs.InDueOrder(RunState.Leased),
         WorkState.Waiting => Runs.InDueOrder(RunState.Waiting),
+        WorkState.InFlight => Runs.InDueOrder(RunState.Leased).SkipWhile(run => run.At <= now),
+        WorkState.Retrying => Runs.InDueOrder(RunState.Waiting).SkipWhile(run => run.At <= now),
         WorkState.Parked => Runs.InOrder.Where(static run => run.State == RunState.Parked),
         _ => [],
     };
