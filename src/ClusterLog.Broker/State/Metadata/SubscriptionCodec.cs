@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 

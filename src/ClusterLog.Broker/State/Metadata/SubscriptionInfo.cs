@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Broker.State.Metadata;
 

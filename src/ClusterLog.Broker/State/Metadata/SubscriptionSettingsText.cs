@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Metadata;

@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Broker.Tests.State.Filters;
 

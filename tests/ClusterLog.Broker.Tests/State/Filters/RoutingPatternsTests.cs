@@ -1,5 +1,5 @@
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Broker.Tests.State.Filters;
 

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.State.Filters;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
 

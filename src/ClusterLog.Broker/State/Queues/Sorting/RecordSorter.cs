@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Filters;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues.Sorting;
@@ -16,7 +17,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     private readonly bool _isOfLetters = task.Subscription.IsOfLetters;
 
     // What the queue has passed already was filtered then.
-    private readonly Filters.RecordFilter? _filter = task.Gap.IsNew ? task.Subscription.Filter : null;
+    private readonly RecordFilter? _filter = task.Gap.IsNew ? task.Subscription.Filter : null;
 
     private long _end = task.Gap.First;
 

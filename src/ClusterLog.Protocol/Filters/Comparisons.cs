@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>How one value may compare with another; an operator accepts one or two of them.</summary>
 [Flags]

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol.Batches;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>A part of a filter: true, false, or null where that is unknown, as in SQL. Immutable.</summary>
 internal abstract class FilterCondition

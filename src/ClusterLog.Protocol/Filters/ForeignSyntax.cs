@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
 /// Handles other systems' syntax in filters and routing patterns. It applies to requests only: the grammar of stored

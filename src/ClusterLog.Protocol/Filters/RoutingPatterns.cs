@@ -1,7 +1,6 @@
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Patterns;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
 /// Patterns for routing keys, by the rules of AMQP's topic exchanges: words with dots between them, where <c>*</c> stands for one word

@@ -1,7 +1,6 @@
 using System.Text;
-using ClusterLog.Protocol;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
 /// Reads filters, which are conditions on headers as JMS writes them in its selectors, a part of SQL-92.

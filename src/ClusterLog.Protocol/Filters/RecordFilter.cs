@@ -1,7 +1,6 @@
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
 /// Which records of a topic are a subscription's business, by its settings <c>routing.keys</c> and <c>filter</c>. Immutable.

@@ -1,6 +1,4 @@
-using ClusterLog.Protocol;
-
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>Takes a filter apart into words and signs. Pure.</summary>
 internal static class FilterLexer

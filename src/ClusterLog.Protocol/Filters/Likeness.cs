@@ -1,7 +1,7 @@
 using System.Text;
 using ClusterLog.Protocol.Patterns;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary><c>name LIKE 'pattern'</c>, where <c>%</c> stands for any number of characters and <c>_</c> for one.</summary>
 internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : HeaderCondition(name)

@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
 /// A filter, or a list of routing patterns, cannot be read. The message names the setting, the place, what was expected and what

@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>One word or sign of a filter.</summary>
 /// <param name="Kind">What it is.</param>

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol.Batches;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>A condition on one header; unknown for records that do not have it, or have it without a value.</summary>
 /// <param name="name">The header's.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ClusterLog.Broker.State.Filters;
+namespace ClusterLog.Protocol.Filters;
 
 /// <summary>What a filter compares a header with: a text, or a number of up to 28 digits. Immutable.</summary>
 internal readonly struct FilterValue
