@@ -102,6 +102,22 @@ public sealed class RedriveJobTests : IAsyncLifetime
         Assert.Equal("a", await LettersAsync());
     }
 
+    [Theory(Timeout = TimeoutMs)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Redrive_SubscriptionCreatedAgainWithAFilter_DeliversTheRecordOrKeepsItsLetter(bool copies)
+    {
+        await CreateAsync();
+        await KillAsync("a");
+        await _client.Admin.DeleteSubscriptionAsync(Name, Token);
+        await _client.Admin.CreateSubscriptionAsync(Name, Name, new() { Settings = Parse("filter=tenant=7") }, Token);
+
+        var result = await RedriveAsync(new() { Copies = copies });
+
+        // An original that the subscription has already passed is requeued without being filtered again.
+        Assert.Equal(result.Redriven == 1 ? ("a", "") : ("", "a"), (await DrainAsync(), await LettersAsync()));
+    }
+
     [Fact(Timeout = TimeoutMs)]
     public async Task Redrive_MoreCopiesThanADroppingQueueHolds_WaitsForRoom()
     {

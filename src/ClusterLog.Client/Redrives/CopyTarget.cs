@@ -1,4 +1,6 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Redrives;
@@ -7,6 +9,9 @@ namespace ClusterLog.Client.Redrives;
 /// <param name="reader">Null if the caller may write to a queue but not describe its subscription.</param>
 internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription? reader)
 {
+    private readonly RecordFilter? _filter = RecordFilter.Parse(
+        Find(reader?.Settings, SubscriptionSetting.RoutingKeys), Find(reader?.Settings, SubscriptionSetting.Filter));
+
     public string Topic => topic.Name;
 
     public int Partitions => topic.Partitions.Count;
@@ -32,6 +37,13 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
     public static bool Reads(SubscriptionDescription subscription, string topic) => subscription.Topic == topic
         || subscription.Partitions.Any(partition => partition.Topic == topic)
         || subscription.Unanswered.Any(partition => partition.Topic == topic);
+
+    /// <summary>Whether the subscription's filter and routing keys let the copy through.</summary>
+    public bool Accepts(ProducerRecord copy) => _filter is null || _filter.Matches(
+        new BatchRecord(0, 0, copy.Key, copy.Value, [.. (copy.Headers ?? []).Select(ToStored)])
+        {
+            Delivery = copy.Delivery,
+        });
 
     /// <summary>
     /// How many letters fit within the depth limits of the fullest partition. With <c>drop-oldest</c>, more would push
@@ -64,6 +76,8 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
             return null;
         }
     }
+
+    private static Protocol.Batches.RecordHeader ToStored(RecordHeader header) => new(header.Name, header.Value);
 
     private static long Limit(IEnumerable<KeyValuePair<string, string>>? settings, string name) =>
         SizeParser.TryParse(Find(settings, name), out var limit) && limit > 0 ? limit : long.MaxValue;

@@ -83,6 +83,13 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         foreach (var letter in letters[..room])
         {
             var copy = ToCopy(letter, target);
+            if (!target.Accepts(copy))
+            {
+                batch.Gone++;
+                Refusal ??= redrive.IsMove ? Refuse(letter, ErrorCode.InvalidArgument, "a filter excludes it.") : null;
+                continue;
+            }
+
             copies.Add((letter, TrySendAsync(producer, letter, copy, cancellationToken)));
             if (copy.MessageId is not null)
             {
