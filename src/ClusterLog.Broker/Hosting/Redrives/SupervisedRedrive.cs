@@ -29,9 +29,6 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
 
     private ClientServices Services => access.Services;
 
-    private bool IsAnonymous =>
-        Services.Options.Authentication.Mode == AuthenticationMode.Off || entry.Writer == SecurityNames.Anonymous;
-
     /// <summary>False once the job is cancelled, deleted or taken over.</summary>
     public bool IsWanted(CatalogEntry? current) => StoredRedrive.Of(current) is { State: <= RedriveState.Running } stored
         && stored.StartedMs == job.StartedMs && stored.Runs <= _progress.Runs;
@@ -63,8 +60,11 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
     private async Task ProcessAsync(CancellationToken aborted)
     {
         // The conditional update makes this the only run that may record progress.
-        var first = job.State == RedriveState.Cancelling ? job with { State = RedriveState.Cancelled } : _progress;
-        if (!(await WriteAsync(entry, first, aborted)).IsActive)
+        var first = job.State == RedriveState.Cancelling
+            ? job with { State = RedriveState.Cancelled }
+            : CheckUser(entry, _progress);
+        await WriteAsync(entry, first, aborted);
+        if (!first.IsActive)
         {
             return;
         }
@@ -106,7 +106,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
                 ClientName = IPAddress.TryParse(entry.WriterHost, out var host) ? GatewayName.For(host) : "redrive",
                 UsesTls = usesTls,
                 CaFile = usesTls && options.Tls.CaFile is { Length: > 0 } file ? file : null,
-                IssueTicket = IsAnonymous ? null : IssueTicket,
+                IssueTicket = IsAnonymous(entry) ? null : IssueTicket,
                 FrameBytesMax = options.Limits.FrameBytesMax,
                 Clock = Services.Clock,
                 Report = progress => _progress = progress,
@@ -121,6 +121,9 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
         }
     }
 
+    private bool IsAnonymous(CatalogEntry written) =>
+        Services.Options.Authentication.Mode == AuthenticationMode.Off || written.Writer == SecurityNames.Anonymous;
+
     /// <summary>A ticket for a deleted account is refused at the login.</summary>
     private string IssueTicket() => Services.Tickets.Issue(new(entry.Writer, FindCredentialVersion(entry) ?? -1));
 
@@ -134,16 +137,21 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
         for (var attempt = 1; ; attempt++)
         {
             var (current, progress) = (Services.Metadata.Snapshot.Catalog.Find(entry.Key), _progress);
-            if (StoredRedrive.Of(current) is not { IsActive: true } stored
-                || (stored.StartedMs, stored.Runs) != (job.StartedMs, progress.Runs)
-                || (progress.IsActive && (stored.Redriven, stored.Gone) == (progress.Redriven, progress.Gone)))
+            if (current is null || StoredRedrive.Of(current) is not { IsActive: true } stored
+                || (stored.StartedMs, stored.Runs) != (job.StartedMs, progress.Runs))
+            {
+                return;
+            }
+
+            var next = CheckUser(current, progress.IsActive ? progress with { State = stored.State } : progress);
+            if ((next.State, next.Redriven, next.Gone) == (stored.State, stored.Redriven, stored.Gone))
             {
                 return;
             }
 
             try
             {
-                await WriteAsync(current!, progress.IsActive ? progress with { State = stored.State } : progress, aborted);
+                await WriteAsync(current, next, aborted);
                 return;
             }
             catch (BrokerException error) when (error.Code == ErrorCode.CatalogConflict && attempt < SaveAttemptsMax)
@@ -153,14 +161,14 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
         }
     }
 
-    private async Task<StoredRedrive> WriteAsync(CatalogEntry current, StoredRedrive next, CancellationToken aborted)
-    {
-        // Each write raises the entry's version, which must not make it newer than a re-created account.
-        if (next.State == RedriveState.Running && !IsAnonymous && FindCredentialVersion(current) is null)
-        {
-            next = Fail(next, ErrorCode.UnknownUser, $"The job's user '{current.Writer}' was deleted.");
-        }
+    /// <summary>Precedes each write, which would make the entry newer than a re-created account.</summary>
+    private StoredRedrive CheckUser(CatalogEntry current, StoredRedrive next) =>
+        next.State == RedriveState.Running && !IsAnonymous(current) && FindCredentialVersion(current) is null
+            ? Fail(next, ErrorCode.UnknownUser, $"The job's user '{current.Writer}' was deleted.")
+            : next;
 
+    private async Task WriteAsync(CatalogEntry current, StoredRedrive next, CancellationToken aborted)
+    {
         next = next with { Failure = ShortText.Cut(next.Failure, FailureBytesMax) };
         var change = CatalogChange.Put(current with { Value = next.Encode() }, current.Version);
         await Services.MetadataService.CommitAsync(
@@ -169,8 +177,6 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
         {
             logger.RedriveChanged(entry.Key.Name, entry.Key.Resource, next.State, next.Redriven);
         }
-
-        return next;
     }
 
     private static StoredRedrive Fail(StoredRedrive failed, ErrorCode code, string message) =>

@@ -4,7 +4,9 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
@@ -83,6 +85,21 @@ public sealed class RestoreCoverageTests
                 + "only with the whole cluster.",
             ],
             Restore(plan, Cluster(brokers: 3))[..^1]);
+    }
+
+    [Fact]
+    public void Restore_WithRedriveJobs_ResumesNoneAndNamesTheActiveOnes()
+    {
+        var catalog = CatalogSnapshot.Empty
+            .With(new StoredRedrive { State = RedriveState.Completed }.ToEntry(StoredRedrive.KeyOf("q", 1)))
+            .With(new StoredRedrive { State = RedriveState.Running }.ToEntry(StoredRedrive.KeyOf("q", 2)));
+        var source = Source(FeatureLevel.QueueModel) with { Catalog = catalog };
+        var plan = new RestorePlan(1, source, new HashSet<string> { "t" }, "", 0);
+
+        Assert.Empty(plan.Pending(Cluster(brokers: 3)).OfType<AlterCatalogCommand>());
+        Assert.Equal(
+            ["Redrive job 2 of 'q' is not resumed. Its remaining dead letters stay."],
+            Restore(plan, Cluster(brokers: 3)).Where(static line => line.Contains("edrive", StringComparison.Ordinal)));
     }
 
     private static string[] Restore(RestorePlan plan, MetadataSnapshot target) =>
