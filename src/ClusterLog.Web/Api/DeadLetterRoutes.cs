@@ -1,8 +1,10 @@
+using System.Globalization;
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
+using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;
 
 namespace ClusterLog.Web.Api;
 
@@ -21,11 +23,28 @@ internal static class DeadLetterRoutes
             .Named("purgeDeadLetters", "Discard all dead letters");
     }
 
-    private static async Task<Page<RecordJson>> ListAsync(ApiCall call, string subscription, int? limit, long? cursor)
+    private static async Task<Page<RecordJson>> ListAsync(ApiCall call, string subscription, int? limit, string? cursor)
     {
         List<RecordJson> records = [];
-        var letters = await new DeadLetterReader(call, subscription).OpenAsync(cursor ?? 0);
-        return new(records, await RecordJson.FillAsync(records, letters, Require.Limit(limit)) ? $"{records[^1].Offset + 1}" : null);
+        string? next = null;
+        var (topic, offset) = ParseCursor(cursor ?? "0");
+        var letters = call.Admin.ReadDeadLettersFromAsync(subscription, topic, offset, call.Aborted).Select(letter =>
+        {
+            // Only letters that passed an exchange can be outside the subscription's dead-letter topic.
+            var isRouted = letter.Headers.Any(static header => header.Name == LetterTrail.Header);
+            next = isRouted ? $"{letter.Topic}:{letter.Offset.Value + 1}" : $"{letter.Offset.Value + 1}";
+            return letter;
+        });
+        var hasMore = await RecordJson.FillAsync(records, letters, Require.Limit(limit));
+        return new(records, hasMore ? next : null);
+    }
+
+    private static (string? Topic, long Offset) ParseCursor(string cursor)
+    {
+        var colon = cursor.LastIndexOf(':');
+        return long.TryParse(cursor.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var offset)
+            ? (colon < 0 ? null : cursor[..colon], Math.Max(0, offset))
+            : throw new ArgumentException("'cursor' must be the 'next' of an earlier page.");
     }
 
     private static async Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)

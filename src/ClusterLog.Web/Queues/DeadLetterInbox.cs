@@ -20,11 +20,9 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
 
     /// <summary>The first letters that are left. It takes no leases, which would hide them from a concurrent redrive.</summary>
     public async Task<IReadOnlyList<(string Reason, RecordRow Row)>> ListAsync(CancellationToken cancellationToken) =>
-        await (await PeekAsync(cancellationToken))
-            .Where(letter => letter.GetHeader(LetterHeaders.Subscription) == subscription)
+        await client.Admin.ReadDeadLettersAsync(subscription, cancellationToken)
             .Take(LettersMax)
             .Select(static letter => (Reason: ReasonOf(letter), Row: RecordRow.Of(letter)))
-            .OrderBy(static one => one.Row.Offset)
             .ToListAsync(cancellationToken);
 
     /// <summary>Delivers the original again, to this subscription only.</summary>
@@ -62,19 +60,6 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
         {
             throw NotWaiting();
         }
-    }
-
-    private async Task<IAsyncEnumerable<ConsumedRecord>> PeekAsync(CancellationToken cancellationToken)
-    {
-        var redrive = RedriveSubscription.NameOf(subscription);
-        if (!await new SubscriptionLookup(client.Access).HasRedriveAsync(subscription, topic, cancellationToken))
-        {
-            return client.ConsumeAsync(new ConsumeOptions { Topic = topic, UntilEnd = true }, cancellationToken);
-        }
-
-        // Other subscriptions may share the topic, so the caller applies the limit after its filter.
-        return client.Admin.PeekEachAsync(redrive, new() { RecordsMax = int.MaxValue }, cancellationToken)
-            .Select(static one => one.Record);
     }
 
     private async Task RedriveOneAsync(ConsumedRecord letter, RedriveOptions options, CancellationToken cancellationToken)

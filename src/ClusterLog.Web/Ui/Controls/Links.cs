@@ -16,7 +16,8 @@ internal static class Links
 
     public static string DeadLetters(string queue) => Of("dead-letters/view", queue);
 
-    public static string DeadLetter(string queue, int partition, long offset) => $"{Of("dead-letters/letter", queue)}&record={partition}-{offset}";
+    public static string DeadLetter(string queue, string topic, int partition, long offset) =>
+        $"{Of("dead-letters/letter", queue)}&topic={Uri.EscapeDataString(topic)}&record={partition}-{offset}";
 
     /// <exception cref="FormatException">The <c>name</c> parameter is missing.</exception>
     public static string RequireName(string? name) => name is { Length: > 0 } ? name : throw new FormatException("The address has no name.");
