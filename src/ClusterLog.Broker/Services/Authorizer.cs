@@ -25,6 +25,11 @@ internal readonly struct Authorizer(ServiceRequest request)
     public BrokerException? Refuse(AclResourceType type, string name, AclOperation operation) =>
         Mode == AuthorizationMode.Off ? null : Decide(Allows(type, name, operation), type, name, operation);
 
+    /// <summary>As <see cref="Refuse"/>, for a batch. Only here does a route give access to a topic.</summary>
+    public BrokerException? RefuseBatch(string topic) => request.Caller.Principal.IsRouting && Mode != AuthorizationMode.Off
+        ? request.Caller.RoutedWrites.Refuse(request, topic)
+        : Refuse(AclResourceType.Topic, topic, AclOperation.Write);
+
     public void Topic(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Topic, name, operation));
 
     public void Group(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Group, name, operation));
@@ -104,6 +109,13 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
     public bool Allows(AclResourceType type, string name, AclOperation operation) =>
+        FindsLeaders(type, operation) || AclsAllow(type, name, operation);
+
+    // A gateway looks up where to send its copies, and shows the publisher nothing of that.
+    private bool FindsLeaders(AclResourceType type, AclOperation operation) =>
+        operation == AclOperation.Describe && type == AclResourceType.Topic && request.Caller.Principal.IsRouting;
+
+    private bool AclsAllow(AclResourceType type, string name, AclOperation operation) =>
         Rules.Allows(User, request.Caller.Host, type, name, operation)
         && (request.Caller.ForwardedHost is not { } host || Rules.Allows(User, host, type, name, operation))
         && (type != AclResourceType.Topic

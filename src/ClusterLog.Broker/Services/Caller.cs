@@ -45,6 +45,8 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     public CallerQuota Quota { get; } = new();
 
+    public RoutedWrites RoutedWrites => field ??= new();
+
     public NamedPolls Polls { get; } = new();
 
     public HeldSuspects Suspects { get; } = new();

@@ -17,5 +17,11 @@ internal sealed record Principal(string Name, string Mechanism)
     /// <summary>When the token or certificate expires.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>
+    /// Whether a broker's gateway has logged in to send the copies of the user's messages along routes. The user cannot
+    /// make such a connection, or send anything else through it.
+    /// </summary>
+    public bool IsRouting { get; init; }
+
     public override string ToString() => $"User:{Name}";
 }

@@ -20,5 +20,14 @@ internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> produc
     /// <summary>Cancelled when the session ends or the broker stops. The client is disposed right after.</summary>
     public CancellationToken Ended => ended;
 
+    /// <summary>
+    /// The caller's second client, which can write to the queues that its exchanges and SNS topics lead to. Use it for
+    /// nothing else. It connects on first use, and is part of this lease.
+    /// </summary>
+    public ClientLease Routing => field ??= OpenRouting!();
+
+    /// <summary>Null in <see cref="Routing"/> itself.</summary>
+    public Func<ClientLease>? OpenRouting { private get; init; }
+
     public void Dispose() => Interlocked.Exchange(ref _release, null)?.Invoke();
 }

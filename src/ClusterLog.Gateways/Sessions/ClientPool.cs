@@ -39,7 +39,10 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         }
 
         await (evicted?.CloseAsync() ?? Task.CompletedTask);
-        return new(entry.Client, entry.Producer, caller, () => Release(entry), entry.Ended.Token);
+        return new(entry.Client, entry.Producer, caller, () => Release(entry), entry.Ended.Token)
+        {
+            OpenRouting = () => OpenRouting(caller, entry),
+        };
     }
 
     public async ValueTask DisposeAsync()
@@ -99,12 +102,24 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             : throw new ClusterLogException(ErrorCode.TooManyRequests, $"This broker already serves {options.ClientsMax} callers ({options.Section}.ClientsMax).");
     }
 
-    private ClusterLogClient Connect(GatewayCaller caller) => new(new()
+    private ClientLease OpenRouting(GatewayCaller caller, Entry entry)
+    {
+        lock (_gate)
+        {
+            // An entry is removed before it is closed, so no client is added to a closed one.
+            var routing = _entries.GetValueOrDefault(caller) is { } pooled && ReferenceEquals(pooled, entry)
+                ? entry.Routing ??= new(Connect(caller, isRouting: true), options)
+                : throw SessionStore.Ended();
+            return new(routing.Client, routing.Producer, caller, static () => { }, entry.Ended.Token);
+        }
+    }
+
+    private ClusterLogClient Connect(GatewayCaller caller, bool isRouting = false) => new(new()
     {
         Bootstrap = [broker.ClientAddress],
         Tls = options.Tls,
-        Credentials = caller.Session.Credentials,
-        ClientName = GatewayName.For(caller.Address),
+        Credentials = isRouting ? broker.Routes.CredentialsOf(caller.Session) : caller.Session.Credentials,
+        ClientName = isRouting ? GatewayName.ForRouting(caller.Address) : GatewayName.For(caller.Address),
         RequestTimeout = options.RequestTimeout,
         TimeProvider = broker.Clock,
         DeadlineRefusal = () => broker.DeadlineRefusal,
@@ -138,6 +153,8 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             ReportsAtOnce = Backpressure.Is,
         }));
 
+        public Entry? Routing { get; set; }
+
         public int InvalidSweeps { get; set; }
 
         public int Leases { get; set; }
@@ -150,6 +167,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             await Ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Client.DisposeAsync();
             await (Producer.IsValueCreated ? Producer.Value.DisposeAsync() : default);
+            await (Routing?.CloseAsync() ?? Task.CompletedTask);
         }
     }
 }

@@ -24,6 +24,8 @@ internal interface ILocalBroker
 
     CatalogSnapshot Catalog { get; }
 
+    ILocalRoutes Routes { get; }
+
     /// <summary>
     /// The cluster time, for the timestamps, delays and expiry times of records. This machine's clock may be wrong.
     /// </summary>

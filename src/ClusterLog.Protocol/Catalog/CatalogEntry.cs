@@ -19,4 +19,10 @@ public sealed record CatalogEntry(CatalogKey Key, ReadOnlyMemory<byte> Value)
 
     /// <summary>That user's address. Set by the broker.</summary>
     public string WriterHost { get; init; } = string.Empty;
+
+    /// <summary>
+    /// For a route, a fingerprint of the destinations on which its writer had Write; 0 if that is not known. Set by the
+    /// broker.
+    /// </summary>
+    internal long CheckedTargets { get; init; }
 }

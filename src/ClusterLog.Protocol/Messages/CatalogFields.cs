@@ -9,7 +9,7 @@ namespace ClusterLog.Protocol.Messages;
 /// Catalog values on the wire, in metadata commands and in snapshots.
 /// <code>
 /// key     [kind, resourceType, resource, name]
-/// entry   [key, value, ownerTopic, ownerSubscription, version, writer, writerHost]
+/// entry   [key, value, ownerTopic, ownerSubscription, version, writer, writerHost, checkedTargets unless 0]
 /// change  [action, entry, expectedVersion]
 /// </code>
 /// </summary>
@@ -30,7 +30,7 @@ internal static class CatalogFields
 
     public static void Write(ref WireWriter writer, CatalogEntry entry)
     {
-        writer.WriteArrayHeader(EntryFieldCount);
+        writer.WriteArrayHeader(entry.CheckedTargets == 0 ? EntryFieldCount : EntryFieldCount + 1);
         Write(ref writer, entry.Key);
         writer.WriteBinary(entry.Value.Span);
         writer.Write(entry.OwnerTopic);
@@ -38,6 +38,10 @@ internal static class CatalogFields
         writer.Write(entry.Version);
         writer.Write(entry.Writer);
         writer.Write(entry.WriterHost);
+        if (entry.CheckedTargets != 0)
+        {
+            writer.Write(entry.CheckedTargets);
+        }
     }
 
     public static void Write(ref WireWriter writer, IReadOnlyCollection<CatalogEntry> entries)
@@ -79,8 +83,9 @@ internal static class CatalogFields
             Version = reader.ReadInt64(),
             Writer = reader.ReadString(),
             WriterHost = reader.ReadString(),
+            CheckedTargets = extra > 0 ? reader.ReadInt64() : 0,
         };
-        WireArray.SkipFields(ref reader, extra);
+        WireArray.SkipFields(ref reader, Math.Max(0, extra - 1));
         return entry;
     }
 

@@ -67,6 +67,9 @@ internal sealed class ExchangeRouter
         return _queues;
     }
 
+    /// <summary>Whether the last result has a queue.</summary>
+    public bool HasReached(string queue) => _seen.Contains((queue, false));
+
     private void Start(string exchange)
     {
         _queues.Clear();

@@ -9,9 +9,18 @@ namespace ClusterLog.Protocol.Security;
 internal static class GatewayName
 {
     private const string Prefix = "clusterlog-http/";
+    private const string RoutingPrefix = "clusterlog-routes/";
 
     public static string For(IPAddress caller) => Prefix + caller;
 
+    /// <summary>For a client that sends the copies of exchanges and SNS topics. A full queue never makes it wait.</summary>
+    public static string ForRouting(IPAddress caller) => RoutingPrefix + caller;
+
+    public static bool IsRouting(string clientName) => clientName.StartsWith(RoutingPrefix, StringComparison.Ordinal);
+
     /// <summary>Null for other names.</summary>
-    public static string? CallerOf(string clientName) => clientName.StartsWith(Prefix, StringComparison.Ordinal) ? clientName[Prefix.Length..] : null;
+    public static string? CallerOf(string clientName) =>
+        clientName.StartsWith(Prefix, StringComparison.Ordinal) ? clientName[Prefix.Length..]
+        : IsRouting(clientName) ? clientName[RoutingPrefix.Length..]
+        : null;
 }

@@ -30,6 +30,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
+    public ILocalRoutes Routes => field ??= new LocalRoutes(this, Services);
+
     public TimeProvider Clock => Services.Clock;
 
     public string? DeadlineRefusal => Services.Clock.DeadlineRefusal;

@@ -36,7 +36,7 @@ public sealed class QueueRestoreTests : BackupTestBase
     public async Task Restore_OfOneQueue_BringsItsDefinitionOnlyUnderItsOwnName()
     {
         await CliAsync("queue create jobs");
-        string[] kinds = ["amqp.binding", "amqp.queue", "sqs.queue"];
+        string[] kinds = ["app.note", "amqp.queue", "sqs.queue"];
         var entries = kinds.Select(static kind =>
             new CatalogEntry(new(kind, AclResourceType.Subscription, "jobs"), default) { OwnerSubscription = "jobs" });
         await Client.Admin.Catalog.ChangeAsync([.. entries.Select(static one => CatalogChange.Put(one))], Token);

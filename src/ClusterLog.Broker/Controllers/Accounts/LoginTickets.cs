@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.Controllers.Accounts;
 /// <code>
 /// ticket    brokerId.random
 /// request   [17, ticket]
-/// response  [17, user, credentialVersion]      an empty user for an unknown ticket
+/// response  [17, user, credentialVersion, true if routing]      an empty user for an unknown ticket
 /// </code>
 /// </summary>
 internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvider time)
@@ -61,7 +61,8 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvid
         return issuer == brokerId ? Take(ticket) : Decode(await peers.RequestAsync(new ReplicaId(issuer), Encode(ticket, null), QuestionTimeout, cancellationToken));
     }
 
-    public ReadOnlyMemory<byte> Answer(string ticket) => Take(ticket) is { } holder ? Encode(holder.User, holder.CredentialVersion) : Encode("", 0);
+    public ReadOnlyMemory<byte> Answer(string ticket) =>
+        Take(ticket) is { } holder ? Encode(holder.User, holder.CredentialVersion, holder.IsRouting) : Encode("", 0);
 
     private Holder? Take(string ticket)
     {
@@ -71,16 +72,21 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvid
         }
     }
 
-    private static ReadOnlyMemory<byte> Encode(string text, long? version)
+    private static ReadOnlyMemory<byte> Encode(string text, long? version, bool isRouting = false)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(version is null ? 2 : 3);
+        writer.WriteArrayHeader(version is null ? 2 : isRouting ? 4 : 3);
         writer.Write(Kind);
         writer.Write(text);
         if (version is { } value)
         {
             writer.Write(value);
+        }
+
+        if (isRouting)
+        {
+            writer.Write(isRouting);
         }
 
         writer.Flush();
@@ -91,8 +97,16 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvid
     {
         var reader = new WireReader(response);
         var (count, kind, user, version) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64());
-        return reader.Ok && count >= 3 && kind == Kind && user.Length > 0 ? new(user, version) : null;
+        var holder = new Holder(user, version) { IsRouting = count >= 4 && reader.ReadBoolean() };
+        return reader.Ok && count >= 3 && kind == Kind && user.Length > 0 ? holder : null;
     }
 
-    internal sealed record Holder(string User, long CredentialVersion);
+    internal sealed record Holder(string User, long CredentialVersion)
+    {
+        /// <summary>The credential version of an anonymous caller, or of one who has only a token.</summary>
+        public const long NoAccount = -1;
+
+        /// <summary>Whether the connection sends copies along routes. Needs the feature level of the queue model.</summary>
+        public bool IsRouting { get; init; }
+    }
 }

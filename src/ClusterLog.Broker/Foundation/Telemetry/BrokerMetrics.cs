@@ -35,6 +35,7 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _produceWaits;
     private readonly Counter<long> _auditDropped;
     private readonly Counter<long> _quotaExceeded;
+    private readonly Counter<long> _copiesDropped;
     private readonly Counter<long> _elections;
     private readonly Counter<long> _leaderChanges;
     private readonly Counter<long> _rebalances;
@@ -75,6 +76,8 @@ internal sealed partial class BrokerMetrics : IDisposable
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
         _quotaExceeded = Counter("quota.exceeded", "{request}", "Requests rejected by a user's quota, by quota.");
+        _copiesDropped = Counter(
+            "route.copies.dropped", "{copy}", "Copies from exchanges and SNS topics that no queue stored, by reason.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
@@ -161,6 +164,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     public void AuditDropped(string category, long events) => _auditDropped.Add(events, new KeyValuePair<string, object?>("category", category));
 
     public void QuotaExceeded(string quota) => _quotaExceeded.Add(1, new KeyValuePair<string, object?>("quota", quota));
+
+    public void CopyDropped(string reason) => _copiesDropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
     public void BecameLeader() => _leaderChanges.Add(1);
 

@@ -18,8 +18,13 @@ internal sealed class CatalogService(ClientServices services)
     private const int AuditedChangesMax = 10;
 
     /// <summary>Marks an entry as written by the caller.</summary>
-    public static CatalogEntry Stamp(ServiceRequest request, CatalogEntry entry) =>
-        entry with { Version = 0, Writer = request.Caller.Principal.Name, WriterHost = request.Caller.ForwardedHost ?? request.Caller.Host };
+    public static CatalogEntry Stamp(ServiceRequest request, CatalogEntry entry) => entry with
+    {
+        Version = 0,
+        Writer = request.Caller.Principal.Name,
+        WriterHost = request.Caller.ForwardedHost ?? request.Caller.Host,
+        CheckedTargets = 0,
+    };
 
     /// <summary>Validates and authorizes changes, and stamps their entries.</summary>
     /// <param name="newQueue">A queue that the same commit creates, whose own entries need no further right.</param>
@@ -35,7 +40,7 @@ internal sealed class CatalogService(ClientServices services)
 
         foreach (var change in changes.Where(change => change.Entry.Key.Type != AclResourceType.Subscription || change.Entry.Key.Resource != newQueue))
         {
-            Authorize(request.Access, change);
+            Authorize(request.Access, change, RouteRules.IsRenewal(request.Services.Metadata.Snapshot, change));
         }
 
         foreach (var change in changes.Where(static change => change is { Action: CatalogAction.Put, Entry.Key.Kind: PushTarget.Kind }))
@@ -48,7 +53,12 @@ internal sealed class CatalogService(ClientServices services)
             RedriveRules.Check(request, change.Entry);
         }
 
-        return [.. changes.Select(change => change with { Entry = Stamp(request, change.Entry) })];
+        foreach (var change in changes.Where(static change => change.Action == CatalogAction.Put))
+        {
+            QueueEntryRules.Check(request.Access, change.Entry, newQueue);
+        }
+
+        return RouteRules.Admit(request, [.. changes.Select(change => change with { Entry = Stamp(request, change.Entry) })]);
     }
 
     public async Task<long> AlterAsync(ServiceRequest request, long changeId, IReadOnlyList<CatalogChange> changes, int timeoutMs)
@@ -113,7 +123,7 @@ internal sealed class CatalogService(ClientServices services)
         _ => null,
     };
 
-    private static void Authorize(Authorizer access, CatalogChange change)
+    private static void Authorize(Authorizer access, CatalogChange change, bool isRenewal)
     {
         var key = change.Entry.Key;
         Require(access.Allows(key.Type, key.Resource, AclOperation.Alter) ? AclOperation.Alter : change switch
@@ -121,7 +131,7 @@ internal sealed class CatalogService(ClientServices services)
             { Action: CatalogAction.Check } => AclOperation.Describe,
             { Action: CatalogAction.Delete } => AclOperation.Delete,
             { Expected: CatalogChange.Absent } => AclOperation.Create,
-            _ => AclOperation.Alter,
+            _ => isRenewal ? AclOperation.Create : AclOperation.Alter,
         });
 
         // A named entry, such as a binding, can route the resource's records elsewhere.

@@ -2,6 +2,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
@@ -101,7 +102,11 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
         {
             var holder = await services.Tickets.RedeemAsync(ticket, cancellationToken)
                 ?? throw new AuthenticationException("the ticket is unknown, used or expired");
-            var principal = new Principal(holder.User, SaslMechanisms.Ticket) { CredentialVersion = holder.CredentialVersion };
+            var principal = new Principal(holder.User, SaslMechanisms.Ticket)
+            {
+                CredentialVersion = holder.CredentialVersion == LoginTickets.Holder.NoAccount ? null : holder.CredentialVersion,
+                IsRouting = holder.IsRouting,
+            };
             return IsValid(principal) ? principal : throw new BrokerException(ErrorCode.MetadataNotAvailable, "The accounts changed during the login.", RetryMs);
         }
         catch (PeerUnavailableException)

@@ -81,6 +81,7 @@ internal sealed class ProduceService(ClientServices services)
         work.TooLarge = RecordSizeCheck.Check(partition, batch);
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
         work.TellsBacklog = backlog;
+        work.MustNotWait = GatewayName.IsRouting(request.Caller.ClientName);
         if (!services.Shards.Post(partition.Group, work))
         {
             reply.Fail(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
@@ -148,7 +149,7 @@ internal sealed class ProduceService(ClientServices services)
 
     private PartitionInfo? FindPartition(ServiceRequest request, PartitionKey target)
     {
-        if (request.Access.Refuse(AclResourceType.Topic, target.Topic, AclOperation.Write) is { } denial)
+        if (request.Access.RefuseBatch(target.Topic) is { } denial)
         {
             request.FailWith(denial);
             return null;

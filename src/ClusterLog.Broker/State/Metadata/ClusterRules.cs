@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
@@ -63,12 +64,14 @@ internal static class ClusterRules
             return Done(before);
         }
 
+        var after = before with { FeatureLevel = level, FeatureLevelSince = before.Version };
+        var migratesRoutes = before.FeatureLevel < FeatureLevel.QueueModel && level >= FeatureLevel.QueueModel;
         return FeatureGate.WhoDoesNotSpeak(before, level) is { Length: > 0 } who
             ? Refuse(
                 before,
                 ErrorCode.FeatureLevelMismatch,
                 $"The cluster's feature level cannot rise from {before.FeatureLevel} to {level}: {who}.")
-            : Done(before with { FeatureLevel = level, FeatureLevelSince = before.Version });
+            : Done(migratesRoutes ? RouteGrants.Migrate(after) : after);
     }
 
     public static Applied Allocate(MetadataSnapshot before, int count)

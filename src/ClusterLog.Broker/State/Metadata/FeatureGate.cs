@@ -82,6 +82,8 @@ internal static class FeatureGate
         CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (FeatureLevel.Settings, "max.record.bytes"),
         AlterTopicCommand { IsWide: true } => (FeatureLevel.Settings, "changing durability or max.record.bytes"),
         ReachDurabilityCommand => (FeatureLevel.Settings, "changing durability"),
+        AlterCatalogCommand alter when alter.Changes.Any(static change => change.Entry.CheckedTargets != 0) =>
+            (FeatureLevel.QueueModel, "a route that grants access"),
         CatalogCommand => (FeatureLevel.Gateways, "using the catalog or managing queues"),
         CreateSubscriptionCommand { Settings.Policy.IsSet: true } or CreatePatternSubscriptionCommand { Settings.Policy.IsSet: true }
             or AlterSubscriptionCommand { Change.Policy.IsSet: true } =>

@@ -113,7 +113,7 @@ internal sealed class DepthGate(Partition partition)
 
     private bool TryHold(ProduceWork work)
     {
-        if (!partition.Replica.Services.BytesHeld.TryTake(WeightOf(work)))
+        if (work.MustNotWait || !partition.Replica.Services.BytesHeld.TryTake(WeightOf(work)))
         {
             return false;
         }

@@ -43,6 +43,9 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     /// <summary>Whether the answer is to tell what waits in the partition.</summary>
     public bool TellsBacklog { get; set; }
 
+    /// <summary>If set, a full partition refuses the batch even with <c>overflow=hold</c>.</summary>
+    public bool MustNotWait { get; set; }
+
     /// <summary>If set, the batch is refused unless its producer and epoch have a transaction open here.</summary>
     public bool IsTransactional { get; set; }
 

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Authorizes the catalog entries that tell a gateway or a job what to do with a queue's messages.</summary>
+internal static class QueueEntryRules
+{
+    /// <param name="newQueue">A queue that the same commit creates.</param>
+    public static void Check(Authorizer access, CatalogEntry entry, string? newQueue)
+    {
+        var key = entry.Key;
+        if (key.Kind is not ("amqp.queue" or "amqp.dead-letters" or "sqs.queue" or "sqs.move"))
+        {
+            return;
+        }
+
+        // Adding one to an existing queue changes that queue, so Create is not enough.
+        if (key.Resource != newQueue)
+        {
+            access.Subscription(key.Resource, AclOperation.Alter);
+        }
+
+        if (key.Kind is "amqp.queue" or "amqp.dead-letters" && !entry.Value.IsEmpty)
+        {
+            var value = Decode(entry);
+            if ((key.Kind == "amqp.queue" ? value.DeadLetterExchange : value.Exchange) is [_, ..] exchange)
+            {
+                // The default exchange needs Write on each queue when a letter is sent.
+                access.Topic(
+                    key.Kind == "amqp.dead-letters" && value.VirtualHost is { } host
+                        ? QueueNames.Of(exchange, host)
+                        : AmqpValues.Sibling(key.Resource, exchange),
+                    AclOperation.Write);
+            }
+        }
+    }
+
+    private static Value Decode(CatalogEntry entry)
+    {
+        try
+        {
+            return AmqpValues.Decode<Value>(entry);
+        }
+        catch (JsonException error)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument, $"The catalog entry {entry.Key} is invalid, at {error.Path ?? "$"}.");
+        }
+    }
+
+    private sealed record Value(string? DeadLetterExchange = null, string? VirtualHost = null, string? Exchange = null);
+}

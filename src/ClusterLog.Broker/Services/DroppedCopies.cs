@@ -1,0 +1,50 @@
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>Counts each copy that a route's destination did not get, and logs each route once a minute. Thread safe.</summary>
+internal sealed class DroppedCopies(ClientServices services)
+{
+    /// <summary>Beyond this many routes in one interval, further ones are only counted.</summary>
+    private const int RoutesMax = 1_000;
+
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly HashSet<(string, string, DropReason)> _logged = [];
+    private long _since;
+
+    public void Add(string source, string destination, DropReason reason)
+    {
+        var (label, text) = Describe(reason);
+        services.Metrics.CopyDropped(label);
+        lock (_gate)
+        {
+            if (services.Time.GetElapsedTime(_since) >= LogInterval)
+            {
+                _logged.Clear();
+                _since = services.Time.GetTimestamp();
+            }
+
+            if (_logged.Count >= RoutesMax || !_logged.Add((source, destination, reason)))
+            {
+                return;
+            }
+        }
+
+        services.Logger.CopiesDropped(source, destination, text);
+    }
+
+    private static (string Label, string Text) Describe(DropReason reason) => reason switch
+    {
+        DropReason.Missing => ("missing", "the queue does not exist"),
+        DropReason.Full => ("full", "the queue is full"),
+        DropReason.Restoring => ("restoring", "the queue is being restored from a backup"),
+        DropReason.TooLarge => ("too_large", "they exceed the queue's size limit"),
+        DropReason.Rejected => ("rejected", "the queue's policy or settings reject them"),
+        DropReason.Invalid => ("invalid", "the subscription or its queue has an invalid definition"),
+        DropReason.Unauthorized => (
+            "unauthorized", "neither the publisher nor the route's creator has Write on the queue; create the route again"),
+        _ => ("failed", "they could not be stored"),
+    };
+}

@@ -1,0 +1,36 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>The exchanges and topics that a route leads to, by their names in ACLs. Making it needs Write on each.</summary>
+/// <param name="AreExchanges">Whether the names are those of exchanges, and not of topics that store records.</param>
+internal readonly record struct RouteTargets(string[] Names, bool AreExchanges = false)
+{
+    /// <summary>
+    /// Identifies the targets in <see cref="CatalogEntry.CheckedTargets"/>, and is never 0. A queue can be replaced
+    /// between a check and its commit, so a flag would not do.
+    /// </summary>
+    public long Fingerprint =>
+        BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', Names)))) | 1;
+
+    /// <summary>No names for other kinds, for malformed entries and for routes that lead nowhere.</summary>
+    public static RouteTargets Of(MetadataSnapshot snapshot, CatalogEntry? entry) => RouteDefinition.Of(entry) switch
+    {
+        ExchangeDefinition { AlternateExchange: { } alternate } =>
+            new([AmqpValues.Sibling(entry!.Key.Resource, alternate)], AreExchanges: true),
+        BindingDefinition { ToExchange: true } binding => new([binding.DestinationResource], AreExchanges: true),
+
+        // Any subscription is a queue to AMQP, and its topic can have another name.
+        BindingDefinition { DestinationResource: var queue } =>
+            new([snapshot.Subscriptions.GetValueOrDefault(queue)?.Topic ?? queue]),
+        SnsSubscriptionDefinition { DeadLetterQueue: { } letters } subscription =>
+            new([subscription.Destination, QueueNames.Of(letters)]),
+        SnsSubscriptionDefinition subscription => new([subscription.Destination]),
+        _ => new([]),
+    };
+}

@@ -1,0 +1,15 @@
+namespace ClusterLog.Protocol.Routing;
+
+/// <summary>Why the destination of a route did not get its copy of a message.</summary>
+internal enum DropReason
+{
+    /// <summary>For a cause in the cluster, not in the destination.</summary>
+    Failed,
+    Missing,
+    Full,
+    Restoring,
+    TooLarge,
+    Rejected,
+    Invalid,
+    Unauthorized,
+}
