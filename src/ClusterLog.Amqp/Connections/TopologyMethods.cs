@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Connections;
 
@@ -41,9 +42,16 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
         else
         {
-            var definition = new ExchangeDefinition(type, isDurable, autoDelete, isInternal, arguments.Name("alternate-exchange"));
+            var definition = new ExchangeDefinition(name, type)
+            {
+                VirtualHost = host.Name,
+                Durable = isDurable,
+                AutoDelete = autoDelete,
+                Internal = isInternal,
+                AlternateExchange = arguments.Name("alternate-exchange"),
+            };
             arguments.RejectRest();
-            await _exchanges.DeclareAsync(name, definition, connection.Closing);
+            await _exchanges.DeclareAsync(definition, connection.Closing);
         }
 
         connection.Reply(noWait, channel, Method.ExchangeDeclareOk);
@@ -66,14 +74,20 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         var noWait = method != Method.QueueUnbind && reader.Bit();
-        var binding = new Binding(host.Name, destination, toExchange, key, reader.Table().EncodeCanonical());
+        var binding = new BindingDefinition(source, destination)
+        {
+            VirtualHost = host.Name,
+            ToExchange = toExchange,
+            RoutingKey = key,
+            ArgumentTable = BindingArguments.Decode(reader.Table().EncodeCanonical()),
+        };
         if (method is Method.ExchangeBind or Method.QueueBind)
         {
-            await _exchanges.BindAsync(source, binding, toExchange ? null : queues.Get(destination), connection.Closing);
+            await _exchanges.BindAsync(binding, toExchange ? null : queues.Get(destination), connection.Closing);
         }
         else if (toExchange || queues.Find(destination) is not null)
         {
-            await _exchanges.UnbindAsync(source, binding, connection.Closing);
+            await _exchanges.UnbindAsync(binding, connection.Closing);
         }
 
         connection.Reply(noWait, channel, method == Method.ExchangeUnbind ? Method.ExchangeUnbindOk : method + 1);

@@ -1,6 +1,8 @@
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Routes;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Publishing;
 
@@ -22,11 +24,18 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     /// <summary>Returns the callback for the copies' reports.</summary>
     /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
-    public Action<DeliveryReport> Add(int copies, int bytes, bool mayOverflow, bool isByName, ClusterLogException? routingError)
+    /// <param name="exchange">Null for the default exchange.</param>
+    public Action<DeliveryReport> Add(
+        int copies, int bytes, bool mayOverflow, bool isByName, string? exchange, ClusterLogException? routingError)
     {
         lock (connection.Gate)
         {
-            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName) { Copies = copies, Error = routingError };
+            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName)
+            {
+                Exchange = exchange,
+                Copies = copies,
+                Error = routingError,
+            };
             connection.AddPublishing(bytes);
             _pending.Enqueue(pending);
             Advance();
@@ -59,6 +68,13 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         if (isGone && pending.IsByName)
         {
             _ = RecheckAsync(pending, report);
+        }
+        else if (report.Error is not null && pending.Exchange is { } exchange)
+        {
+            // As in RabbitMQ, a full queue gets the publish nacked. No other choice of a subscriber fails it.
+            var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error.Code);
+            writer.ReportDropped(exchange, report.Topic, reason);
+            EndCopy(pending, reason is DropReason.Full or DropReason.Failed ? report.Error : null);
         }
         else
         {
@@ -132,6 +148,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted, bool IsByName)
     {
+        public string? Exchange { get; init; }
+
         public int Copies { get; set; }
 
         public ClusterLogException? Error { get; set; }

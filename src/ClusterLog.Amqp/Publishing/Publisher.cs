@@ -18,7 +18,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var exchange = host.FindExchange(message.Exchange);
         if (message.Exchange.Length > 0)
         {
-            writer.Authorize(exchange?.Resource ?? host.ResourceOf(message.Exchange));
+            writer.Access.Authorize(exchange?.Resource ?? host.ResourceOf(message.Exchange));
         }
 
         if ((exchange ?? throw host.NotFound("exchange", message.Exchange)).Definition.Internal)
@@ -50,9 +50,17 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var canRoute = !isReported || named is not null
             || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
         var queues = named ?? (canRoute ? _router.Route(message) : []);
-        foreach (var queue in queues)
+        var exchange = message.Exchange.Length > 0 ? message.Exchange : null;
+        if (exchange is null)
         {
-            writer.Authorize(queue.Topic);
+            foreach (var queue in queues)
+            {
+                writer.Access.Authorize(queue.Topic);
+            }
+        }
+        else if (canRoute)
+        {
+            _router.RemoveUnauthorized(message, writer.Access);
         }
 
         if (canRoute && queues.Count == 0 && publication.IsMandatory)
@@ -65,11 +73,12 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
-        var mayOverflow = queues.Exists(static queue => queue.Definition.RejectsPublish);
-        var onDelivery = Confirms.Add(queues.Count, (int)bytes, mayOverflow, isByName: named is not null, canRoute ? null : Router.UnknownRoute());
+        var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
+        var onDelivery = Confirms.Add(
+            queues.Count, (int)bytes, mayOverflow, isByName: named is not null, exchange, canRoute ? null : Router.UnknownRoute());
         try
         {
-            await writer.WriteAsync(message, queues, onDelivery, connection.Closing);
+            await writer.WriteAsync(message, queues, onDelivery, connection.Closing, isRouted: exchange is not null);
         }
         catch (Exception error) when (error is ClusterLogException or AmqpException)
         {

@@ -3,8 +3,9 @@ using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Publishing;
 
@@ -13,11 +14,13 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
 {
     /// <summary>A producer keeps state for each topic, so it is replaced after this many of its queues were deleted.</summary>
     private const int DeletedQueuesMax = 256;
+    private const int PriorityMax = 31;
 
     private readonly Dictionary<long, Queue> _known = [];
-    private readonly HashSet<string> _authorized = [];
-    private long _authorizedAt;
     private Producer? _producer;
+    private QueueWriter? _routing;
+
+    public PublishAccess Access { get; } = new(host);
 
     /// <summary>Whether a failed copy's queue has been deleted. The copy then counts as delivered.</summary>
     public bool IsQueueGone(in DeliveryReport report) => report.Error is not null && host.Broker.FindTopic(report.Topic) is null;
@@ -30,56 +33,64 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             ? ms == 0 ? QueueDefinition.ZeroTtlMs : ms
             : throw AmqpException.Precondition($"invalid expiration '{field.Text}'");
 
-    /// <summary>Checks the right to write, once per metadata version.</summary>
-    public void Authorize(string resource)
-    {
-        if (_authorizedAt != host.Broker.Version)
-        {
-            _authorizedAt = host.Broker.Version;
-            _authorized.Clear();
-        }
-
-        if (!_authorized.Contains(resource))
-        {
-            host.Authorize("AmqpPublish", resource, AclOperation.Write);
-            _authorized.Add(resource);
-        }
-    }
+    public void ReportDropped(string exchange, string topic, DropReason reason) =>
+        host.Broker.Routes.ReportDropped(host.ResourceOf(exchange), topic, reason);
 
     /// <summary>Completes when the copies are buffered, after which the body's memory is free. Unless it throws, each copy is reported once.</summary>
-    public async ValueTask WriteAsync(Message message, List<Queue> queues, Action<DeliveryReport> onDelivery, CancellationToken cancellationToken)
+    /// <param name="isRouted">Whether the caller may publish to the message's exchange, whose routes lead to the queues.</param>
+    public async ValueTask WriteAsync(
+        Message message,
+        List<Queue> queues,
+        Action<DeliveryReport> onDelivery,
+        CancellationToken cancellationToken,
+        bool isRouted = false)
     {
         var headers = MessageRecords.ToHeaders(message, message.Exchange.Length == 0 && queues is [var only] && only.Name == message.RoutingKey && only.Topic == only.Subscription);
         var expiration = ExpirationOf(message);
         foreach (var queue in queues)
         {
             var ttl = expiration is null || queue.Definition.MessageTtl < expiration ? queue.Definition.MessageTtl : expiration;
+
+            // A queue's owner can write any numbers through the catalog, which must not fail the publisher.
+            var priority = Math.Min(message[Property.Priority].Integer ?? 0, queue.Definition.MaxPriority);
             var record = new ProducerRecord(queue.Topic, message.Body)
             {
                 Headers = headers,
-                Priority = (byte)Math.Min(message[Property.Priority].Integer ?? 0, queue.Definition.MaxPriority),
-                ExpireAfter = ttl is { } ms ? TimeSpan.FromMilliseconds(ms) : null,
+                Priority = (byte)Math.Clamp(priority, 0, PriorityMax),
+                ExpireAfter = ttl is { } ms ? TimeSpan.FromMilliseconds(Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
             };
             try
             {
-                await (_known.ContainsKey(queue.Id) ? Task.CompletedTask : AddAsync(queue, cancellationToken));
-                await _producer!.EnqueueAsync(record, onDelivery, cancellationToken);
+                var writer = isRouted && Access.PathTo(queue) != CopyPath.Direct
+                    ? _routing ??= new(host.ForRouting(), options)
+                    : this;
+                await (writer._known.ContainsKey(queue.Id) ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
+                await writer._producer!.EnqueueAsync(record, onDelivery, cancellationToken);
             }
             catch (ClusterLogException error) when (error.Code != ErrorCode.RecordTooLarge)
             {
                 onDelivery(new(new(queue.Topic, 0), default, default, error));
             }
+            catch (AmqpException error) when (isRouted)
+            {
+                // Version 0.2.0 could bind a subscription to a topic pattern.
+                onDelivery(new(new(queue.Topic, 0), default, default, new(ErrorCode.InvalidTopicName, error.Message)));
+            }
         }
     }
 
-    public ValueTask DisposeAsync() => _producer?.DisposeAsync() ?? default;
+    public async ValueTask DisposeAsync()
+    {
+        await (_producer?.DisposeAsync() ?? default);
+        await (_routing?.DisposeAsync() ?? default);
+    }
 
     private async Task AddAsync(Queue queue, CancellationToken cancellationToken)
     {
         await host.ResolveAsync(queue, cancellationToken);
         if (_known.Count % DeletedQueuesMax == 0 && _known.Values.Count(known => !host.Exists(known)) >= DeletedQueuesMax)
         {
-            await DisposeAsync();
+            await (_producer?.DisposeAsync() ?? default);
             _producer = null;
             _known.Clear();
         }

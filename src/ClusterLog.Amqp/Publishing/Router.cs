@@ -2,7 +2,9 @@ using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Publishing;
 
@@ -13,32 +15,46 @@ internal sealed class Router(VirtualHost host)
 
     private readonly List<string> _keys = [];
     private readonly List<Queue> _queues = [];
-    private readonly Stack<string> _pending = [];
-    private readonly HashSet<(string Name, bool IsExchange)> _seen = [];
+    private readonly ExchangeRouter _exchanges = new();
 
     /// <summary>Lists each queue once, until the next call. Removes the message's BCC header.</summary>
     public List<Queue> Route(Message message)
     {
         ReadKeys(message);
         _queues.Clear();
-        _seen.Clear();
-        Visit(message.Exchange, isExchange: true);
-        while (_pending.TryPop(out var name))
+        foreach (var name in _exchanges.Route(host.Exchanges, host.Name, message.Exchange, _keys, message.Headers))
         {
-            if (name.Length == 0)
+            if (host.FindQueue(name) is { } queue)
             {
-                foreach (var key in _keys)
-                {
-                    Visit(key, isExchange: false);
-                }
-            }
-            else if (host.FindExchange(name) is { } exchange && !Follow(exchange, message) && exchange.Definition.AlternateExchange is { } alternate)
-            {
-                Visit(alternate, isExchange: true);
+                _queues.Add(queue);
             }
         }
 
         return _queues;
+    }
+
+    /// <summary>
+    /// Removes from the last route each queue on which neither the publisher nor the maker of its bindings has a right.
+    /// </summary>
+    public void RemoveUnauthorized(Message message, PublishAccess access)
+    {
+        List<string>? granted = null;
+        for (var i = _queues.Count - 1; i >= 0; i--)
+        {
+            if (access.PathTo(_queues[i]) != CopyPath.Granted)
+            {
+                continue;
+            }
+
+            granted ??= _exchanges.Route(
+                host.Exchanges, host.Name, message.Exchange, _keys, message.Headers, access.IsTrusted);
+            if (!_exchanges.HasReached(_queues[i].Name))
+            {
+                var source = host.ResourceOf(message.Exchange);
+                host.Broker.Routes.ReportDropped(source, _queues[i].Topic, DropReason.Unauthorized);
+                _queues.RemoveAt(i);
+            }
+        }
     }
 
     /// <summary>The route of a message that names one known queue, to which no new queue or binding can add. Null for any other.</summary>
@@ -64,37 +80,5 @@ internal sealed class Router(VirtualHost host)
         }
 
         message.Headers?.Remove("BCC");
-    }
-
-    private bool Follow(Exchange exchange, Message message)
-    {
-        var isRouted = false;
-        foreach (var key in _keys)
-        {
-            foreach (var binding in exchange.Match(key, message.Headers))
-            {
-                isRouted = true;
-                Visit(binding.Destination, binding.ToExchange);
-            }
-        }
-
-        return isRouted;
-    }
-
-    private void Visit(string name, bool isExchange)
-    {
-        if (!_seen.Add((name, isExchange)))
-        {
-            return;
-        }
-
-        if (isExchange)
-        {
-            _pending.Push(name);
-        }
-        else if (host.FindQueue(name) is { } queue)
-        {
-            _queues.Add(queue);
-        }
     }
 }

@@ -1,51 +1,31 @@
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Topology;
 
-/// <summary>Declares, binds and deletes exchanges.</summary>
+/// <summary>Declares, binds and deletes exchanges. The broker validates and authorizes each change.</summary>
 internal sealed class ExchangeDeclarations(VirtualHost host)
 {
-    private const int ChangesMax = 1_000;
-
     private CatalogSnapshot Catalog => host.Broker.Catalog;
-
-    /// <summary>The changes that delete an exchange with its bindings in both directions, unless it has changed meanwhile.</summary>
-    public static IEnumerable<CatalogChange[]> Deletion(CatalogSnapshot catalog, string resource) =>
-        new[] { catalog.Find(ExchangeDefinition.KeyOf(resource)), catalog.Find(ExchangeDefinition.BoundKeyOf(resource)) }.OfType<CatalogEntry>()
-            .Concat(catalog.List(Binding.Kind).Where(entry => entry.Key.Resource == resource
-                || (Definitions.Decode<Binding>(entry) is { ToExchange: true } binding && QueueNames.Of(binding.Destination, binding.VirtualHost) == resource)))
-            .Select(static entry => CatalogChange.Delete(entry.Key, entry.Version))
-            .Chunk(ChangesMax);
 
     public Exchange Get(string name) => Find(name) ?? throw host.NotFound("exchange", name);
 
-    public Task DeclareAsync(string name, ExchangeDefinition definition, CancellationToken cancellationToken) => host.UpdateAsync(
-        async token =>
+    public Task DeclareAsync(ExchangeDefinition definition, CancellationToken cancellationToken) => host.UpdateAsync(
+        token =>
         {
-            var (catalog, resource) = (Catalog, host.ResourceOf(name));
-            if (definition.Type is not ("direct" or "fanout" or "topic" or "headers"))
+            var catalog = Catalog;
+            if (Find(definition.Name) is { } existing)
             {
-                throw AmqpException.Precondition($"unknown exchange type '{definition.Type}'");
+                Definitions.RequireEquivalent(host.Describe("exchange", definition.Name), definition, existing.Definition);
+                return Task.CompletedTask;
             }
 
-            if (Find(name) is { } existing)
-            {
-                Definitions.RequireEquivalent(host.Describe("exchange", name), definition, existing.Definition);
-                return;
-            }
-
-            RequireUnreserved(name);
-            if (definition.AlternateExchange is { } alternate)
-            {
-                host.Authorize("AmqpExchange", host.ResourceOf(alternate), AclOperation.Write);
-            }
-
-            // An abandoned exchange, or a bind that raced with a deletion, may have left entries behind.
-            var entry = new CatalogEntry(ExchangeDefinition.KeyOf(resource), Definitions.Encode(definition));
-            await ApplyAsync([.. Deletion(catalog, resource), [CatalogChange.Put(entry, CatalogChange.Absent)]], token);
+            RequireUnreserved(definition.Name);
+            return ApplyAsync(ExchangeChanges.Declare(catalog, definition), token);
         },
         cancellationToken);
 
@@ -53,40 +33,42 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
         token =>
         {
             RequireUnreserved(name);
-            return Find(name) is { HasBindings: true } && ifUnused
+            return Find(name) is { Bindings.Length: > 0 } && ifUnused
                 ? throw AmqpException.Precondition($"{host.Describe("exchange", name)} in use")
-                : ApplyAsync(Deletion(Catalog, host.ResourceOf(name)), token);
+                : ApplyAsync(ExchangeChanges.Delete(Catalog, host.ResourceOf(name)), token);
         },
         cancellationToken);
 
     /// <summary>Binds a queue, or an exchange if <paramref name="queue"/> is null.</summary>
-    public Task BindAsync(string source, Binding binding, Queue? queue, CancellationToken cancellationToken) => host.UpdateAsync(
-        token =>
+    public Task BindAsync(BindingDefinition binding, Queue? queue, CancellationToken cancellationToken) => host.UpdateAsync(
+        async token =>
         {
-            var from = Get(source);
-            host.Authorize("AmqpBind", queue?.Topic ?? Get(binding.Destination).Resource, AclOperation.Write);
-            if (from.Definition.Type == "headers")
+            var (catalog, source) = (Catalog, Get(binding.Source));
+            var destination = queue?.Topic ?? Get(binding.Destination).Resource;
+            var existing = catalog.Find(binding.Key);
+            if (existing is not null)
             {
-                new Arguments(FieldTable.Decode(binding.Arguments)).Choice("x-match", "all", "any", "all-with-x", "any-with-x");
+                // Clients repeat their bindings on every start, which should not cost a commit.
+                host.Authorize("AmqpBind", destination, AclOperation.Write);
+                if (host.Broker.Routes.IsTrusted(existing))
+                {
+                    return;
+                }
             }
 
-            var entry = new CatalogEntry(binding.KeyIn(from.Resource), Definitions.Encode(binding)) { OwnerSubscription = queue?.Subscription ?? "" };
-            List<CatalogChange> changes = [CatalogChange.Check(ExchangeDefinition.KeyOf(from.Resource), from.Version), CatalogChange.Put(entry, CatalogChange.Absent)];
-            if (from.Definition.AutoDelete)
+            try
             {
-                changes.Add(CatalogChange.Put(new(ExchangeDefinition.BoundKeyOf(from.Resource), default)));
+                await ApplyAsync([ExchangeChanges.Bind(catalog, source, binding)], token);
             }
-
-            return ApplyAsync(Catalog.Find(entry.Key) is null ? [[.. changes]] : [], token);
+            catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied && existing is not null)
+            {
+                // Repeating a binding needs no right to create one. It stays as it is.
+            }
         },
         cancellationToken);
 
-    public Task UnbindAsync(string source, Binding binding, CancellationToken cancellationToken) => host.UpdateAsync(
-        token =>
-        {
-            host.Authorize("AmqpBind", host.ResourceOf(binding.Destination), AclOperation.Write);
-            return ApplyAsync(Find(source) is { } from ? [[CatalogChange.Delete(binding.KeyIn(from.Resource))]] : [], token);
-        },
+    public Task UnbindAsync(BindingDefinition binding, CancellationToken cancellationToken) => host.UpdateAsync(
+        token => ApplyAsync(Find(binding.Source) is null ? [] : [[CatalogChange.Delete(binding.Key)]], token),
         cancellationToken);
 
     private Exchange? Find(string name)

@@ -1,6 +1,7 @@
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Topology;
 
@@ -14,7 +15,7 @@ internal sealed class ExchangeSweeper(ILocalBroker broker) : IBackgroundJob
     public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
     {
         var (catalog, resource) = (broker.Catalog, entry.Key.Resource);
-        foreach (var changes in ExchangeDefinition.IsAbandoned(catalog, resource) ? ExchangeDeclarations.Deletion(catalog, resource) : [])
+        foreach (var changes in ExchangeDefinition.IsAbandoned(catalog, resource) ? ExchangeChanges.Delete(catalog, resource) : [])
         {
             await lease.Client.Admin.Catalog.ChangeAsync(changes, cancellationToken);
         }

@@ -1,19 +1,18 @@
 using System.Collections.Concurrent;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Topology;
 
 /// <summary>Resolves names in the local broker's metadata, and keeps what it finds until that changes. Thread safe.</summary>
 internal sealed class TopologyCache(ILocalBroker broker)
 {
-    /// <summary>Every virtual host name has built-in exchanges, so the catalog's size does not bound the cache.</summary>
-    private const int ExchangesMax = 50_000;
-
     private volatile Generation _generation = new(-1);
 
     private Generation Current => broker.Version is var version && _generation is var known && known.Version == version ? known : _generation = new(version);
+
+    public ExchangeTable Exchanges => Current.Exchanges ??= ExchangeTable.Of(broker.Catalog);
 
     public Queue? FindQueue(string host, string name)
     {
@@ -27,31 +26,10 @@ internal sealed class TopologyCache(ILocalBroker broker)
         return queue;
     }
 
-    public Exchange? FindExchange(string host, string name)
-    {
-        var exchanges = Current.Exchanges;
-        if (exchanges.TryGetValue((host, name), out var exchange))
-        {
-            return exchange;
-        }
-
-        var (catalog, resource) = (broker.Catalog, QueueNames.Of(name, host));
-        var entry = catalog.Find(ExchangeDefinition.KeyOf(resource));
-        var definition = ExchangeDefinition.BuiltIn(name)
-            ?? (ExchangeDefinition.IsAbandoned(catalog, resource) ? null : Definitions.Decode<ExchangeDefinition>(entry));
-        if (exchanges.Count >= ExchangesMax)
-        {
-            exchanges.Clear();
-        }
-
-        return definition is null ? null : exchanges[(host, name)] = new(
-            resource, entry?.Version ?? CatalogChange.Absent, definition, [.. Binding.From(catalog, resource).Select(Definitions.Decode<Binding>).OfType<Binding>()]);
-    }
-
     private sealed record Generation(long Version)
     {
         public ConcurrentDictionary<(string, string), Queue> Queues { get; } = new();
 
-        public ConcurrentDictionary<(string, string), Exchange> Exchanges { get; } = new();
+        public ExchangeTable? Exchanges { get; set; }
     }
 }

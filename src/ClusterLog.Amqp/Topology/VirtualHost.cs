@@ -3,6 +3,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Topology;
@@ -22,13 +23,18 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
 
     public ClusterAccess Access => lease.Client.Access;
 
+    public ExchangeTable Exchanges => cache.Exchanges;
+
+    /// <summary>The same access through <see cref="ClientLease.Routing"/>.</summary>
+    public VirtualHost ForRouting() => new(name, lease.Routing, broker, cache);
+
     public string ResourceOf(string entity) => QueueNames.Of(entity, name);
 
     public string Describe(string kind, string entity) => $"{kind} '{entity}' in vhost '{name}'";
 
     public Queue? FindQueue(string queue) => cache.FindQueue(name, queue);
 
-    public Exchange? FindExchange(string exchange) => cache.FindExchange(name, exchange);
+    public Exchange? FindExchange(string exchange) => Exchanges.Find(name, exchange);
 
     public bool Exists(Queue queue) => broker.FindSubscription(queue.Subscription)?.Version == queue.Id;
 

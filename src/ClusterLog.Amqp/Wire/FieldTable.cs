@@ -1,7 +1,9 @@
+using ClusterLog.Protocol.Routing;
+
 namespace ClusterLog.Amqp.Wire;
 
 /// <summary>Named values in wire order. Of duplicate names the first counts.</summary>
-internal sealed class FieldTable : OrderedDictionary<string, Field>
+internal sealed class FieldTable : OrderedDictionary<string, Field>, IRouteHeaders
 {
     public static FieldTable Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -16,6 +18,9 @@ internal sealed class FieldTable : OrderedDictionary<string, Field>
 
     /// <summary>A missing field has no type, so all its accessors return null.</summary>
     public Field Find(string name) => TryGetValue(name, out var value) ? value : default;
+
+    public bool Has(string name, char type, ReadOnlyMemory<byte> value) =>
+        TryGetValue(name, out var found) && (type == 'V' || new Field(type, value).IsEquivalentTo(found));
 
     /// <summary>Without the length prefix.</summary>
     public ReadOnlyMemory<byte> Encode() => new FrameWriter().Table(this).Written[4..];

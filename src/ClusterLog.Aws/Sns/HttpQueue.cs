@@ -11,7 +11,7 @@ internal static class HttpQueue
 {
     private const string HeaderPrefix = "x-amz-sns-";
 
-    public static string NameOf(Subscription subscription) => QueueNames.Of($"sns.{subscription.TopicName}.{subscription.Entry.Key.Name}");
+    public static string NameOf(Subscription subscription) => subscription.Destination;
 
     /// <summary>Creates or updates it. Without <paramref name="deadLetters"/>, failed notifications go to the topic <c>sns.NAME.dead</c>.</summary>
     public static async Task ConfigureAsync(AwsCall call, Subscription subscription, string? deadLetters, string? secret)

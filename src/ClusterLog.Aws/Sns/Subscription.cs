@@ -60,10 +60,9 @@ internal sealed class Subscription
 
     public string? DeadLetterQueue { get; }
 
-    /// <summary>When this broker last logged that it dropped a message.</summary>
-    public DateTimeOffset WarnedAt { get; set; }
-
     public static CatalogKey KeyOf(string topic, string id) => SnsSubscriptionDefinition.KeyOf(topic, id);
+
+    public static Subscription? Of(CatalogEntry entry) => Cache.Get(entry);
 
     public static Subscription? Find(CatalogSnapshot catalog, CatalogKey key) => Cache.Get(catalog.Find(key));
 

@@ -4,8 +4,8 @@ using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Gateways.Push;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sns;
@@ -13,7 +13,7 @@ namespace ClusterLog.Aws.Sns;
 /// <summary>Creates, confirms, describes, changes and deletes SNS subscriptions.</summary>
 internal sealed class SubscriptionActions(PushDestinations destinations)
 {
-    private const int PerTopicMax = 1000;
+    private const int PerTopicMax = SnsSubscriptionDefinition.PerTopicMax;
     private const string Secret = "SigningSecret";
 
     public async Task<Reply?> SubscribeAsync(AwsCall call)
@@ -23,9 +23,8 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         var attributes = call.Input["Attributes"].Members().ToDictionary(static one => one.Name, one => Normalize(one.Name, one, isHttp));
         attributes.Remove(Secret, out var secret);
 
-        // The id follows from the target, so concurrent and repeated requests make one subscription.
-        var target = await CheckEndpointAsync(call, topic, protocol, endpoint);
-        var key = Subscription.KeyOf(topic.Name, Guid.Parse(MessageText.Sha256($"{topic.Name} {target}").AsSpan(0, 32)).ToString());
+        await CheckEndpointAsync(call, topic, protocol, endpoint);
+        var key = new SnsSubscriptionDefinition(topic.Name, protocol, endpoint).Key;
         var subscription = Subscription.Find(call.Catalog, key);
         if (subscription is null && Subscription.OfTopic(call.Catalog, topic.Name).Count >= PerTopicMax)
         {
@@ -46,13 +45,9 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
             await SaveAsync(call, subscription, secret, CatalogChange.Check(topic.Entry.Key, topic.Entry.Version));
             await (isHttp ? HttpQueue.RequestConfirmationAsync(call, subscription, token) : Task.CompletedTask);
         }
-        else if (attributes.Any(one => subscription.Definition.Get(one.Key) != one.Value))
+        else
         {
-            throw AwsException.Invalid("Invalid parameter: Attributes Reason: Subscription already exists with different attributes");
-        }
-        else if (secret is not null)
-        {
-            await SaveAsync(call, subscription, secret);
+            await RepeatAsync(call, subscription, attributes, secret);
         }
 
         return new() { ["SubscriptionArn"] = subscription.IsPending && !returnsArn ? "pending confirmation" : call.Arn("sns", subscription.Name) };
@@ -114,6 +109,22 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         return name == Secret ? SaveAsync(call, subscription, value) : SaveAsync(call, new(subscription.Entry, subscription.Definition.With(new() { [name] = value })), null);
     }
 
+    private static async Task RepeatAsync(
+        AwsCall call, Subscription subscription, Dictionary<string, string> attributes, string? secret)
+    {
+        // The broker may get no request to check, and the answer reveals the subscription's attributes.
+        call.Authorize(subscription.Destination, AclOperation.Write);
+        if (attributes.Any(one => subscription.Definition.Get(one.Key) != one.Value))
+        {
+            throw AwsException.Invalid("Invalid parameter: Attributes Reason: Subscription already exists with different attributes");
+        }
+
+        if (secret is not null || !call.Broker.Routes.IsTrusted(subscription.Entry))
+        {
+            await SaveAsync(call, subscription, secret);
+        }
+    }
+
     private static async Task SaveAsync(AwsCall call, Subscription subscription, string? secret, params CatalogChange[] conditions)
     {
         var deadLetters = subscription.DeadLetterQueue is { } name ? RedrivePolicy.FindTarget(call, name, subscription.TopicName, isOfQueue: false) : null;
@@ -132,22 +143,31 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         _ => throw AwsException.Invalid($"Invalid parameter: Attributes Reason: {name} is not supported, or not with this value or protocol"),
     };
 
-    /// <summary>Returns the queue's name or the URL.</summary>
-    private async Task<string> CheckEndpointAsync(AwsCall call, Topic topic, string protocol, string endpoint)
+    private async Task CheckEndpointAsync(AwsCall call, Topic topic, string protocol, string endpoint)
     {
         if (protocol == "sqs")
         {
-            var queue = Arn.Resource(endpoint, "sqs") is { } name && MessageText.IsName(name, 80, Queue.IsFifoName(name)) ? name : throw AwsException.Invalid("Invalid parameter: SQS endpoint ARN");
-
-            // Otherwise a subscriber could fill any queue with the publishers' rights.
-            call.Authorize(QueueNames.Of(queue), AclOperation.Write);
-            return topic.IsFifo || !Queue.IsFifoName(queue) ? queue
-                : throw AwsException.Invalid("Invalid parameter: Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics");
+            // The broker checks this too, but clients know SNS's wording.
+            var problem = Arn.Resource(endpoint, "sqs") is not { } queue || !SnsValue.IsName(queue, 80) ? "SQS endpoint ARN"
+                : topic.IsFifo || !Queue.IsFifoName(queue) ? null
+                : "Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
+            if (problem is not null)
+            {
+                throw AwsException.Invalid($"Invalid parameter: {problem}");
+            }
         }
-
-        return protocol is not ("http" or "https") || topic.IsFifo ? throw AwsException.Invalid($"Invalid parameter: this topic does not support the protocol {protocol}")
-            : !Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme != protocol ? throw AwsException.Invalid("Invalid parameter: Endpoint must match the specified protocol")
-            : await destinations.AllowsAsync(url, call.Aborted) ? endpoint
-            : throw new AwsException("AccessDenied", "The broker setting Push.AllowedDestinations does not allow this endpoint.", 403);
+        else if (protocol is not ("http" or "https") || topic.IsFifo)
+        {
+            throw AwsException.Invalid($"Invalid parameter: this topic does not support the protocol {protocol}");
+        }
+        else if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme != protocol)
+        {
+            throw AwsException.Invalid("Invalid parameter: Endpoint must match the specified protocol");
+        }
+        else if (!await destinations.AllowsAsync(url, call.Aborted))
+        {
+            throw new AwsException(
+                "AccessDenied", "The broker setting Push.AllowedDestinations does not allow this endpoint.", 403);
+        }
     }
 }

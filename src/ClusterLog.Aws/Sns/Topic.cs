@@ -1,7 +1,7 @@
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sns;
@@ -9,14 +9,14 @@ namespace ClusterLog.Aws.Sns;
 /// <summary>An SNS topic. It stores no messages: it is a catalog entry, guarded by the ACLs of the topic name <c>sns.NAME</c>.</summary>
 internal sealed record Topic(CatalogEntry Entry, Definition Definition)
 {
-    private const string Kind = "sns.topic";
+    private const string Kind = SnsTopicDefinition.Kind;
     private static readonly EntryCache<Topic> Cache = new(static (entry, definition) => new(entry, definition));
 
     public string Name => Definition.Name;
 
     public bool IsFifo => Sqs.Queue.IsFifoName(Name);
 
-    public static CatalogKey KeyOf(string name) => new(Kind, AclResourceType.Topic, QueueNames.Of("sns." + name));
+    public static CatalogKey KeyOf(string name) => SnsTopicDefinition.KeyOf(name);
 
     public static string NameIn(Parameters arn) => Arn.Resource(arn.Required, "sns") ?? throw AwsException.Invalid($"Invalid parameter: {arn.Name}");
 

@@ -1,7 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Amqp.Tests.Clusters;
+using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 using static ClusterLog.Amqp.Tests.Clusters.Rabbit;
@@ -44,6 +49,50 @@ public sealed class SecurityTests
         await security.DeleteUserAsync("ann");
         await GatewayCluster.UntilAsync(() => Task.FromResult(!own.IsOpen && !foreign.IsOpen));
         Assert.Equal(320, foreign.CloseReason!.ReplyCode);
+    }
+
+    [Fact]
+    public async Task Publisher_WithWriteOnTheExchangeOnly_ReachesOnlyQueuesBehindAuthorizedRoutes()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(1, isSecure: true);
+        var admin = cluster.Client.Admin;
+        await admin.Security.CreateUserAsync("ann", "password");
+        await admin.Security.AddAclsAsync([new("User:ann", AclResourceType.Topic, "events", AclOperation.Write)]);
+        await admin.Queues.CreateAsync("billing");
+        await admin.Queues.CreateAsync("payroll");
+        RouteDefinition[] routes =
+        [
+            new ExchangeDefinition("events", "direct") { AlternateExchange = "" },
+            new BindingDefinition("events", "amq.fanout") { RoutingKey = "bill", ToExchange = true },
+            new BindingDefinition("amq.fanout", "billing"),
+            new BindingDefinition("events", "payroll") { RoutingKey = "pay" },
+        ];
+        foreach (var route in routes)
+        {
+            await admin.Routes.CreateAsync(route);
+        }
+
+        // Version 0.2.0 let Ann write this without a right on the queue.
+        var forged = new BindingDefinition("events", "payroll") { RoutingKey = "bill" };
+        var put = CatalogChange.Put(forged.ToEntry() with { Writer = "ann" });
+        await cluster.Brokers[0].MetadataService.CommitAsync(new AlterCatalogCommand(1, [put]), Patience, default);
+        await using var connection = await ConnectAsync(cluster, "/", "password");
+        var channel = await connection.CreateChannelAsync(new(true, true));
+
+        foreach (var key in new[] { "pay", "bill", "payroll" })
+        {
+            await channel.SendAsync(key, "x", exchange: "events");
+        }
+
+        Assert.Equal((1, 1), (await CountAsync("billing"), await CountAsync("payroll")));
+        var metrics = cluster.Services[0].GetRequiredService<GatewayAccess>().Services.Exporter!.Scrape();
+        Assert.Matches("""clusterlog_broker_route_copies_dropped_total\{.*reason="unauthorized".*\} 2\b""", metrics);
+        await admin.Routes.CreateAsync(forged);
+        await channel.SendAsync("bill", "x", exchange: "events");
+        Assert.Equal((2, 2), (await CountAsync("billing"), await CountAsync("payroll")));
+        await FailsAsync(403, () => channel.SendAsync("billing", "x"));
+
+        async Task<long> CountAsync(string queue) => (await admin.Queues.CountAsync(queue)).Ready;
     }
 
     private static Task<IConnection> ConnectAsync(GatewayCluster cluster, string host, string password) => new ConnectionFactory

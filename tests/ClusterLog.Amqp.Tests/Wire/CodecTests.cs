@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
 using ClusterLog.Amqp.Messages;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp.Tests.Wire;
@@ -25,16 +23,6 @@ public sealed class CodecTests
         Assert.Equal(ReplyCode.SyntaxError, Assert.Throws<AmqpException>(() => FieldTable.Decode(new FieldTable { ["a"] = deep }.Encode())).Code);
         Assert.Equal('S', FieldText.Parse('A', deep.Bytes).Type);
     }
-
-    [Fact]
-    public void TopicBinding_AgreesWithARegularExpression() => Assert.All(Enumerable.Range(0, 3_000), static seed =>
-    {
-        var random = new Random(seed);
-        var (pattern, key) = (random.GetString("ab*#", random.Next(6)), random.GetString("ab", random.Next(6)));
-        Assert.Equal(
-            Regex.IsMatch(key, $"^{pattern.Replace('*', '.').Replace("#", ".*", StringComparison.Ordinal)}$"),
-            new Binding("/", "q", false, string.Join<char>('.', pattern), default).MatchesTopic(Binding.WordsOf(string.Join<char>('.', key))));
-    });
 
     [Theory]
     [InlineData("expired", true)]

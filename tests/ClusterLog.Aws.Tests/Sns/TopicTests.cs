@@ -5,6 +5,9 @@ using Amazon.SimpleNotificationService;
 using Amazon.SimpleNotificationService.Model;
 using ClusterLog.Aws.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
@@ -104,6 +107,32 @@ public sealed class TopicTests(AwsCluster aws)
         Assert.Equal("InvalidParameter", await CodeAsync(aws.Sns[0].SubscribeAsync(topic, "email", "nobody", Token)));
         Assert.Equal("InvalidParameter", await CodeAsync(aws.Sns[0].PublishAsync(new(topic, "text") { PhoneNumber = "0" }, Token)));
         Assert.Equal("InvalidAction", await CodeAsync(aws.Sns[0].ListPlatformApplicationsAsync(Token)));
+    }
+
+    [Fact]
+    public async Task Publish_ToQueuesThatRefuseTheirCopies_SucceedsAndReachesTheOthers()
+    {
+        var (topic, admin) = (await CreateAsync("mixed"), aws.Native.Admin);
+        string[] names = ["mixed-good", "mixed-letters", "mixed-full", "mixed-held", "mixed-small", "mixed-junk"];
+        var urls = await Task.WhenAll(names.Select(name => aws.CreateAsync(name)));
+        await SubscribeAsync(topic, ArnOf(urls[2]), Redrive(urls[1]));
+        await Task.WhenAll(urls[3..].Append(urls[0]).Select(url => SubscribeAsync(topic, ArnOf(url))));
+        await admin.AlterSubscriptionAsync("mixed-full", Limit("reject"), Token);
+        await admin.AlterSubscriptionAsync("mixed-held", Limit("hold"), Token);
+        await admin.AlterTopicAsync(
+            "mixed-small", new Dictionary<string, string> { [TopicSetting.MaxRecordBytes] = "1024" }, cancellationToken: Token);
+        var junk = """{"Name":"mixed-junk","Attributes":{"MaximumMessageSize":"big"},"Tags":{}}"""u8.ToArray();
+        await admin.Catalog.ChangeAsync(
+            [CatalogChange.Put(new(new("sqs.queue", AclResourceType.Subscription, "mixed-junk"), junk))], Token);
+
+        await aws.Sns[0].PublishAsync(topic, new string('a', 2_000), Token);
+        await aws.Sns[0].PublishAsync(topic, new string('b', 2_000), Token);
+
+        var depths = await Task.WhenAll(names.Select(name => admin.Queues.CountAsync(name, Token)));
+        Assert.Equal([2, 1, 1, 1, 0, 0], depths.Select(static depth => depth.Ready));
+
+        static Dictionary<string, string> Limit(string overflow) =>
+            new() { [SubscriptionSetting.DepthRecords] = "1", [SubscriptionSetting.Overflow] = overflow };
     }
 
     [Fact]

@@ -43,18 +43,21 @@ public sealed class SecurityTests
         denied = [sns.SubscribeAsync(topic, "sqs", ArnOf(other), Token), sns.SubscribeAsync(topic, "http", url, Token), sns.PublishAsync(topic + "2", "x", Token)];
         Assert.All(await Task.WhenAll(denied.Select(CodeAsync)), static code => Assert.Equal("AuthorizationError", code));
 
-        // The queue takes only another topic's messages, so this copy would go to a dead-letter queue that Ann may not
-        // write.
+        // The queue takes only another topic's messages, so this copy goes to a dead-letter queue. Ann may write neither.
         using var adminSns = new AmazonSimpleNotificationServiceClient(
             adminKey.Id, adminKey.Secret, Config<AmazonSimpleNotificationServiceConfig>(url));
         var guarded = (await admin.CreateQueueAsync("guarded", Token)).QueueUrl;
-        await security.AddAclsAsync([new("User:ann", AclResourceType.Topic, "guarded", AclOperation.Write)], Token);
         await adminSns.SubscribeQueueAsync((await adminSns.CreateTopicAsync("friend", Token)).TopicArn, admin, guarded);
         Dictionary<string, string> redrive =
             new() { ["RedrivePolicy"] = $$"""{"deadLetterTargetArn":"{{ArnOf(other)}}"}""" };
         await adminSns.SubscribeAsync(new(topic, "sqs", ArnOf(guarded)) { Attributes = redrive }, Token);
-        Assert.Equal("AuthorizationError", await CodeAsync(sns.PublishAsync(topic, "denied", Token)));
-        Assert.Equal(1, (await cluster.Client.Admin.DescribeTopicAsync("own", Token)).Partitions.Sum(static one =>
+        await sns.PublishAsync(topic, "routed", Token);
+        var letter = await admin.ReceiveMessageAsync(
+            new Amazon.SQS.Model.ReceiveMessageRequest(other) { WaitTimeSeconds = 20, MessageSystemAttributeNames = ["SenderId"] },
+            Token);
+        Assert.Equal("ann", Assert.Single(letter.Messages).Attributes["SenderId"]);
+        Assert.Equal("AccessDenied", await CodeAsync(ann.SendMessageAsync(other, "x", Token)));
+        Assert.Equal(2, (await cluster.Client.Admin.DescribeTopicAsync("own", Token)).Partitions.Sum(static one =>
             one.LatestOffset?.Value));
 
         using var http = new HttpClient();

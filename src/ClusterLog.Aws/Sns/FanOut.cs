@@ -1,0 +1,190 @@
+using System.Collections.Concurrent;
+using ClusterLog.Aws.Messages;
+using ClusterLog.Aws.Sqs;
+using ClusterLog.Client;
+using ClusterLog.Gateways.Routes;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Aws.Sns;
+
+/// <summary>
+/// Stores one request's copies. As in SNS, a copy that its destination refuses goes to the subscription's dead-letter
+/// queue or is dropped, and does not fail the publisher.
+/// </summary>
+internal sealed class FanOut(AwsCall call, Topic topic)
+{
+    /// <summary>With this many bytes of copies in flight, a request waits for them before it makes more.</summary>
+    private const int PendingBytesMax = 1 << 20;
+    private const int DelaySecondsMax = 900;
+
+    private readonly ConcurrentDictionary<string, CopyPath> _paths = new();
+
+    /// <summary>Returns a task for each notification, which ends when all its copies have.</summary>
+    public async Task<List<Task>> StartAsync(List<Notification> notifications)
+    {
+        var subscriptions = FindSubscriptions(notifications.Count);
+        var routes = notifications.ConvertAll(notification => subscriptions.FindAll(notification.IsFor));
+
+        // First, so that a denied request stores nothing, and the copies enter each queue in order.
+        var targets = notifications.Zip(routes)
+            .SelectMany(pair => pair.Second.SelectMany(subscription => TargetsOf(subscription, pair.First)));
+        foreach (var target in targets.Distinct())
+        {
+            await PrepareAsync(target);
+        }
+
+        List<Task> results = [];
+        var pendingBytes = 0;
+        foreach (var (notification, route) in notifications.Zip(routes))
+        {
+            List<Task> copies = [];
+            foreach (var subscription in route)
+            {
+                copies.Add(DeliverAsync(subscription, notification));
+                if ((pendingBytes += notification.Message.Bytes) > PendingBytesMax)
+                {
+                    await Task.WhenAll(copies.Concat(results)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    pendingBytes = 0;
+                }
+            }
+
+            results.Add(Task.WhenAll(copies));
+        }
+
+        return results;
+    }
+
+    /// <summary>Version 0.2.0 could store a subscription that cannot be read. It misses every message.</summary>
+    private List<Subscription> FindSubscriptions(int messages)
+    {
+        var (catalog, source) = (call.Catalog, topic.Entry.Key.Resource);
+        List<Subscription> found = [];
+        foreach (var entry in SnsSubscriptionDefinition.From(catalog, source))
+        {
+            if (Subscription.Of(entry) is { } subscription)
+            {
+                found.Add(subscription);
+                continue;
+            }
+
+            for (var i = 0; i < messages; i++)
+            {
+                call.Broker.Routes.ReportDropped(source, QueueNames.Of($"{source}.{entry.Key.Name}"), DropReason.Invalid);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>The subscription's own topic, and its dead-letter queue's if the copy is known to go there.</summary>
+    private IEnumerable<string> TargetsOf(Subscription subscription, Notification notification)
+    {
+        yield return subscription.Destination;
+        if (subscription is { QueueName: { } name, DeadLetterQueue: { } letters }
+            && FindRefusal(Queue.Find(call.Catalog, name), notification.CopyFor(call, subscription)) is not null)
+        {
+            yield return QueueNames.Of(letters);
+        }
+    }
+
+    private async ValueTask<CopyPath> PrepareAsync(string target)
+    {
+        if (!_paths.TryGetValue(target, out var path))
+        {
+            path = call.Broker.Routes.PathTo(call.Lease.Caller, call.Request.Action, target);
+            await (path == CopyPath.Direct ? call : call with { Lease = call.Lease.Routing }).FollowAsync(target);
+            _paths[target] = path;
+        }
+
+        return path;
+    }
+
+    private async Task DeliverAsync(Subscription subscription, Notification notification)
+    {
+        var message = notification.CopyFor(call, subscription);
+        var refusal = await (subscription.QueueName is { } name
+            ? SendAsync(subscription, name, message)
+            : StoreAsync(subscription, HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body)));
+        if (refusal is { } reason
+            && (subscription is not { QueueName: not null, DeadLetterQueue: { } letters }
+                || await SendAsync(subscription, letters, message) is not null))
+        {
+            call.Broker.Routes.ReportDropped(topic.Entry.Key.Resource, subscription.Destination, reason);
+        }
+    }
+
+    private async Task<DropReason?> SendAsync(Subscription subscription, string name, QueueMessage message)
+    {
+        var queue = Queue.Find(call.Catalog, name);
+        if (FindRefusal(queue, message) is { } reason)
+        {
+            return reason;
+        }
+
+        var record = queue!.ToRecord(message, Guid.NewGuid().ToString(), call.Lease.User);
+        return await StoreAsync(subscription, record with { MessageId = DeduplicationId(queue, message) });
+    }
+
+    private DropReason? FindRefusal(Queue? queue, QueueMessage message)
+    {
+        try
+        {
+            return queue is null ? DropReason.Missing
+                : queue.Number("DelaySeconds") > DelaySecondsMax ? DropReason.Invalid
+                : !queue.AllowedTopics.Allows(topic.Name) ? DropReason.Rejected
+                : message.Bytes > queue.Number("MaximumMessageSize") ? DropReason.TooLarge
+                : null;
+        }
+        catch (Exception error) when (error is FormatException or OverflowException)
+        {
+            // The queue's owner can write any attributes through the catalog.
+            return DropReason.Invalid;
+        }
+    }
+
+    /// <summary>Returns why the destination did not take the record. A failure of the cluster is thrown.</summary>
+    private async Task<DropReason?> StoreAsync(Subscription subscription, ProducerRecord record)
+    {
+        var (path, id) = (await PrepareAsync(record.Topic), call.Broker.FindTopic(record.Topic)?.Id);
+        if (id is null || (path == CopyPath.Granted && !call.Broker.Routes.IsTrusted(subscription.Entry)))
+        {
+            return id is null ? DropReason.Missing : DropReason.Unauthorized;
+        }
+
+        try
+        {
+            await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing).Producer.ProduceAsync(record, call.Aborted);
+            return null;
+        }
+        catch (ClusterLogException error)
+        {
+            if (CopyRefusals.ReasonOf(error.Code) is not DropReason.Failed and var reason)
+            {
+                return reason;
+            }
+
+            // The queue's leader may hear of its deletion before this broker does.
+            var mayBeGone = error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated;
+            if (IsGone() || (mayBeGone && await call.Broker.TrySyncAsync().WaitAsync(call.Aborted) && IsGone()))
+            {
+                return DropReason.Missing;
+            }
+
+            throw;
+        }
+
+        bool IsGone() => call.Broker.FindTopic(record.Topic)?.Id != id;
+    }
+
+    /// <summary>Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart.</summary>
+    private string? DeduplicationId(Queue queue, QueueMessage message)
+    {
+        var isPerQueue = queue["DeduplicationScope"] == "queue";
+        var id = topic.Definition.Get("FifoThroughputScope") == "MessageGroup" && !isPerQueue
+            ? message.DeduplicationIdInGroup
+            : message.DeduplicationId;
+        return id is null || isPerQueue ? id : MessageText.Sha256($"{topic.Name}\n{id}");
+    }
+}

@@ -1,0 +1,56 @@
+using ClusterLog.Amqp.Tests.Clusters;
+using ClusterLog.Protocol;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
+
+namespace ClusterLog.Amqp.Tests.Clients;
+
+public sealed class SubscriberIsolationTests(SharedCluster shared) : AmqpTest(shared)
+{
+    [Fact]
+    public async Task Publish_ToABoundQueueThatCannotTakeTheMessage_IsConfirmedAndReachesTheOthers()
+    {
+        await BindAsync("small", "good");
+        var limit = new Dictionary<string, string> { [TopicSetting.MaxRecordBytes] = "1024" };
+        await Cluster.Client.Admin.AlterTopicAsync(QueueNames.Of("small", Host), limit);
+        await Cluster.SyncAsync();
+        var body = new string('x', 2_000);
+
+        await One.SendAsync("", body, exchange: "amq.fanout");
+
+        Assert.Equal((body, ""), (await Two.DrainAsync("good"), await Two.DrainAsync("small")));
+        await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("small", body));
+    }
+
+    [Theory]
+    [InlineData("reject")]
+    [InlineData("hold")]
+    public async Task Publish_ToAFullBoundQueue_IsNackedAndReachesTheOthers(string overflow)
+    {
+        await BindAsync("full", "good");
+        var limit = new Dictionary<string, string>
+        {
+            [SubscriptionSetting.DepthRecords] = "1",
+            [SubscriptionSetting.Overflow] = overflow,
+        };
+        await Cluster.Client.Admin.AlterSubscriptionAsync(QueueNames.Of("full", Host), limit);
+        await Cluster.SyncAsync();
+        var unconfirmed = await OpenAsync(confirms: false);
+
+        await One.SendAsync("", "a", exchange: "amq.fanout");
+        await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("", "b", exchange: "amq.fanout"));
+        await unconfirmed.SendAsync("", "c", exchange: "amq.fanout");
+
+        // A get waits for the outcome of its channel's publishes, so the connection has survived the refusal.
+        Assert.Equal(("abc", "a"), (await unconfirmed.DrainAsync("good"), await unconfirmed.DrainAsync("full")));
+    }
+
+    private async Task BindAsync(params string[] queues)
+    {
+        foreach (var queue in queues)
+        {
+            await One.DeclareAsync(queue);
+            await One.QueueBindAsync(queue, "amq.fanout", "");
+        }
+    }
+}
