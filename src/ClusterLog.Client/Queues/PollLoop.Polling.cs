@@ -197,8 +197,13 @@ internal sealed partial class PollLoop
             return;
         }
 
-        if (recordsMax <= 0 || (until <= now && SpareAt(broker) is not null))
+        if (SpareAt(broker) is { } spare && (recordsMax <= 0 || until <= now))
         {
+            if (until <= now || partitions.Except(spare.Partitions).Any())
+            {
+                spare.Interrupt();
+            }
+
             // The spare has asked for all that is wanted, or may be getting what this one would say is not there. Its answer wakes the loop.
             return;
         }
