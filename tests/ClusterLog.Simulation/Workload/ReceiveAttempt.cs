@@ -163,7 +163,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
         if (leases.Count > 0)
         {
             SettledItem[] items = [.. leases.Select(static lease => new SettledItem(
-                lease.First, lease.Count, lease.Token, SettleVerb.Release, DelayMs: 0, Reason: string.Empty))];
+                lease.First, lease.Count, lease.Token, SettleVerb.Return, DelayMs: 0, Reason: string.Empty))];
             life.Post(partition.Group, life.NewSettle(partition, subscription, items));
         }
     }
