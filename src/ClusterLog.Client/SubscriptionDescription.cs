@@ -23,6 +23,9 @@ public sealed record SubscriptionDescription(
     /// </summary>
     public long? DeadLetters { get; init; }
 
+    /// <summary>The topic that its settings name for dead letters; null for none.</summary>
+    internal string? DeadLetterTopic => DeadLetterQueue.TopicOf(Settings);
+
     /// <summary>Where they wait, with the leaders' counts. Empty below feature level 22.</summary>
     internal IReadOnlyList<LetterPlace> LetterPlaces { get; init; } = [];
 
@@ -30,5 +33,5 @@ public sealed record SubscriptionDescription(
     internal IReadOnlyList<string> LetterTopics =>
         LetterPlaces.Any(static place => !place.IsBuffer)
             ? [.. LetterPlaces.Where(static place => !place.IsBuffer).Select(static place => place.Topic)]
-            : DeadLetterQueue.TopicOf(Settings) is { } topic ? [topic] : [];
+            : DeadLetterTopic is { } topic ? [topic] : [];
 }

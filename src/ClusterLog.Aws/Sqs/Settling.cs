@@ -1,5 +1,6 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
@@ -50,7 +51,7 @@ internal static class Settling
 
         // Separate calls could be split over two commits.
         var joint = IsDelete(call) ? new SettleCall([.. settles.SelectMany(static one => one.Records)], SettleVerb.Ack) : null;
-        await QueueSettler.SettleAsync(call.Lease.Client, queue.Topic, joint is null ? settles : [joint]);
+        await call.Lease.Client.SettleAsync(queue.Topic, joint is null ? settles : [joint]);
 
         return [.. settles
             .Select((one, i) => joint is null ? ChangeErrorOf(one) : DeleteErrorOf(call, queue, joint, i))
