@@ -15,6 +15,8 @@ internal static class DeadLetterCommand
         DeadLetterListCommand.Create(host),
         DeadLetterPeekCommand.Create(host),
         DeadLetterRedriveCommand.Create(host),
+        RedriveJobCommands.CreateList(host),
+        RedriveJobCommands.CreateCancel(host),
         DeadLetterPurgeCommand.Create(host),
     };
 }

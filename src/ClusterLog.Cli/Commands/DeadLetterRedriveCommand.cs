@@ -20,17 +20,19 @@ internal static class DeadLetterRedriveCommand
             Description =
                 "Produce copies, for originals that retention has deleted. Every reader of the topic gets them",
         };
+        var detach = new Option<bool>("--detach") { Description = "Start the job and return without waiting for it" };
         var command = new CliCommand(
             "redrive",
             "Redeliver dead-lettered records to this subscription only",
             new("Redrive all at a limited rate", "clusterlog dlq redrive mails --rate 100"),
             new("Redrive by header", "clusterlog dlq redrive mails --where tenant=7"))
         {
-            subscription, rate, where, limit, copies,
+            subscription, rate, where, limit, copies, detach,
         };
         command.Details =
-            "The original records are delivered again with their failure counts reset. A dead letter whose "
-            + "original was deleted stays in place.";
+            "Starts a job in the brokers and waits for it. Ctrl+C cancels the job. The original records are delivered "
+            + "again with their failure counts reset. A deleted or expired original is replaced by a copy if its topic "
+            + "has cleanup=acked and no other subscription; otherwise its dead letter stays.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),
@@ -39,8 +41,9 @@ internal static class DeadLetterRedriveCommand
                 Rate = parse.GetValue(rate),
                 RecordsMax = parse.GetValue(limit) ?? long.MaxValue,
                 Copies = parse.GetValue(copies),
-                Where = parse.GetValue(where) is { } header ? letter => letter.GetHeader(header.Key) == header.Value : static _ => true,
+                Headers = new Dictionary<string, string>(parse.GetValue(where) is { } header ? [header] : []),
             },
+            parse.GetValue(detach),
             cancellationToken));
         return command;
     }
@@ -53,13 +56,24 @@ internal static class DeadLetterRedriveCommand
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, RedriveOptions options, CancellationToken cancellationToken)
+        CommandContext context, string name, RedriveOptions options, bool detaches, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        var result = await cluster.RedriveAsync(name, options, cancellationToken);
-        var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(new DeadLettersRedrivenJson(name, result.Redriven, result.Gone))
-            : DeadLetterText.Redriven(name, result, options.Copies);
+        var isJson = context.Format == OutputFormat.Json;
+        string text;
+        if (detaches)
+        {
+            var job = await cluster.StartRedriveAsync(name, options, cancellationToken);
+            text = isJson ? CliJson.Write(RedriveJobJson.From(job)) : RedriveJobText.Started(job);
+        }
+        else
+        {
+            var result = await cluster.RedriveAsync(name, options, cancellationToken);
+            text = isJson
+                ? CliJson.Write(new DeadLettersRedrivenJson(name, result.Redriven, result.Gone))
+                : DeadLetterText.Redriven(name, result, options.Copies);
+        }
+
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

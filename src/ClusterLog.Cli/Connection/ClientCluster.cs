@@ -163,6 +163,19 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.RedriveAsync(subscription, options, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<RedriveJob> StartRedriveAsync(
+        string subscription, RedriveOptions options, CancellationToken cancellationToken) =>
+        _client.Admin.Redrives.StartAsync(subscription, options, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken) =>
+        _client.Admin.Redrives.ListAsync(subscription, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken) =>
+        _client.Admin.Redrives.CancelAsync(subscription, id, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         _client.Admin.PurgeDeadLettersAsync(subscription, cancellationToken);
 

@@ -121,6 +121,15 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Has records of dead letters worked on again.</summary>
     Task<RedriveResult> RedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken);
 
+    /// <summary>Starts a redrive job without waiting for it.</summary>
+    Task<RedriveJob> StartRedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken);
+
+    /// <summary>The redrive jobs of one subscription, or of all.</summary>
+    Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken);
+
+    /// <summary>Asks a redrive job to stop.</summary>
+    Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken);
+
     /// <summary>Gives up the dead letters that are left; tells how many.</summary>
     Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken);
 

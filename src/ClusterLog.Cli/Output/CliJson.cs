@@ -53,6 +53,8 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(DeadLetterListJson))]
 [JsonSerializable(typeof(DeadLettersRedrivenJson))]
 [JsonSerializable(typeof(DeadLettersPurgedJson))]
+[JsonSerializable(typeof(RedriveJobJson))]
+[JsonSerializable(typeof(RedriveJobListJson))]
 [JsonSerializable(typeof(OffsetChangesJson))]
 [JsonSerializable(typeof(OffsetLineJson))]
 [JsonSerializable(typeof(SecurityChangeJson))]

@@ -54,6 +54,24 @@ public sealed class DeadLetterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Redrive_Detached_IsListedAndCancelled()
+    {
+        _cluster.Redrives.Add(new("mails", 1, RedriveState.Failed, 2, 0, 0) { Failure = "bad\u001b[2J" });
+        using var started = JsonDocument.Parse(await RunAsync("dlq", "redrive", "mails", "--detach", "-o", "json"));
+        Assert.Equal(2, started.RootElement.GetProperty("id").GetInt32());
+        Assert.Equal(2, _cluster.DeadLetters.Count);
+
+        var listed = await RunAsync("dlq", "jobs");
+        Assert.Matches("mails +2 +queued +0 +0 +2 ", listed);
+        Assert.Contains("Job 1 of mails failed: bad", listed, StringComparison.Ordinal);
+        Assert.DoesNotContain('\u001b', listed);
+
+        await RunAsync("dlq", "cancel", "mails");
+        Assert.Equal([RedriveState.Failed, RedriveState.Cancelled], _cluster.Redrives.Select(static job => job.State));
+        Assert.Equal("No active redrive jobs.\n", await RunAsync("dlq", "cancel", "mails"));
+    }
+
+    [Fact]
     public async Task Purge_WithoutAnybodyToAsk_WantsYes()
     {
         using var runner = new CommandRunner { Cluster = _cluster };

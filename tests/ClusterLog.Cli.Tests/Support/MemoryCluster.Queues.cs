@@ -1,5 +1,6 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Tests.Support;
 
@@ -51,9 +52,23 @@ internal sealed partial class MemoryCluster
     public Task<RedriveResult> RedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken)
     {
         RedriveOptions = options;
-        var count = DeadLetters.RemoveAll(letter => options.Where(letter));
+        var count = DeadLetters.RemoveAll(options.Selects);
         return Task.FromResult(new RedriveResult(count, options.Copies ? 0 : DeadLetters.Count));
     }
+
+    public List<RedriveJob> Redrives { get; } = [];
+
+    public Task<RedriveJob> StartRedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken)
+    {
+        Redrives.Add(new(subscription, Redrives.Count + 1, RedriveState.Queued, DeadLetters.Count, 0, 0) { Rate = options.Rate });
+        return Task.FromResult(Redrives[^1]);
+    }
+
+    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<RedriveJob>>([.. Redrives]);
+
+    public Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken) =>
+        Task.FromResult(Redrives[(int)id - 1] = Redrives[(int)id - 1] with { State = RedriveState.Cancelled });
 
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         Task.FromResult((long)DeadLetters.RemoveAll(static _ => true));

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using ClusterLog.Cli.Output;
+using ClusterLog.Client;
+
+namespace ClusterLog.Cli.Commands;
+
+/// <summary>`clusterlog dlq jobs` and `clusterlog dlq cancel`.</summary>
+internal static class RedriveJobCommands
+{
+    public static Command CreateList(CliHost host)
+    {
+        var subscription = SubscriptionArgument.Existing(host);
+        subscription.Arity = ArgumentArity.ZeroOrOne;
+        var command = new CliCommand(
+            "jobs",
+            "List redrive jobs and their progress",
+            new("List all", "clusterlog dlq jobs"),
+            new("State of the newest job", "clusterlog dlq jobs mails -o json | jq -r '.jobs[0].state'"))
+        {
+            subscription,
+        };
+        command.Details = "Shows active jobs and the last ten that have ended, newest first. SQS move tasks are listed "
+            + "under their dead-letter queue.";
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            var context = new CommandContext(host, parse);
+            await using var cluster = context.Connect();
+            var jobs = await cluster.ListRedrivesAsync(parse.GetValue(subscription), cancellationToken);
+            return await WriteAsync(context, jobs, RedriveJobText.List(jobs, context.Console.Palette), cancellationToken);
+        });
+        return command;
+    }
+
+    public static Command CreateCancel(CliHost host)
+    {
+        var subscription = SubscriptionArgument.Existing(host);
+        var id = Options.Long("--job", "The job's number. Default: all active jobs of the subscription", 1);
+        var command = new CliCommand(
+            "cancel",
+            "Cancel redrive jobs",
+            new("Cancel all jobs of a subscription", "clusterlog dlq cancel mails"),
+            new("Cancel one", "clusterlog dlq cancel mails --job 3"))
+        {
+            subscription, id,
+        };
+        command.Details = "A job stops after its current batch. The remaining dead letters stay.";
+        command.SetAction((parse, cancellationToken) => CancelAsync(
+            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(id), cancellationToken));
+        return command;
+    }
+
+    private static async Task<int> CancelAsync(
+        CommandContext context, string name, long? id, CancellationToken cancellationToken)
+    {
+        await using var cluster = context.Connect();
+
+        // Newest first, so that no queued job starts when the one before it ends.
+        IEnumerable<long> ids = id is { } one
+            ? [one]
+            : (await cluster.ListRedrivesAsync(name, cancellationToken))
+                .Where(static job => job.IsActive).Select(static job => job.Id);
+        List<RedriveJob> jobs = [];
+        foreach (var next in ids)
+        {
+            jobs.Add(await cluster.CancelRedriveAsync(name, next, cancellationToken));
+        }
+
+        var text = jobs.Count == 0 ? "No active redrive jobs.\n" : RedriveJobText.List(jobs, context.Console.Palette);
+        return await WriteAsync(context, jobs, text, cancellationToken);
+    }
+
+    private static async Task<int> WriteAsync(
+        CommandContext context, IEnumerable<RedriveJob> jobs, string text, CancellationToken cancellationToken)
+    {
+        await context.Console.WriteAsync(
+            context.Format == OutputFormat.Json
+                ? CliJson.Write(new RedriveJobListJson([.. jobs.Select(RedriveJobJson.From)]))
+                : text,
+            cancellationToken);
+        return ExitCode.Success;
+    }
+}
