@@ -53,6 +53,10 @@ internal static partial class GoldenMessages
             "ReceiveRequest.Isolates", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { Isolates = true }),
         new GoldenRequest<ReceiveRequest>(
             "ReceiveRequest.Isolates.PollId", 31, new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { PollId = 1L << 33 }),
+        new GoldenRequest<ReceiveRequest>(
+            "ReceiveRequest.Isolates.PollId.KeyBatches",
+            31,
+            new(Mails, [new(Topic, [3, 0])], -1, 20000, 100, 1048576) { KeyBatches = true }),
         Response(ApiKey.Receive, 31, new ReceiveResponse(
             Topic, 3, 60000, [Batch("Batch.Two")], [new(41, 1, 1L << 33, 1, 0), new(43, 1, 1L << 33, 3, 2)])),
         Response(ApiKey.Receive, 32, new ReceiveResponse(string.Empty, -1, 60000, [], []), "ReceiveResponse.None"),
@@ -64,6 +68,8 @@ internal static partial class GoldenMessages
         ])),
         Response(
             ApiKey.Settle, 33, new SettleResponse([ErrorCode.None, ErrorCode.LeaseLost, ErrorCode.OffsetOutOfRange])),
+        Response(
+            ApiKey.Settle, 33, new SettleResponse([ErrorCode.LeaseLost]) { Outdated = [0] }, "SettleResponse.Outdated"),
         new GoldenRequest<SeekRequest>("SeekRequest", 34, new(Mails, Topic, 3, 30000, 1L << 33, true)),
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
         new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
