@@ -32,7 +32,9 @@ public sealed class Worker : IWorker
         (_access, Subscription, Options) = (access, subscription, options);
         _receiver = new Receiver(access, subscription, new ReceiverOptions
         {
-            Mode = ReceiveMode.Worker,
+            // Key batches are not buffered, so only one leader is asked at a time.
+            Mode = options.KeyBatches ? ReceiveMode.Consumer : ReceiveMode.Worker,
+            KeyBatches = options.KeyBatches,
             Lease = options.Lease,
             BytesMax = options.ReceiveBytesMax,
             InFlightMax = options.InFlightMax,

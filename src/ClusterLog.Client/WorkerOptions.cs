@@ -61,6 +61,12 @@ public sealed record WorkerOptions
     /// </summary>
     public TimeSpan IsolationTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// With <c>order=key</c>, lets one receive return several records of a key, in offset order; default false. Process
+    /// them in that order, and release the later ones when one fails. Handlers and <see cref="Prefetch"/> refuse it.
+    /// </summary>
+    public bool KeyBatches { get; init; }
+
     /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
     internal bool IsForHandlers { get; init; }
 
@@ -81,6 +87,13 @@ public sealed record WorkerOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(IsolationTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(IsolationTimeout, LeaseMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(StopTimeout, TimeSpan.Zero);
+        if (ReceivesAhead && KeyBatches)
+        {
+            throw new ArgumentException(
+                "WorkerOptions.KeyBatches needs OpenWorker without Prefetch. Handlers and prefetching would start a "
+                + "record before the previous one of its key is settled.");
+        }
+
         if (ReceivesAhead && ZeroLease.Is(Lease ?? LeaseMax))
         {
             throw new ArgumentException($"WorkerOptions.Lease is {Lease}. {ZeroLease.Advice}");

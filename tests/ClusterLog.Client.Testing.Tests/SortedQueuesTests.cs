@@ -28,6 +28,30 @@ public sealed class SortedQueuesTests
     }
 
     [Fact]
+    public async Task KeyBatches_ReleasedAndAckedLate_KeepTheirOrder()
+    {
+        var options = new WorkerOptions { KeyBatches = true };
+        await using var cluster = await TestCluster.StartAsync(new() { Topics = ["orders"] }, Cancelled);
+        await using var client = await SubscribeAsync(cluster, ("order", "key"));
+        await ProduceAsync(client, Record("a1", "a"), Record("a2", "a"), Record("a3", "a"));
+        await using var worker = client.OpenWorker("work", options);
+        await using var plain = client.OpenWorker("work");
+        var batch = await worker.ReceiveAsync(10, cancellationToken: Cancelled);
+        Assert.Equal(["a1", "a2", "a3"], Values(batch));
+
+        await worker.ReleaseAsync([batch[0], batch[1]], cancellationToken: Cancelled);
+        Assert.Empty(await plain.ReceiveAsync(10, TimeSpan.Zero, Cancelled));
+        await worker.AckAsync([batch[0]], Cancelled);
+        await worker.ReleaseAsync([batch[2]], cancellationToken: Cancelled);
+
+        Assert.Equal(["a2"], Values(await plain.ReceiveAsync(10, cancellationToken: Cancelled)));
+        await Assert.ThrowsAsync<LeaseLostException>(() => worker.AckAsync([batch[1]], Cancelled));
+        Assert.Throws<ArgumentException>(() => client.OpenWorker("work", options with { Prefetch = 1 }));
+        await Assert.ThrowsAsync<ArgumentException>(
+            () => client.WorkAsync("work", static (_, _) => Task.CompletedTask, options, Cancelled));
+    }
+
+    [Fact]
     public async Task Key_OfProducersWithHashesAndWithout_IsTheSame()
     {
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["orders"] }, Cancelled);

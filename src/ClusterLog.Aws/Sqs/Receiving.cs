@@ -36,6 +36,7 @@ internal sealed class Receiving : IDisposable
                 Topic = queue.Topic,
                 Lease = TimeSpan.FromMilliseconds(leaseMs),
                 BytesMax = ResponseBytesMax,
+                KeyBatches = queue.IsFifo,
                 Exists = () => call.Broker.FindSubscription(queue.Topic) is not null,
                 ReportsAtOnce = Backpressure.Is,
             };

@@ -23,6 +23,12 @@ internal sealed class Receiver : IAsyncDisposable
         Leases = new LeaseTable(access.Time);
         _readers = new LeaseReaders(Leases, new Prefetch(options.Prefetch, access.Time));
         _keeper = new LeaseKeeper(access, subscription, options, Leases, _readers.StopAhead);
+        if (options.KeyBatches)
+        {
+            // The rest of a key's batch must not reach a later call, which may run before this one's records are done.
+            _readers.Served += _keeper.ReturnWaiting;
+        }
+
         _polls = new PollLoop(access, subscription, options, _keeper, _readers);
     }
 

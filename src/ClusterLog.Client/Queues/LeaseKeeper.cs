@@ -137,7 +137,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
         else if (call.Verb != SettleVerb.Return)
         {
-            var lost = call.MayBeDone ? [] : call.Lost;
+            var lost = call.MayBeDone && !call.HasOutdated ? [] : call.Lost;
             Failure = call.Failure ?? (lost.Count > 0 ? new LeaseLostException(lost) : Failure);
         }
     }

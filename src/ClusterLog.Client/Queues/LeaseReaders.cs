@@ -14,6 +14,9 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     /// <summary>Raised when <see cref="IsAbandoned"/> becomes true, on any thread.</summary>
     public event Action? Abandoned;
 
+    /// <summary>Raised under the lock when a reader has taken records, before the next reader can take any.</summary>
+    public event Action? Served;
+
     /// <summary>Whether the last reader was cancelled and nothing is prefetched, so that no record is wanted soon.</summary>
     public bool IsAbandoned => _isAbandoned;
 
@@ -98,6 +101,7 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
             while (_readers.Count > 0 && leases.Take(_readers[0].RecordsMax) is { Count: > 0 } taken)
             {
                 ahead.OnTaken(taken.Count);
+                Served?.Invoke();
                 _readers[0].Leases.SetResult(taken);
                 _readers.RemoveAt(0);
             }

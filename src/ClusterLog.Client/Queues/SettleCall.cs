@@ -44,6 +44,9 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
     public bool MayBeDone => _wasUnanswered
         && (_outdated is null || _errors.Where((error, i) => error == ErrorCode.LeaseLost && !IsOutdated(i)).Any());
 
+    /// <summary>Whether <see cref="IsOutdated"/> holds for any record.</summary>
+    public bool HasOutdated => _outdated is not null;
+
     /// <summary>Whether an ack left the record in the queue. Brokers before 0.3.0 do not report that.</summary>
     public bool IsOutdated(int index) => _outdated?[index] ?? false;
 

@@ -38,11 +38,12 @@ internal static class QueueRoutes
 
     private static async Task<Received> ReceiveAsync(ApiCall call, string subscription, ReceiveBody? body)
     {
-        var (limit, waitMs, leaseMs) = body ?? new();
+        var (limit, waitMs, leaseMs, keyBatches) = body ?? new();
         var options = new ReceiverOptions
         {
             Lease = leaseMs is { } lease ? TimeSpan.FromMilliseconds(Lease(lease)) : null,
             BytesMax = ResponseBytesMax,
+            KeyBatches = keyBatches,
             ReportsAtOnce = Backpressure.Is,
         };
         var (credit, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
@@ -77,7 +78,7 @@ internal static class QueueRoutes
         }
         : null;
 
-    internal sealed record ReceiveBody(int Limit = 1, int WaitMs = 0, int? LeaseMs = null);
+    internal sealed record ReceiveBody(int Limit = 1, int WaitMs = 0, int? LeaseMs = null, bool KeyBatches = false);
 
     internal sealed record Received(IReadOnlyList<Delivery> Items);
 

@@ -91,10 +91,58 @@ public sealed class MessageTests(AwsCluster aws)
         Assert.Equal("later", (await aws.ReceiveAsync(url, 1))[0].Body);
     }
 
+    [Fact]
+    public async Task Delete_AfterVisibilityZeroOnTheLastAttempt_RemovesTheMessage()
+    {
+        var dead = await aws.CreateAsync("zero-dead");
+        var arn = (await aws.Sqs[0].GetQueueAttributesAsync(dead, ["QueueArn"], Token)).QueueARN;
+        var policy = $$"""{"deadLetterTargetArn":"{{arn}}","maxReceiveCount":"1"}""";
+        var url = await aws.CreateAsync("zero", ("RedrivePolicy", policy));
+        await aws.Sqs[0].SendMessageAsync(url, "work", Token);
+        var handle = (await aws.ReceiveAsync(url, 1))[0].ReceiptHandle;
+
+        await aws.Sqs[2].ChangeMessageVisibilityAsync(url, handle, 0, Token);
+        Assert.Equal((1, 0, 0), await aws.CountAsync(url));
+        await aws.Sqs[0].DeleteMessageAsync(url, handle, Token);
+
+        Assert.Equal((0, 0, 0), await aws.CountAsync(url));
+        await aws.ReceiveAsync(url, 0);
+        await aws.ReceiveAsync(dead, 0);
+    }
+
+    [Fact]
+    public async Task Fifo_BatchOfOneGroup_ReturnsInOrderAndRefusesOutdatedHandles()
+    {
+        var url = await aws.CreateAsync("batch.fifo", ("FifoQueue", "true"), ("ContentBasedDeduplication", "true"));
+        var entries = "abc".Select(static c => new SendMessageBatchRequestEntry($"{c}", $"{c}") { MessageGroupId = "g" });
+        await aws.Sqs[0].SendMessageBatchAsync(url, [.. entries], Token);
+        var first = await aws.ReceiveAsync(url, 3);
+        await aws.Sqs[2].DeleteMessageAsync(url, first[0].ReceiptHandle, Token);
+        await aws.Sqs[2].ChangeMessageVisibilityAsync(url, first[1].ReceiptHandle, 0, Token);
+        await aws.ReceiveAsync(url, 0);
+        await aws.Sqs[2].ChangeMessageVisibilityAsync(url, first[2].ReceiptHandle, 0, Token);
+
+        var again = await aws.ReceiveAsync(url, 2);
+
+        Assert.Equal("abcbc", string.Concat(first.Concat(again).Select(static one => one.Body)));
+        var outdated = aws.Sqs[0].DeleteMessageAsync(url, first[1].ReceiptHandle, Token);
+        Assert.Equal("InvalidParameterValue", await CodeAsync(outdated));
+        var deleted = await aws.Sqs[0].DeleteMessageBatchAsync(
+            url,
+            [
+                new("repeated", first[0].ReceiptHandle),
+                new("outdated", first[1].ReceiptHandle),
+                new("latest", again[1].ReceiptHandle),
+            ],
+            Token);
+        Assert.Equal(["outdated ReceiptHandleIsInvalid"], deleted.Failed.Select(static one => $"{one.Id} {one.Code}"));
+        Assert.Equal((0, 1, 0), await aws.CountAsync(url));
+    }
+
     [Theory]
-    [InlineData("queue", "a1")]
-    [InlineData("messageGroup", "a1 b1")]
-    public async Task Fifo_AcrossBrokers_DeduplicatesAndHoldsBackTheGroup(string scope, string heads)
+    [InlineData("queue", "")]
+    [InlineData("messageGroup", "b1")]
+    public async Task Fifo_AcrossBrokers_DeduplicatesAndHoldsBackTheGroup(string scope, string others)
     {
         var url = await aws.CreateAsync(scope + ".fifo", ("FifoQueue", "true"), ("DeduplicationScope", scope));
         foreach (var (index, body) in "a1 a1 a2 b1".Split(' ').Index())
@@ -102,10 +150,12 @@ public sealed class MessageTests(AwsCluster aws)
             await aws.Sqs[index % 3].SendMessageAsync(new(url, body) { MessageGroupId = body[..1], MessageDeduplicationId = body[1..] }, Token);
         }
 
-        var messages = await aws.ReceiveAsync(url, heads.Split(' ').Length);
-        Assert.Equal(heads.Split(' '), messages.Select(static one => one.Body));
+        var single = new ReceiveMessageRequest(url) { WaitTimeSeconds = 20 };
+        var head = Assert.Single((await aws.Sqs[1].ReceiveMessageAsync(single, Token)).Messages);
+        var messages = await aws.ReceiveAsync(url, others.Length > 0 ? 1 : 0);
+        Assert.Equal(("a1", others), (head.Body, string.Concat(messages.Select(static one => one.Body))));
         await aws.ReceiveAsync(url, 0);
-        await aws.Sqs[2].DeleteMessageAsync(url, messages[0].ReceiptHandle, Token);
+        await aws.Sqs[2].DeleteMessageAsync(url, head.ReceiptHandle, Token);
 
         var attempt = new ReceiveMessageRequest(url) { ReceiveRequestAttemptId = "lost-response", WaitTimeSeconds = 20 };
         var next = Assert.Single((await aws.Sqs[1].ReceiveMessageAsync(attempt, Token)).Messages);

@@ -29,6 +29,22 @@ public sealed class QueueTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task Receipt_OfAKeyBatch_AcksAfterADelayedNack()
+    {
+        var queue = await CreateAsync("keyed", 1, "{'key':'k','value':'a'},{'key':'k','value':'b'}");
+        await _admin.OkAsync($"PATCH {queue}/settings", "{'order':'key'}");
+        var first = await ReceiveAsync(queue);
+        await _admin.OkAsync($"POST {queue}/nack", $"{{{Receipts(first)},'delayMs':600000}}");
+        (await _admin.OkAsync($"POST {queue}/receive", "{'limit':9,'keyBatches':true}")).Has("items", "");
+
+        await _admin.OkAsync($"POST {queue}/ack", $"{{{Receipts(first)}}}");
+
+        (await ReceiveAsync(queue)).Has("items/record/value", "b");
+        await _admin.OkAsync($"POST {queue}/seek", "{'to':0}");
+        (await ReceiveAsync(queue, ",'limit':9,'keyBatches':true")).Has("items/record/value", "a,b");
+    }
+
+    [Fact]
     public async Task Receive_SeveralLeaders_LeasesOnlyWhatItReturnsAndLetsLeasesExpire()
     {
         var queue = await CreateAsync("spread", 3, "{'value':'a','partition':0},{'value':'b','partition':1},{'value':'c','partition':2}");
