@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Amqp.Connections;
-using ClusterLog.Amqp.Consuming;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Jobs;
 using Microsoft.AspNetCore.Connections;
@@ -17,12 +16,12 @@ internal static class AmqpSetup
         .AddSingleton<MemoryBudget>()
         .AddSingleton<TopologyCache>()
         .AddSingleton<AmqpGateway>()
-        .AddSingleton<IBackgroundJob, DeadLetterForwarder>()
         .AddSingleton<IBackgroundJob, ExchangeSweeper>();
 
     /// <summary>Serves connections. TLS and the connection limit are already applied.</summary>
     public static ConnectionDelegate CreateHandler(IServiceProvider services) => connection => services.GetRequiredService<AmqpGateway>().ServeAsync(
         connection.Transport,
         ((IPEndPoint)connection.RemoteEndPoint!).Address,
+        connection.ConnectionClosed,
         connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
 }

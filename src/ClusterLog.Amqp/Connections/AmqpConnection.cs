@@ -7,7 +7,13 @@ using ClusterLog.Client;
 namespace ClusterLog.Amqp.Connections;
 
 /// <summary>Reads a connection's frames in order, keeps its heartbeats and timeouts, and closes it.</summary>
-internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState state, Handshake handshake, AmqpGateway gateway, IPAddress address)
+internal sealed class AmqpConnection(
+    IDuplexPipe transport,
+    ConnectionState state,
+    Handshake handshake,
+    AmqpGateway gateway,
+    IPAddress address,
+    CancellationToken disconnected)
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
@@ -17,6 +23,11 @@ internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState stat
     private Method _method;
     private long _readingSince;
     private long _ticks;
+    private long _frames;
+    private long _framesAtTick;
+
+    /// <summary>Whether the client may hold messages or exclusive queues, which others wait for.</summary>
+    private bool _mayHold;
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -110,6 +121,7 @@ internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState stat
     /// <summary>True if the client closes the connection.</summary>
     private async ValueTask<bool> HandleAsync(Frame frame)
     {
+        _frames++;
         if (state.Outbox.Length > state.Options.UnsentBytesMax || state.Budget.IsFull)
         {
             await state.Outbox.WhenBelow(state.Budget.IsFull ? 1 : state.Options.UnsentBytesMax).WaitAsync(state.Closing);
@@ -128,6 +140,7 @@ internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState stat
                 break;
             case { Channel: > 0, Type: not Frame.HeartbeatType } when _channels is not null:
                 await _channels.HandleAsync(frame, _method, reader);
+                _mayHold |= _method is Method.BasicConsume or Method.BasicGet || _channels.OwnsQueues;
                 break;
             default:
                 throw new AmqpException(ReplyCode.UnexpectedFrame, $"unexpected frame of type {frame.Type} on channel {frame.Channel}");
@@ -142,19 +155,26 @@ internal sealed class AmqpConnection(IDuplexPipe transport, ConnectionState stat
         {
             state.Outbox.Trim();
             var seconds = state.HeartbeatSeconds;
+
+            // A stalled reader never reaches the end of the stream. A client that only publishes is not cut short, so that
+            // all it sent is stored.
+            var isStalled = _mayHold && _readingSince == 0 && _frames == _framesAtTick;
+            _framesAtTick = _frames;
             var failure = handshake.Lease is not { } lease ? (IsOver(_startedAt, state.Options.HandshakeTimeout) ? "the handshake timed out" : null)
                 : !gateway.Broker.IsServing ? "the broker is stopping"
                 : !lease.Caller.Session.IsValid || lease.Ended.IsCancellationRequested ? "the login has expired or was revoked"
                 : seconds > 0 && IsOver(_readingSince, TimeSpan.FromSeconds(2 * seconds)) ? "missed heartbeats from client"
+                : isStalled && disconnected.IsCancellationRequested ? "the client has disconnected"
                 : IsOver(state.Outbox.WritingSince, state.Options.WriteTimeout) ? "the client does not read"
                 : null;
             if (failure is not null)
             {
                 state.Close(Forced(failure));
             }
-            else if (seconds > 0 && ++_ticks % seconds == 0 && state.Outbox.Length == 0)
+            else if ((isStalled || (seconds > 0 && ++_ticks % seconds == 0)) && state.Outbox.Length == 0)
             {
-                // Two ticks make a second, so this is half the timeout.
+                // Two ticks make a second, so this is half the timeout. A close may also be queued behind unread input:
+                // then only a write finds it, to which the client's host answers with a reset.
                 state.Outbox.Open().BeginFrame(Frame.HeartbeatType, 0).End();
             }
         }

@@ -10,11 +10,15 @@ namespace ClusterLog.Amqp.Connections;
 internal sealed record AmqpGateway(
     AmqpOptions Options, MemoryBudget Budget, TopologyCache Topology, Callers Callers, ILocalBroker Broker, TimeProvider Time, ILogger<AmqpGateway> Logger)
 {
-    public async Task ServeAsync(IDuplexPipe transport, IPAddress address, CancellationToken stopping)
+    /// <param name="transport">The client's connection.</param>
+    /// <param name="address">The client's address.</param>
+    /// <param name="disconnected">Cancelled when the socket has closed, which may be before all its input is read.</param>
+    /// <param name="stopping">Cancelled when the broker stops.</param>
+    public async Task ServeAsync(IDuplexPipe transport, IPAddress address, CancellationToken disconnected, CancellationToken stopping)
     {
         using var state = new ConnectionState(Options, Budget, Time);
         using var handshake = new Handshake(state, this, address);
-        await new AmqpConnection(transport, state, handshake, this, address).RunAsync(stopping);
+        await new AmqpConnection(transport, state, handshake, this, address, disconnected).RunAsync(stopping);
         await state.Cancelled;
     }
 }

@@ -17,6 +17,8 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
     private readonly QueueDeclarations _queues = new(host);
     private readonly QueueWriter _writer = new(host, connection.Options);
 
+    public bool OwnsQueues => _queues.OwnsAny;
+
     public async ValueTask HandleAsync(Frame frame, Method method, FieldReader reader)
     {
         var number = frame.Channel;
@@ -74,8 +76,9 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
         var open = _channels.Values.OfType<AmqpChannel>().ToList();
         await Task.WhenAll(open.Select(static channel => channel.StopConsumersAsync()));
         await Task.WhenAll(open.Select(CloseAsync));
-        await _writer.DisposeAsync();
-        await _queues.DisposeAsync();
+
+        // Publishes that wait, as on a full disk, must not keep the exclusive queues alive.
+        await Task.WhenAll(_queues.DisposeAsync().AsTask(), _writer.DisposeAsync().AsTask());
     }
 
     private void SendClose(int number, AmqpException reason, Method cause) => connection.Send(number, Method.ChannelClose, writer => reason.Write(writer, cause));

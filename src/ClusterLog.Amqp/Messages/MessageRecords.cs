@@ -3,6 +3,7 @@ using System.Text.Json;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
+using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;
 
 namespace ClusterLog.Amqp.Messages;
 
@@ -56,6 +57,7 @@ internal static class MessageRecords
         message[Property.MessageId] = record.MessageId is { } id ? Field.Of(id) : default;
         message[Property.Priority] = record.Priority > 0 ? Field.Of(record.Priority, 'B') : default;
         ReadOnlySpan<byte> types = [];
+        LetterTrail? trail = null;
         for (var i = 0; i < record.Headers.Count; i++)
         {
             var (name, value) = record.Headers[i];
@@ -64,12 +66,27 @@ internal static class MessageRecords
                 types = value.GetValueOrDefault().Span;
                 message.Headers ??= [];
             }
+            else if (name == LetterTrail.Header)
+            {
+                trail = LetterTrail.Parse(value);
+            }
             else if (!TrySetProperty(message, name, value))
             {
                 (message.Headers ??= [])[name.StartsWith(Escape, StringComparison.Ordinal) ? name[Escape.Length..] : name] =
                     FieldText.Parse(types.IsEmpty ? 'S' : (char)types[0], value);
                 types = types.IsEmpty ? types : types[1..];
             }
+        }
+
+        if (trail is not null)
+        {
+            // x-death replaces these.
+            foreach (var header in record.Headers.Where(static one => one.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal)))
+            {
+                message.Headers?.Remove(header.Name);
+            }
+
+            Deaths.Apply(message, trail);
         }
 
         if (record.Key is { } key)

@@ -15,6 +15,9 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
     private readonly Dictionary<string, QueueAttachment> _owned = [];
 
+    /// <summary>Whether the connection has declared an exclusive queue.</summary>
+    public bool OwnsAny => _owned.Count > 0;
+
     public static string NewName(string prefix) => prefix + RandomNumberGenerator.GetHexString(24, lowercase: true);
 
     public Queue Get(string name) => Find(name) ?? throw host.NotFound("queue", name);
@@ -153,7 +156,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             host.Authorize("AmqpQueue", host.ResourceOf(exchange), AclOperation.Write);
         }
 
-        var buffer = $"{host.ResourceOf(name)}._dlx-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        var id = RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var buffer = host.ResourceOf(name) + DeadLetterRoute.BufferMarker + id;
         var route = new DeadLetterRoute(host.Name, name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
         var options = new QueueOptions
         {

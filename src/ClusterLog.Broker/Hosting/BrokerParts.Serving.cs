@@ -67,6 +67,8 @@ internal sealed partial class BrokerParts
 
     private LetterBox Letters { get; set; } = null!;
 
+    private LetterParts Forwarding { get; set; } = null!;
+
     /// <summary>What metrics show and nobody counts all the time.</summary>
     private MetricsSurvey Survey { get; set; } = null!;
 
@@ -107,6 +109,7 @@ internal sealed partial class BrokerParts
             () => Metadata.Snapshot,
             Clock,
             loggers.CreateLogger(LogCategories.DeadLetterCourier));
+        Forwarding = new(Clients, Letters, Courier, loggers.CreateLogger(LogCategories.DeadLetterCourier));
         AuditWriter = new(Options.Audit, AuditBuffers, Metadata, MetadataService, Courier.AppendAsync, Time, loggers.CreateLogger(LogCategories.Audit));
     }
 
@@ -118,6 +121,7 @@ internal sealed partial class BrokerParts
             Shards,
             new GroupLagSurvey(Options.BrokerId, Shards, Leaders, Mesh, Lags, Clock),
             new QueueSurvey(Shards, Lags, () => Metadata.Snapshot, Clock),
+            new LetterSurvey(Clients.WaitingLetters, () => Metadata.Snapshot),
             Time,
             logger);
         Exporter.Prepare = Survey.RefreshAsync;

@@ -115,6 +115,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.AuditWriter.Start();
             parts.Tiering?.Start();
             parts.Reaper.Start();
+            parts.Forwarding.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
                 parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
@@ -143,6 +144,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
         await DisposeAsync(Reaper);
+        await DisposeAsync(Forwarding);
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
         await DisposeAsync(Tiering);

@@ -11,8 +11,9 @@ internal static class LetterRoutes
         ApiRoute.Async<DescribeSubscriptionsRequest>(async (request, body) =>
         {
             var listed = await subscriptions.DescribeAsync(request, body.Names);
-            listed = body.Names.Count == 0 ? letters.WithoutBuffers(listed) : listed;
-            request.Succeed(new DescribeSubscriptionsResponse(await letters.AddPlacesAsync(request, listed)));
+            var isList = body.Names.Count == 0;
+            listed = await letters.AddPlacesAsync(isList ? letters.WithoutBuffers(listed) : listed, isList);
+            request.Succeed(new DescribeSubscriptionsResponse(listed));
         }),
 
         ApiRoute.Async<DeadLettersRequest>(async (request, body) =>

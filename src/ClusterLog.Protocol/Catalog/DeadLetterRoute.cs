@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Protocol.Catalog;
@@ -15,11 +16,8 @@ internal sealed record DeadLetterRoute(string VirtualHost, string Queue, string?
 {
     public const string Kind = "amqp.dead-letters";
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
+    /// <summary>What a buffer's name has between its queue's name and a random id.</summary>
+    public const string BufferMarker = "._dlx-";
 
     public static CatalogKey KeyOf(string buffer) => new(Kind, AclResourceType.Subscription, buffer);
 
@@ -28,7 +26,7 @@ internal sealed record DeadLetterRoute(string VirtualHost, string Queue, string?
     {
         try
         {
-            return entry is null ? null : JsonSerializer.Deserialize<DeadLetterRoute>(entry.Value.Span, Json);
+            return entry is null ? null : AmqpValues.Decode<DeadLetterRoute>(entry);
         }
         catch (JsonException)
         {

@@ -29,9 +29,9 @@ public sealed class CodecTests
     [InlineData("rejected", false)]
     public void Deaths_AreACycleOnlyWithoutARejection(string reason, bool isCycle)
     {
-        var message = new Message("", "work");
-        Deaths.Add(message, "work", reason, default);
-        Deaths.Add(message, "wait", "expired", default);
-        Assert.Equal(isCycle, Deaths.IsCycle(message, "work"));
+        var trail = new Protocol.Batches.LetterTrail("", ["work"], [])
+            .Add("work", reason, 0, "", "wait")
+            .Add("wait", "expired", 0, "", "work");
+        Assert.Equal(isCycle, trail.IsCycle("work"));
     }
 }

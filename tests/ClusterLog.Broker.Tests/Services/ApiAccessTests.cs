@@ -52,7 +52,7 @@ public sealed class ApiAccessTests(GuardedBroker broker) : IClassFixture<Guarded
         Of(new CreateQueueRequest("q", 1, 1, 1, [], [new("dead.letter.topic", "t")], [], 0, 0), "Create Subscription q,Read Topic q,Create Topic q,Write Topic t"),
         Of(new AttachQueueRequest("s", 0, 1, AttachmentRole.Consumer, 60_000, 0), "Read Subscription s"),
         Of(new CountQueueRequest("s", "t", 9, true, 0), "Alter Subscription s,Read Topic t", UnknownPartition),
-        Of(new DeadLettersRequest("s", "t", 0, true, [new(0, 1)]), "Read Subscription s,Read Topic t", UnknownSubscription),
+        Of(new DeadLettersRequest("s", "t", 0, true, [new(0, 1)]), "Read Subscription s,Alter Subscription s,Read Topic t", UnknownSubscription),
         Of(new MovePartitionRequest("t", 0, [1], 0), Alter),
         Of(new ListMovesRequest(), Describe),
         Of(new RebalanceRequest(true, 0), Alter),

@@ -33,6 +33,9 @@ internal static class DeadLetter
     /// <summary>The subscription whose letter a record is; empty for other records.</summary>
     public static string SourceOf(in BatchRecord record) => Read(record.Headers, "subscription");
 
+    /// <summary>Why a letter's record failed last.</summary>
+    public static string ReasonOf(in BatchRecord letter) => Read(letter.Headers, "reason");
+
     /// <summary>The offset of a letter's original; null for other subscriptions and partitions.</summary>
     public static long? OffsetIn(in BatchRecord letter, string subscription, TopicPartition source) =>
         Read(letter.Headers, "subscription") == subscription

@@ -25,6 +25,9 @@ internal sealed class LetterBox(
     /// <summary>The maximum size of a letter's batch. Record size limits do not apply: the record has already been accepted.</summary>
     public int BytesMax => frameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
 
+    /// <summary>Called after a letter is committed.</summary>
+    public Action<PartitionInfo>? OnAppended { get; set; }
+
     /// <summary>Appends a letter, and waits for its commit.</summary>
     /// <param name="group">The partition's.</param>
     /// <param name="letter">One batch, which is the partition's from now on.</param>
@@ -57,7 +60,13 @@ internal sealed class LetterBox(
             work.Abandon();
         }
 
-        return await reply.Answer;
+        var answer = await reply.Answer;
+        if (answer.Error == ErrorCode.None)
+        {
+            OnAppended?.Invoke(partition);
+        }
+
+        return answer;
     }
 
     /// <summary>Does so for a peer.</summary>

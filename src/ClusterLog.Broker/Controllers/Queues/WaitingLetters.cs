@@ -32,28 +32,40 @@ internal sealed class WaitingLetters(
         SubscriptionInfo source, LetterQueue queue, long from, bool skipsLeased) =>
         FindAsync(source, queue, [(from, long.MaxValue)], skipsLeased, time.GetTimestamp());
 
-    /// <summary>Null if another broker leads, or the letters are still being indexed.</summary>
-    /// <param name="source">Whose letters are counted.</param>
-    /// <param name="queue">One of its <see cref="LetterQueues"/>.</param>
-    /// <param name="startedAt">The timestamp at which the request began: all its counts share one time limit.</param>
-    public async Task<long?> TryCountAsync(SubscriptionInfo source, LetterQueue queue, long startedAt)
+    /// <summary>
+    /// Makes a function that counts a source's letters in one of its queues: null if another broker leads, or they are still
+    /// being indexed. Its calls, one at a time, share one time limit and one look at each queue.
+    /// </summary>
+    public Func<SubscriptionInfo, LetterQueue, ValueTask<long?>> NewCounter()
     {
-        if (queue.Partition.RunningOn(broker).IsNone || await TryLookAsync(queue, skipsLeased: false) is not { } state)
+        var startedAt = time.GetTimestamp();
+        Dictionary<(GroupId, LogIndex?, LogIndex?), (long Start, List<(long First, long End)> Waiting)?> looks = [];
+        return async (source, queue) =>
         {
-            return null;
-        }
+            var key = (queue.Partition.Group, queue.Queue?.Id, queue.Progress?.Id);
+            if (!looks.TryGetValue(key, out var look))
+            {
+                var state = await TryLookAsync(queue, skipsLeased: false);
+                looks[key] = look = state is null ? null : (state.Start, state.Waiting.ToList());
+            }
 
-        try
-        {
-            var letters = await FindOwnAsync(source, queue.Partition, state.Start, state.Waiting, startedAt);
-            return letters.Sum(static range => range.End - range.First);
-        }
-        catch (BrokerException)
-        {
-            // The count is unknown for now, which must not fail the rest of a description.
-            return null;
-        }
+            try
+            {
+                return look is var (start, waiting)
+                    ? (await FindOwnAsync(source, queue.Partition, start, waiting, startedAt)).Sum(static one => one.End - one.First)
+                    : null;
+            }
+            catch (BrokerException)
+            {
+                // The count is unknown for now, which must not fail the other counts.
+                return null;
+            }
+        };
     }
+
+    /// <summary>All unfinished records of a subscription, whoever's letters they are; null if another broker leads.</summary>
+    public async Task<List<(long First, long End)>?> TryListAsync(PartitionInfo partition, SubscriptionInfo subscription) =>
+        (await TryLookAsync(new LetterQueue(partition, subscription, null), skipsLeased: false))?.Waiting.ToList();
 
     /// <summary>Removes the source's letters among ascending ranges, except those that a consumer holds.</summary>
     /// <returns>How many were removed.</returns>
@@ -202,6 +214,11 @@ internal sealed class WaitingLetters(
 
     private Task<QueueState?> TryLookAsync(LetterQueue queue, bool skipsLeased)
     {
+        if (queue.Partition.RunningOn(broker).IsNone)
+        {
+            return Task.FromResult<QueueState?>(null);
+        }
+
         var leasesEndedBy = skipsLeased ? time.GetUtcNow().ToUnixTimeMilliseconds() : long.MaxValue;
         return shards.AskAsync(queue.Partition.Group, shard =>
         {

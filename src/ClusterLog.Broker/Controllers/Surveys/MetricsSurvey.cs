@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// Looks for what metrics show and nobody counts all the time: sizes of topics, partitions without a leader, lags of consumer
 /// groups, what subscriptions have left to do. It does so when somebody reads the metrics, and never else. Thread safe.
 /// </summary>
-internal sealed class MetricsSurvey(ShardSet shards, GroupLagSurvey groups, QueueSurvey queues, TimeProvider time, ILogger logger)
+internal sealed class MetricsSurvey(ShardSet shards, GroupLagSurvey groups, QueueSurvey queues, LetterSurvey deadLetters, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
     /// <summary>How old its figures may be: several who scrape share one look.</summary>
@@ -98,7 +98,7 @@ internal sealed class MetricsSurvey(ShardSet shards, GroupLagSurvey groups, Queu
         var replicas = ShardSurvey.Sum(await shards.AskAllAsync(ShardSurvey.Of));
         var (lags, hidden) = await lagging;
         var (depths, hiddenQueues) = await queueing;
-        var letters = await queues.CountLettersAsync();
+        var letters = await deadLetters.LookAsync();
         return replicas with
         {
             GroupLags = [.. lags.Take(BrokerMetrics.ShownMax)],

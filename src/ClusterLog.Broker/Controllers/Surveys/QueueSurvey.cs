@@ -2,7 +2,6 @@ using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 
@@ -19,7 +18,12 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
     public async Task<(IReadOnlyList<QueueDepth> Depths, int Hidden)> LookAsync()
     {
         var found = await shards.AskAllAsync(Look);
-        Position[] positions = [.. found.SelectMany(static shard => shard.Positions)];
+        var snapshot = metadata();
+        Position[] positions =
+        [
+            .. found.SelectMany(static shard => shard.Positions)
+                .Where(position => !LetterQueues.IsBuffer(snapshot, position.Depth.Subscription)),
+        ];
         var lags = await reader.ReadAsync(Array.ConvertAll(positions, static position => position.Oldest));
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         var depths = positions
@@ -28,34 +32,6 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
             .Select(static partitions => partitions.Aggregate(static (one, other) => one + other))
             .OrderByDescending(static depth => depth.Oldest);
         return ([.. depths], found.Sum(static shard => shard.Hidden));
-    }
-
-    /// <summary>The subscriptions whose letters go to a partition that is led here, the one with the most first.</summary>
-    /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
-    public async Task<IReadOnlyList<LetterDepth>> CountLettersAsync()
-    {
-        var snapshot = metadata();
-        var found = await shards.AskAllAsync(shard => CountLetters(shard, snapshot));
-        return [.. found.SelectMany(static shard => shard).OrderByDescending(static depth => depth.Letters)];
-    }
-
-    private static List<LetterDepth> CountLetters(Shard shard, MetadataSnapshot snapshot)
-    {
-        List<LetterDepth> depths = [];
-        foreach (var subscription in snapshot.Subscriptions.Values)
-        {
-            if (snapshot.FindPartition(subscription.Settings.DeadLetterTopic, 0) is { } target
-                && shard.Find(target.Group) is { IsReadyToServe: true, Machine: Partition letters })
-            {
-                var left = letters.Address.FindServed(RedriveSubscription.NameOf(subscription.Name)) is { } redrive
-                    && Look(letters, redrive).Depth is var depth
-                        ? depth.Ready + depth.Leased + depth.Waiting
-                        : letters.HighWatermark - letters.FirstOffset;
-                depths.Add(new LetterDepth(subscription.Name, subscription.Topic, left));
-            }
-        }
-
-        return depths;
     }
 
     // A producer's clock may be ahead of ours: then the record is new.

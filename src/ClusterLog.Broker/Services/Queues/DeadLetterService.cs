@@ -10,14 +10,20 @@ namespace ClusterLog.Broker.Services.Queues;
 /// <summary>Counts, lists and removes a subscription's dead letters in the queues that this broker leads.</summary>
 internal sealed class DeadLetterService(ClientServices services)
 {
+    /// <summary>
+    /// Beyond this many queues behind an exchange, a list names only those with letters. A thousand sources that share an
+    /// exchange with a thousand queues would not fit into a frame.
+    /// </summary>
+    private const int ListedPlacesMax = 16;
+
     /// <summary>Leaves out the buffers of dead-letter exchanges, which are no users' queues.</summary>
     public ListedSubscription[] WithoutBuffers(ListedSubscription[] listed) =>
         Array.FindAll(listed, one => !LetterQueues.IsBuffer(services.Metadata.Snapshot, one.Name));
 
     /// <summary>Adds where each subscription's letters wait, once every leader is new enough to list them.</summary>
-    public async Task<ListedSubscription[]> AddPlacesAsync(ServiceRequest request, ListedSubscription[] listed)
+    public async Task<ListedSubscription[]> AddPlacesAsync(ListedSubscription[] listed, bool isList)
     {
-        var snapshot = services.Metadata.Snapshot;
+        var (snapshot, countAsync) = (services.Metadata.Snapshot, services.WaitingLetters.NewCounter());
         for (var i = 0; i < listed.Length && snapshot.FeatureLevel >= FeatureLevel.QueueModel; i++)
         {
             if (snapshot.Subscriptions.GetValueOrDefault(listed[i].Name) is not { } source)
@@ -26,10 +32,15 @@ internal sealed class DeadLetterService(ClientServices services)
             }
 
             List<LetterPlace> places = [];
-            foreach (var queue in LetterQueues.Of(snapshot, source))
+            var queues = LetterQueues.Of(snapshot, source);
+            foreach (var queue in queues)
             {
-                var count = await services.WaitingLetters.TryCountAsync(source, queue, request.StartedAt);
-                places.Add(new(queue.Partition.Topic, queue.Queue is not null, queue.IsBuffer, count ?? -1));
+                var count = await countAsync(source, queue);
+                var isOptional = isList && queues.Count > ListedPlacesMax && !queue.IsBuffer;
+                if (!isOptional || count > 0 || (count is null && !IsLedElsewhere(queue.Partition)))
+                {
+                    places.Add(new(queue.Partition.Topic, queue.Queue is not null, queue.IsBuffer, count ?? -1));
+                }
             }
 
             listed[i] = listed[i] with { Letters = places };
@@ -52,6 +63,7 @@ internal sealed class DeadLetterService(ClientServices services)
     public async Task<long> RemoveAsync(ServiceRequest request, string name, string topic, IReadOnlyList<LetterRange> ranges)
     {
         request.Access.Queue(name, topic);
+        request.Access.Subscription(name, AclOperation.Alter);
         var isAscending = ranges.All(static range => range.First >= 0 && range.First < range.End)
             && ranges.Zip(ranges.Skip(1)).All(static pair => pair.First.End <= pair.Second.First);
         if (!isAscending || ranges.Count > LetterRange.CountMax)
@@ -63,6 +75,11 @@ internal sealed class DeadLetterService(ClientServices services)
         var (source, queue) = await FindAsync(name, topic);
         return await services.WaitingLetters.RemoveAsync(source, queue, ranges.Select(static one => (one.First, one.End)));
     }
+
+    private bool IsLedElsewhere(PartitionInfo partition) =>
+        services.Leaders.LeaderOf(partition.Group).Leader is { IsNone: false } leader
+        && leader.Value != services.Options.BrokerId
+        && services.Peers.IsConnected(leader);
 
     private async Task<(SubscriptionInfo Source, LetterQueue Queue)> FindAsync(string name, string topic)
     {

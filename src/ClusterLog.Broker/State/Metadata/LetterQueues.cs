@@ -1,30 +1,79 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Finds where a subscription's dead letters wait. Every view of dead letters starts here. Pure.</summary>
 internal static class LetterQueues
 {
-    /// <summary>The dead-letter topic; empty if the subscription has none, or it was deleted.</summary>
+    /// <summary>
+    /// The queues behind its dead-letter exchange by topic, if it has one, and then its dead-letter topic. Empty if it has
+    /// no such topic, or that was deleted.
+    /// </summary>
     public static IReadOnlyList<LetterQueue> Of(MetadataSnapshot snapshot, SubscriptionInfo source)
     {
-        if (snapshot.FindPartition(source.Settings.DeadLetterTopic, 0) is not { } partition)
+        var topic = source.Settings.DeadLetterTopic;
+        if (Find(snapshot, source, topic, queue: topic) is not { } own)
         {
             return [];
         }
 
-        var progress = partition.FindServed(RedriveSubscription.NameOf(source.Name));
-        var first = new LetterQueue(partition, partition.FindServed(partition.Topic), progress)
+        if (!IsBuffer(snapshot, topic))
         {
-            IsBuffer = IsBuffer(snapshot, partition.Topic),
-        };
-        return [first];
+            return [own];
+        }
+
+        var route = DeadLetterRoute.Of(snapshot.Catalog.Find(DeadLetterRoute.KeyOf(topic)));
+        var routed = (route is null ? [] : Destinations(snapshot.Catalog, route))
+            .Select(name => snapshot.Subscriptions.GetValueOrDefault(QueueNames.Of(name, route!.VirtualHost)))
+            .Select(queue => queue is null ? null : Find(snapshot, source, queue.Topic, queue.Name))
+            .OfType<LetterQueue>()
+            .DistinctBy(static one => one.Partition.Topic)
+            .OrderBy(static one => one.Partition.Topic, StringComparer.Ordinal);
+        return [.. routed, own with { IsBuffer = true }];
     }
 
     /// <summary>Whether a subscription only holds letters on their way to an exchange, and is no user's queue.</summary>
     public static bool IsBuffer(MetadataSnapshot snapshot, string subscription) =>
-        snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;
+        subscription.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)
+        && snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;
+
+    private static LetterQueue? Find(MetadataSnapshot snapshot, SubscriptionInfo source, string topic, string queue)
+    {
+        if (snapshot.FindPartition(topic, 0) is not { } partition)
+        {
+            return null;
+        }
+
+        // A subscription that skips records is done with letters that nobody has consumed.
+        var consumed = partition.FindServed(queue) is { Filter: null } all && all.StartOf(partition) == 0 ? all : null;
+        return new(partition, consumed, partition.FindServed(RedriveSubscription.NameOf(source.Name)));
+    }
+
+    private static List<string> Destinations(CatalogSnapshot catalog, DeadLetterRoute route)
+    {
+        var (exchanges, router) = (ExchangeTable.Of(catalog), new ExchangeRouter());
+        return route switch
+        {
+            { Exchange: null } => [],
+            { RoutingKey: null } => router.Reach(exchanges, route.VirtualHost, route.Exchange),
+
+            // Headers that match every binding, and then none, which leads to the alternate exchanges.
+            _ =>
+            [
+                .. router.Route(exchanges, route.VirtualHost, route.Exchange, [route.RoutingKey], AnyHeaders.Instance),
+                .. new ExchangeRouter().Route(exchanges, route.VirtualHost, route.Exchange, [route.RoutingKey], null),
+            ],
+        };
+    }
+
+    private sealed class AnyHeaders : IRouteHeaders
+    {
+        public static AnyHeaders Instance { get; } = new();
+
+        public bool Has(string name, char type, ReadOnlyMemory<byte> value) => true;
+    }
 }
 
 /// <summary>A partition with dead letters. A letter waits until one of the two subscriptions is done with it.</summary>

@@ -1,0 +1,168 @@
+using System.Collections.Concurrent;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
+using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>
+/// Empties the buffers that this broker leads into their dead-letter exchanges, at least once: a letter leaves its buffer
+/// after all its copies are committed. It waits for <see cref="FeatureLevel.QueueModel"/>, because older gateways forward
+/// letters themselves and cannot translate a <see cref="LetterTrail"/>. Thread safe.
+/// </summary>
+internal sealed class LetterForwarder : IAsyncDisposable
+{
+    private const int PageBytes = 64 << 10;
+    private const long WarningIntervalMs = 60_000;
+
+    private readonly ConcurrentDictionary<LogIndex, Buffer> _buffers = [];
+    private readonly QueueLoops _loops;
+
+    public LetterForwarder(TimeProvider time) => (Time, _loops) = (time, new QueueLoops(RunAsync, time));
+
+    public required Func<MetadataSnapshot> Metadata { get; init; }
+
+    /// <summary>Waits until the local metadata is current; false if that cannot be confirmed.</summary>
+    public required Func<Task<bool>> SyncMetadata { get; init; }
+
+    public required Func<LetterForwarding> NewForwarding { get; init; }
+
+    public required WaitingLetters Letters { get; init; }
+
+    public required LeaseReader Reader { get; init; }
+
+    public required AuthorizationOptions Authorization { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    private TimeProvider Time { get; }
+
+    /// <summary>A partition that is led here may have letters to forward. To say so again does no harm.</summary>
+    public void Wake(PartitionInfo partition)
+    {
+        var snapshot = Metadata();
+        if (snapshot.FeatureLevel >= FeatureLevel.QueueModel
+            && LetterQueues.IsBuffer(snapshot, partition.Topic)
+            && partition.FindServed(partition.Topic) is { } buffer)
+        {
+            _loops.Call(partition.Group, buffer.Id);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _loops.DisposeAsync();
+
+    private static List<BatchRecord> Decode(IEnumerable<LogEntry> entries)
+    {
+        List<BatchRecord> records = [];
+        foreach (var entry in entries.Where(static entry => entry.Kind == EntryKind.Data))
+        {
+            var opened = RecordBatchReader.TryOpen(entry.Payload, out var batch);
+            while (opened.IsValid && batch.TryRead(out var record))
+            {
+                records.Add(record);
+            }
+
+            if (!opened.IsValid || batch.Error is not null)
+            {
+                throw new InvalidDataException($"The letters below offset {entry.NextOffset} cannot be read.");
+            }
+        }
+
+        return records;
+    }
+
+    private async Task<QueueStep> RunAsync(GroupId group, LogIndex id, bool isRetry, CancellationToken cancellationToken)
+    {
+        var snapshot = Metadata();
+        if (snapshot.ByGroup.GetValueOrDefault(group) is not { } partition
+            || partition.FindSubscription(id) is not { } subscription
+            || snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription.Name)) is not { } entry
+            || DeadLetterRoute.Of(entry) is not { } route
+            || await Letters.TryListAsync(partition, subscription) is not { Count: > 0 } waiting)
+        {
+            _buffers.TryRemove(id, out _);
+            return QueueStep.None;
+        }
+
+        var buffer = _buffers.GetOrAdd(id, _ => new Buffer(partition, subscription, NewForwarding()));
+        string? problem;
+        try
+        {
+            problem = await ProcessAsync(buffer, waiting, entry, route, cancellationToken);
+        }
+        catch (Exception error) when (error is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            // Whatever it was, the letters stay and are tried again.
+            problem = error.Message;
+        }
+
+        // One failure is usually an election.
+        if (problem is not null && isRetry && !(Time.GetMilliseconds() - buffer.WarnedAt < WarningIntervalMs))
+        {
+            buffer.WarnedAt = Time.GetMilliseconds();
+            Logger.LettersNotForwarded(
+                PrintableText.Escape(route.Queue), PrintableText.Escape(route.VirtualHost), PrintableText.Escape(problem));
+        }
+
+        return problem is null ? QueueStep.Done : QueueStep.Failed;
+    }
+
+    /// <summary>One pass over the waiting letters. Returns why some stay, or null.</summary>
+    private async Task<string?> ProcessAsync(
+        Buffer buffer,
+        List<(long First, long End)> waiting,
+        CatalogEntry entry,
+        DeadLetterRoute route,
+        CancellationToken cancellationToken)
+    {
+        // With outdated bindings, a letter would miss a queue or be dropped as unroutable.
+        if (!await SyncMetadata().WaitAsync(cancellationToken))
+        {
+            return "This broker cannot reach the controller.";
+        }
+
+        var router = new LetterRouter(Metadata(), entry, Authorization.Mode);
+        if (!router.MayUseBuffer(AclOperation.Read))
+        {
+            return $"User '{entry.Writer}', who declared the queue, has no account or may not read '{entry.Key.Resource}'.";
+        }
+
+        buffer.Forwarding.BeginPass();
+        var isHeld = false;
+        for (var offset = 0L; waiting.Find(range => range.End > offset) is { End: > 0 } next;)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            offset = Math.Max(offset, next.First);
+            using var memory = Reader.NewBuffers();
+            var (start, entries) = await Reader.ReadFromAsync(buffer.Partition, offset, PageBytes, memory);
+            var end = entries.Count > 0 ? entries[^1].NextOffset : start;
+            if (end <= offset)
+            {
+                return $"Offset {offset} of {buffer.Partition} cannot be read.";
+            }
+
+            var page = OffsetRanges.Intersect([(offset, end)], waiting).ToList();
+            var records = Decode(entries).Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
+            var kept = await buffer.Forwarding.ForwardAsync(records, route, router, cancellationToken);
+            var done = OffsetRanges.Except(page, kept.Select(static one => (one, one + 1))).ToList();
+            isHeld |= await Letters.DiscardAsync(buffer.Partition, buffer.Subscription, done) < done.Sum(static one => one.End - one.First);
+            offset = end;
+        }
+
+        return buffer.Forwarding.Refusal ?? (isHeld ? $"A consumer holds letters of '{entry.Key.Resource}'." : null);
+    }
+
+    private sealed record Buffer(PartitionInfo Partition, SubscriptionInfo Subscription, LetterForwarding Forwarding)
+    {
+        public long? WarnedAt { get; set; }
+    }
+}

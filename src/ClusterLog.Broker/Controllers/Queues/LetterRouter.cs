@@ -1,0 +1,96 @@
+using System.Text.Json;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>
+/// Routes the letters of one buffer by one version of the metadata, with the rights of the user who declared the queue.
+/// One call at a time.
+/// </summary>
+internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry, AuthorizationMode mode)
+{
+    private readonly ExchangeTable _exchanges = ExchangeTable.Of(snapshot.Catalog);
+    private readonly ExchangeRouter _router = new();
+    private readonly Dictionary<string, LetterTarget?> _targets = [];
+
+    /// <summary>Whether the declarer may do this with the buffer and its topic.</summary>
+    public bool MayUseBuffer(AclOperation operation) =>
+        Allows(AclResourceType.Subscription, entry.Key.Resource, operation)
+        && Allows(AclResourceType.Topic, entry.Key.Resource, operation);
+
+    /// <summary>The existing queues that a letter goes to, and for each why it cannot take the letter now.</summary>
+    public List<(LetterTarget Target, string? Refusal)> Route(DeadLetterRoute route, RoutedLetter letter)
+    {
+        List<(LetterTarget, string?)> targets = [];
+        foreach (var name in route.Exchange is null ? [] : Find(route, letter, follows: null).ToArray())
+        {
+            if (!letter.Trail.IsCycle(name) && TargetOf(QueueNames.Of(name, route.VirtualHost)) is { } target)
+            {
+                var topic = target.Partition.Topic;
+                var refusal = target.Partition.Config.IsRestoring ? $"Topic '{topic}' is being restored."
+                    : Allows(AclResourceType.Topic, topic, AclOperation.Write) || IsGranted(route, letter, name) ? null
+                    : $"User '{entry.Writer}', who declared the queue, may not write to topic '{topic}'.";
+                targets.Add((target, refusal));
+            }
+        }
+
+        return targets;
+    }
+
+    /// <summary>Whether the declarer may publish to the exchange, and a trusted route leads from it to the queue.</summary>
+    private bool IsGranted(DeadLetterRoute route, RoutedLetter letter, string queue) =>
+        Allows(AclResourceType.Topic, QueueNames.Of(route.Exchange!, route.VirtualHost), AclOperation.Write)
+        && Find(route, letter, link => RouteGrants.IsTrusted(snapshot, link)).Contains(queue);
+
+    private List<string> Find(DeadLetterRoute route, RoutedLetter letter, Func<CatalogEntry, bool>? follows) =>
+        _router.Route(_exchanges, route.VirtualHost, route.Exchange!, [.. letter.Trail.RoutingKeys], letter, follows);
+
+    private LetterTarget? TargetOf(string queue)
+    {
+        if (!_targets.TryGetValue(queue, out var target))
+        {
+            _targets[queue] = target = snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
+                && snapshot.FindPartition(subscription.Topic, 0) is { } partition
+                    ? LetterTarget.Of(queue, partition, snapshot.Catalog)
+                    : null;
+        }
+
+        return target;
+    }
+
+    // The account must be older than the entry, so that a new user of the same name inherits nothing.
+    private bool Allows(AclResourceType type, string name, AclOperation operation)
+    {
+        var hasAccount = entry.Writer == SecurityNames.Anonymous
+            || snapshot.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion <= entry.Version;
+        return mode != AuthorizationMode.Enforce
+            || (hasAccount && snapshot.Security.Allows(entry.Writer, entry.WriterHost, type, name, operation));
+    }
+}
+
+/// <summary>A queue behind a dead-letter exchange, with the declared arguments that apply to each of its records.</summary>
+internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long MaxPriority, long? MessageTtl)
+{
+    public static LetterTarget Of(string queue, PartitionInfo partition, CatalogSnapshot catalog)
+    {
+        try
+        {
+            var declared = catalog.Find(new("amqp.queue", AclResourceType.Subscription, queue)) is { } entry
+                ? JsonSerializer.Deserialize<Arguments>(entry.Value.Span, JsonSerializerOptions.Web)
+                : null;
+            return new(queue, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl);
+        }
+        catch (JsonException)
+        {
+            // The gateway, too, treats a queue with a malformed definition as one without arguments.
+            return new(queue, partition, 0, null);
+        }
+    }
+
+    internal sealed record Arguments(long MaxPriority, long? MessageTtl);
+}

@@ -1,0 +1,129 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>
+/// Looks after the dead-letter queues that this broker leads, once a second. It resumes forwarding after a leader change,
+/// deletes the empty buffers of deleted queues, and reconciles queues with redrive subscriptions.
+/// </summary>
+internal sealed class LetterSweeper(
+    int broker,
+    IMetadataGroup metadata,
+    MetadataService service,
+    ILeaderLookup leaders,
+    Func<PartitionInfo, Task> confirmLeader,
+    LetterForwarder forwarder,
+    TimeProvider time) : IAsyncDisposable
+{
+    /// <summary>A buffer is created before its queue, which gets this long to appear.</summary>
+    private const long UnusedMsMax = 60_000;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>From when each buffer may be deleted if no queue uses it.</summary>
+    private Dictionary<LogIndex, long> _deletableAt = [];
+    private Watched _watched = new(null, [], []);
+    private Rounds? _rounds;
+
+    public void Start() => (_rounds = new(Interval, time, RunOnceAsync, forwarder.Logger.LetterSweeperFailed)).Start();
+
+    public ValueTask DisposeAsync() => _rounds?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static Watched FindWatched(MetadataSnapshot snapshot)
+    {
+        var used = snapshot.Subscriptions.Values.Select(static one => one.Settings.DeadLetterTopic).ToHashSet();
+        var buffers =
+            from entry in snapshot.Catalog.List(DeadLetterRoute.Kind)
+            let partition = snapshot.FindPartition(entry.Key.Resource, 0)
+            let subscription = partition?.FindServed(entry.Key.Resource)
+            where subscription is not null && LetterQueues.IsBuffer(snapshot, subscription.Name)
+            select new Buffer(entry, partition, subscription, used.Contains(subscription.Name));
+        var trackedTwice =
+            from source in snapshot.Subscriptions.Values
+            where snapshot.Subscriptions.ContainsKey(RedriveSubscription.NameOf(source.Name))
+            from queue in LetterQueues.Of(snapshot, source)
+            where queue is { Queue: not null, Progress: not null }
+            select (source, queue);
+        return new(snapshot, [.. buffers], [.. trackedTwice]);
+    }
+
+    private async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = metadata.Snapshot;
+        if (snapshot.FeatureLevel < FeatureLevel.QueueModel || !metadata.HasCaughtUp)
+        {
+            return;
+        }
+
+        if (!ReferenceEquals(snapshot, _watched.Source))
+        {
+            var now = time.GetMilliseconds();
+            _watched = FindWatched(snapshot);
+            _deletableAt = _watched.Buffers.ToDictionary(
+                static one => one.Subscription.Id,
+                one => one.IsUsed ? now : _deletableAt.GetValueOrDefault(one.Subscription.Id, now + UnusedMsMax));
+            forwarder.Letters.Trim(snapshot);
+        }
+
+        foreach (var buffer in _watched.Buffers.Where(one => IsLedHere(one.Partition)))
+        {
+            forwarder.Wake(buffer.Partition);
+            if (!buffer.IsUsed && _deletableAt[buffer.Subscription.Id] <= time.GetMilliseconds())
+            {
+                await TryAsync(DeleteIfEmptyAsync(buffer, cancellationToken), cancellationToken);
+            }
+        }
+
+        foreach (var (source, queue) in _watched.TrackedTwice.Where(one => IsLedHere(one.Queue.Partition)))
+        {
+            await TryAsync(forwarder.Letters.ReconcileAsync(source, queue), cancellationToken);
+        }
+    }
+
+    private static async Task TryAsync(Task work, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await work.WaitAsync(cancellationToken);
+        }
+        catch (BrokerException)
+        {
+            // Leadership has moved, or the next round retries.
+        }
+    }
+
+    private bool IsLedHere(PartitionInfo partition) => leaders.LeaderOf(partition.Group).Leader.Value == broker;
+
+    private async Task DeleteIfEmptyAsync(Buffer buffer, CancellationToken cancellationToken)
+    {
+        var (name, id) = (buffer.Subscription.Name, buffer.Subscription.Id);
+        if (new LetterRouter(metadata.Snapshot, buffer.Entry, forwarder.Authorization.Mode).MayUseBuffer(AclOperation.Delete)
+            && await forwarder.SyncMetadata()
+            && !metadata.Snapshot.Subscriptions.Values.Any(one => one.Settings.DeadLetterTopic == name)
+            && await IsEmptyAsync(buffer))
+        {
+            await service.ProposeAsync(new DeleteQueueCommand(name, id, IfIdle: false), cancellationToken);
+        }
+    }
+
+    private async Task<bool> IsEmptyAsync(Buffer buffer)
+    {
+        // A former leader may not have the newest letters.
+        await confirmLeader(buffer.Partition);
+        return await forwarder.Letters.TryListAsync(buffer.Partition, buffer.Subscription) is [];
+    }
+
+    private sealed record Buffer(CatalogEntry Entry, PartitionInfo Partition, SubscriptionInfo Subscription, bool IsUsed);
+
+    private sealed record Watched(
+        MetadataSnapshot? Source, Buffer[] Buffers, (SubscriptionInfo Source, LetterQueue Queue)[] TrackedTwice);
+}

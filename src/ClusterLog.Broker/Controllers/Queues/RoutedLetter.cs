@@ -1,0 +1,122 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>A dead letter as an exchange sees it. It reads the envelope from the record's <c>amqp.</c> headers.</summary>
+internal sealed class RoutedLetter : IRouteHeaders
+{
+    private const string Prefix = "amqp.";
+    private const string EscapedPrefix = Prefix + "header.";
+    private const string IntegerTypes = "bBsuIilLT";
+
+    private readonly BatchRecord _record;
+
+    public RoutedLetter(BatchRecord record, DeadLetterRoute route)
+    {
+        _record = record;
+        var reason = DeadLetter.ReasonOf(record) switch
+        {
+            "expired" => "expired",
+            "overflow" => "maxlen",
+            LetterTrail.Rejected => LetterTrail.Rejected,
+            _ => "delivery_limit",
+        };
+        var before = LetterTrail.Parse(Find(LetterTrail.Header)) ?? AsPublished(route.Queue);
+        Trail = before.Add(route.Queue, reason, record.Timestamp, route.Exchange ?? string.Empty, route.RoutingKey);
+    }
+
+    /// <summary>Includes this death.</summary>
+    public LetterTrail Trail { get; }
+
+    /// <summary>Adds the copy for one queue.</summary>
+    public void AppendTo(RecordBatchBuilder batch, LetterTarget target, long unixNow)
+    {
+        var priority = byte.TryParse(Find(Prefix + "priority").GetValueOrDefault().Span, CultureInfo.InvariantCulture, out var published)
+            ? published
+            : _record.Delivery.Priority;
+        var delivery = _record.Delivery.OfCopy() with
+        {
+            Priority = (byte)Math.Clamp(target.MaxPriority, 0, Math.Min(priority, DeliveryAttributes.PriorityMax)),
+            ExpiresAt = target.MessageTtl is { } ms ? unixNow + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - unixNow) : 0,
+        };
+        var kept = _record.Headers.Where(static header => header.Key != LetterTrail.Header);
+        batch.Append(unixNow, _record.Key, _record.Value, [.. kept, new(LetterTrail.Header, Trail.Encode())], delivery);
+    }
+
+    /// <inheritdoc/>
+    public bool Has(string name, char type, ReadOnlyMemory<byte> value)
+    {
+        if (FindField(name) is not var (storedType, stored))
+        {
+            return false;
+        }
+
+        // Records hold numbers and booleans as text.
+        return type switch
+        {
+            'V' => true,
+            'l' => IntegerTypes.Contains(storedType, StringComparison.Ordinal) && IsText(),
+            't' or 'f' or 'd' => storedType == type && IsText(),
+            _ => storedType == type && stored.Span.SequenceEqual(value.Span),
+        };
+
+        bool IsText() => Encoding.UTF8.GetString(stored.Span) == new BindingArgument(name, type, value).ToText();
+    }
+
+    private static string? ShortText(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { Length: <= byte.MaxValue } text && System.Text.Unicode.Utf8.IsValid(text.Span)
+            ? Encoding.UTF8.GetString(text.Span)
+            : null;
+
+    /// <summary>Reads an AMQP array of strings, each of which is <c>S</c>, a 32-bit length and its bytes.</summary>
+    private static IEnumerable<string> ReadStrings(ReadOnlyMemory<byte> array)
+    {
+        const int HeaderBytes = 5;
+        while (array.Length >= HeaderBytes && array.Span[0] == 'S'
+            && BinaryPrimitives.ReadUInt32BigEndian(array.Span[1..]) is var length && length <= array.Length - HeaderBytes
+            && ShortText(array.Slice(HeaderBytes, (int)length)) is { } text)
+        {
+            yield return text;
+            array = array[(HeaderBytes + (int)length)..];
+        }
+    }
+
+    /// <summary>A message that was sent straight to its queue has no stored envelope.</summary>
+    private LetterTrail AsPublished(string queue)
+    {
+        var key = ShortText(Find(Prefix + "routing-key"))
+            ?? (_record.Delivery.RoutingKey is { Length: > 0 } native ? native : queue);
+        var copies = FindField("CC") is ('A', var array) ? ReadStrings(array) : [];
+        return new(ShortText(Find(Prefix + "exchange")) ?? string.Empty, [key, .. copies], []);
+    }
+
+    private ReadOnlyMemory<byte>? Find(string key) => Array.Find(_record.Headers, header => header.Key == key).Value;
+
+    /// <summary>An application header. <c>amqp.types</c> has one type letter for each, unless all are strings.</summary>
+    private (char Type, ReadOnlyMemory<byte> Value)? FindField(string name)
+    {
+        if (name.StartsWith("x-", StringComparison.Ordinal)
+            && Array.Find(Trail.Summarize(), one => one.Name == name).Value is { } death)
+        {
+            return ('S', Encoding.UTF8.GetBytes(death));
+        }
+
+        var types = Find(Prefix + "types").GetValueOrDefault();
+        var fields = _record.Headers.Where(static header => !header.Key.StartsWith(Prefix, StringComparison.Ordinal)
+            || header.Key.StartsWith(EscapedPrefix, StringComparison.Ordinal));
+        foreach (var (position, header) in fields.Index())
+        {
+            if (header.Key == name || header.Key == EscapedPrefix + name)
+            {
+                return (position < types.Length ? (char)types.Span[position] : 'S', header.Value.GetValueOrDefault());
+            }
+        }
+
+        return null;
+    }
+}

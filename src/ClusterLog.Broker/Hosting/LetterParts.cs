@@ -1,0 +1,43 @@
+using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Services;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Builds and runs what forwards dead letters to exchanges and looks after their queues.</summary>
+internal sealed class LetterParts : IAsyncDisposable
+{
+    private readonly LetterForwarder _forwarder;
+    private readonly LetterSweeper _sweeper;
+
+    public LetterParts(ClientServices services, LetterBox box, DeadLetterCourier courier, ILogger logger)
+    {
+        _forwarder = new LetterForwarder(services.Time)
+        {
+            Metadata = () => services.Metadata.Snapshot,
+            SyncMetadata = services.MetadataBarrier.TryPassAsync,
+            NewForwarding = () => new(courier.AppendAsync, box.BytesMax, services.Clock),
+            Letters = services.WaitingLetters,
+            Reader = services.ColdFetches.Leases,
+            Authorization = services.Options.Authorization,
+            Logger = logger,
+        };
+        _sweeper = new LetterSweeper(
+            services.Options.BrokerId,
+            services.Metadata,
+            services.MetadataService,
+            services.Leaders,
+            partition => LeaderRead.ConfirmAsync(services, partition),
+            _forwarder,
+            services.Time);
+        box.OnAppended = _forwarder.Wake;
+    }
+
+    public void Start() => _sweeper.Start();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _sweeper.DisposeAsync();
+        await _forwarder.DisposeAsync();
+    }
+}
