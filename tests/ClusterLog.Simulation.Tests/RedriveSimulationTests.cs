@@ -1,0 +1,11 @@
+using ClusterLog.Simulation.Workload;
+
+namespace ClusterLog.Simulation.Tests;
+
+public sealed class RedriveSimulationTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Run_UnderFaults_LosesNoLetter(ulong seed) => Assert.Null(RedriveWorkload.Run(seed, text: null).Violation);
+}
