@@ -16,7 +16,7 @@ internal static class AwsSetup
         .AddSingleton<Publishing>()
         .AddSingleton<SubscriptionActions>()
         .AddSingleton<Receiving>()
-        .AddSingleton<IBackgroundJob, MoveJob>();
+        .AddSingleton<IBackgroundJob, LegacyMoveTask.Runner>();
 
     /// <summary>Serves every request of the listener.</summary>
     public static RequestDelegate CreateHandler(IServiceProvider services) => services.GetRequiredService<AwsEndpoint>().HandleAsync;

@@ -1,99 +1,114 @@
-using System.Globalization;
-using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Client;
 using ClusterLog.Gateways;
-using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sqs;
 
-/// <summary>A message move task and its actions. The tasks of a dead-letter queue are numbered, so two cannot start at once.</summary>
-internal sealed record MoveTask(CatalogEntry Entry, Definition Definition)
+/// <summary>The actions on message move tasks, which are redrive jobs that move the records of their queue.</summary>
+internal static class MoveTask
 {
-    public const string Kind = "sqs.move";
     public const string Moved = "ApproximateNumberOfMessagesMoved";
     public const string ToMove = "ApproximateNumberOfMessagesToMove";
     public const string Rate = "MaxNumberOfMessagesPerSecond";
-    private const int KeptMax = 10;
-
-    public static readonly EntryCache<MoveTask> Cache = new(static (entry, definition) => new(entry, definition));
-
-    public bool IsRunning => Definition.Get("Status") == "RUNNING";
-
-    private long Sequence { get; } = long.Parse(Entry.Key.Name, CultureInfo.InvariantCulture);
-
-    private string Handle => OpaqueText.Encode($"{Definition.Name}/{Sequence}");
+    public const int KeptMax = 10;
 
     public static async Task<Reply?> StartAsync(AwsCall call)
     {
         var source = Find(call, Arn.QueueName(call.Input["SourceArn"]), AclOperation.Read);
-        if (call.Input["DestinationArn"].Text is [_, ..] && Find(call, Arn.QueueName(call.Input["DestinationArn"]), AclOperation.Write) is var destination
-            && (destination.Name == source.Name || destination.IsFifo != source.IsFifo))
+        var destination = call.Input["DestinationArn"].Text is [_, ..]
+            ? Find(call, Arn.QueueName(call.Input["DestinationArn"]), AclOperation.Write)
+            : null;
+        if (destination is not null && (destination.Name == source.Name || destination.IsFifo != source.IsFifo))
         {
             throw AwsException.Invalid("The destination must be another queue of the same type as the source.");
         }
 
-        var earlier = Of(call, source);
-        if (earlier.Exists(static task => task.IsRunning))
+        if (LegacyMoveTask.Of(call, source).Exists(static task => task.IsRunning))
         {
-            throw AwsException.Invalid("There is already a task running. Only one active task is allowed for a source queue arn at a given time.");
+            throw AlreadyRunning();
         }
 
-        Dictionary<string, string> attributes = new()
+        var options = new RedriveOptions
         {
-            ["Status"] = "RUNNING",
-            ["SourceArn"] = call.Arn("sqs", source.Name),
-            ["DestinationArn"] = call.Input["DestinationArn"].Text ?? "",
-            ["StartedTimestamp"] = $"{call.Now.ToUnixTimeMilliseconds()}",
-            [Rate] = $"{call.Input[Rate].Number(1, 500)}",
-            [Moved] = "0",
-            [ToMove] = $"{(await call.Admin.Queues.CountAsync(source.Topic, call.Aborted)).Ready}",
+            IsMove = true,
+            Destination = destination?.Topic,
+            Rate = call.Input[Rate].Number(1, 500),
         };
-        var definition = new Definition(source.Name, attributes, []);
+        call.Broker.Authorize(
+            call.Lease.Caller, call.Request.Action, AclResourceType.Subscription, source.Topic, AclOperation.Alter);
+        try
+        {
+            var handle = call.Broker.RunsRedrives
+                ? HandleOf(source, await call.Admin.Redrives.StartAsync(source.Topic, options, call.Aborted))
+                : await LegacyMoveTask.StartAsync(call, source, options.Rate);
+            return new() { ["TaskHandle"] = handle };
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.QueueInUse)
+        {
+            throw AlreadyRunning();
+        }
 
-        // Numbers start at the queue's id, so the handle of an earlier queue's task cannot cancel this one.
-        var queueId = call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
-        var sequence = earlier.FirstOrDefault()?.Sequence + 1 ?? queueId;
-        var key = source.Entry.Key with { Kind = Kind, Name = $"{sequence}" };
-        var entry = new CatalogEntry(key, definition.Encode()) { OwnerSubscription = source.Topic };
-
-        // The job records its progress as this caller.
-        call.Broker.Authorize(call.Lease.Caller, call.Request.Action, AclResourceType.Subscription, source.Topic, AclOperation.Alter);
-        await call.ChangeAsync([CatalogChange.Put(entry, CatalogChange.Absent), .. earlier.Skip(KeptMax - 1).Select(static task => CatalogChange.Delete(task.Entry.Key))]);
-        return new() { ["TaskHandle"] = new MoveTask(entry, definition).Handle };
+        static AwsException AlreadyRunning() => AwsException.Invalid(
+            "There is already a task running. Only one active task is allowed for a source queue arn at a given time.");
     }
 
     public static async Task<Reply?> CancelAsync(AwsCall call)
     {
         var handle = call.Input["TaskHandle"].Required;
-        var task = Of(call, Find(call, OpaqueText.Decode(handle)?.Split('/')[0] ?? "", AclOperation.Read)).Find(one => one.IsRunning && one.Handle == handle)
+        var source = Find(call, OpaqueText.Decode(handle)?.Split('/')[0] ?? "", AclOperation.Read);
+        if (LegacyMoveTask.Of(call, source).Find(task => task.IsRunning && task.Handle == handle) is { } legacy)
+        {
+            await call.ChangeAsync(legacy.Cancel());
+            return new() { [Moved] = legacy.Number(Moved) };
+        }
+
+        var job = JobsOf(call, source).FirstOrDefault(one => one.State <= RedriveState.Running && HandleOf(source, one) == handle)
             ?? throw new AwsException("ResourceNotFoundException", "The task does not exist or is not running.", 404);
-        await call.ChangeAsync(task.Definition.With(new() { ["Status"] = "CANCELLED" }).Replace(task.Entry));
-        return new() { [Moved] = task.Number(Moved) };
+        return new() { [Moved] = (await call.Admin.Redrives.CancelAsync(source.Topic, job.Id, call.Aborted)).Redriven };
     }
 
-    public static Reply List(AwsCall call) => new()
+    public static Reply List(AwsCall call)
     {
-        ["Results"] = Of(call, Find(call, Arn.QueueName(call.Input["SourceArn"]), AclOperation.Describe))
-            .Take(call.Input["MaxResults"].Number(1, KeptMax) ?? 1).Select(static task => task.Describe()),
-    };
+        var source = Find(call, Arn.QueueName(call.Input["SourceArn"]), AclOperation.Describe);
+        var tasks = JobsOf(call, source).Select(job => Describe(call, source, job))
+            .Concat(LegacyMoveTask.Of(call, source).Select(static task => task.Describe()));
+        return new() { ["Results"] = tasks.Take(call.Input["MaxResults"].Number(1, KeptMax) ?? 1) };
+    }
 
-    public long? Number(string attribute) => long.TryParse(Definition.Get(attribute), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    /// <summary>The reason that SQS gives for a failed task.</summary>
+    public static string ReasonOf(ClusterLogException error) =>
+        error.Message.EndsWith(StoredRedrive.NoSourceFailure, StringComparison.Ordinal)
+            ? "CouldNotDetermineMessageSource"
+            : AwsException.From(error).Code(isSns: false);
 
     private static Queue Find(AwsCall call, string name, AclOperation right) =>
         Queue.Find(call, name, right) ?? throw new AwsException("ResourceNotFoundException", $"The queue {name} does not exist.", 404);
 
-    private static List<MoveTask> Of(AwsCall call, Queue queue) =>
-        [.. Cache.Get(call.Catalog.List(Kind, AclResourceType.Subscription, queue.Topic)).OrderByDescending(static task => task.Sequence)];
+    private static IEnumerable<RedriveJob> JobsOf(AwsCall call, Queue queue) =>
+        call.Catalog.List(StoredRedrive.Kind, AclResourceType.Subscription, queue.Topic)
+            .Select(RedriveJob.Of).OfType<RedriveJob>()
+            .Where(static job => job.IsMove)
+            .OrderByDescending(static job => job.Id);
 
-    private Reply Describe()
+    // Numbers start again in a re-created queue. The time keeps an earlier handle from cancelling its task.
+    private static string HandleOf(Queue source, RedriveJob job) =>
+        OpaqueText.Encode($"{source.Name}/{job.Id}/{job.StartedAt.ToUnixTimeMilliseconds()}");
+
+    private static Reply Describe(AwsCall call, Queue source, RedriveJob job) => new()
     {
-        var reply = new Reply { ["TaskHandle"] = IsRunning ? Handle : null };
-        foreach (var (name, value) in Definition.Attributes.Where(static one => one.Value != ""))
-        {
-            reply[name] = Number(name) ?? (object)value;
-        }
-
-        return reply;
-    }
+        ["TaskHandle"] = job.State <= RedriveState.Running ? HandleOf(source, job) : null,
+        ["Status"] = job.State == RedriveState.Queued ? "RUNNING" : job.State.ToString().ToUpperInvariant(),
+        ["SourceArn"] = call.Arn("sqs", source.Name),
+        ["DestinationArn"] = job.Destination is { } topic
+            ? call.Arn("sqs", Queue.OfTopic(call.Catalog, topic)?.Name ?? topic)
+            : null,
+        ["StartedTimestamp"] = job.StartedAt.ToUnixTimeMilliseconds(),
+        [Rate] = (long?)job.Rate,
+        [Moved] = job.Redriven,
+        [ToMove] = job.Total,
+        ["FailureReason"] = job.Error is { } code ? ReasonOf(new(code, job.Failure ?? "")) : null,
+    };
 }

@@ -22,6 +22,9 @@ internal interface ILocalBroker
     /// <summary>Whether the cluster was ever recovered from a lost majority, which can reuse offsets.</summary>
     bool WasRecovered { get; }
 
+    /// <summary>Whether the cluster's feature level allows redrive jobs.</summary>
+    bool RunsRedrives { get; }
+
     CatalogSnapshot Catalog { get; }
 
     ILocalRoutes Routes { get; }

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
@@ -27,6 +28,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public long Version => (long)Services.Metadata.Snapshot.Version.Value;
 
     public bool WasRecovered => !Services.Metadata.Snapshot.Recoveries.IsEmpty;
+
+    public bool RunsRedrives => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueModel;
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 

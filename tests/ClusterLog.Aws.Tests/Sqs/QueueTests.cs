@@ -1,6 +1,9 @@
+using System.Text;
 using Amazon.SQS.Model;
 using ClusterLog.Aws.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
 
 namespace ClusterLog.Aws.Tests.Sqs;
@@ -97,6 +100,25 @@ public sealed class QueueTests(AwsCluster aws)
 
         await UntilTaskAsync(source, static task => task.Status == "CANCELLED");
         await GatewayCluster.UntilAsync(async () => await aws.CountAsync(source) is var left && left.Visible + left.InFlight + (await aws.CountAsync(target)).Visible == 100);
+    }
+
+    [Fact]
+    public async Task MoveTask_StoredByAnEarlierRelease_IsListedAndFinishes()
+    {
+        var (source, target) = (await aws.CreateAsync("stored-from"), await aws.CreateAsync("stored-to"));
+        await aws.Sqs[0].SendMessageBatchAsync(source, [new("a", "x"), new("b", "y")], Token);
+        var value = $$$"""
+            {"Name":"stored-from","Attributes":{"Status":"RUNNING","SourceArn":"{{{ArnOf(source)}}}",
+            "DestinationArn":"{{{ArnOf(target)}}}","StartedTimestamp":"1","MaxNumberOfMessagesPerSecond":"",
+            "ApproximateNumberOfMessagesMoved":"5","ApproximateNumberOfMessagesToMove":"7"},"Tags":{}}
+            """;
+        var key = new CatalogKey("sqs.move", AclResourceType.Subscription, "stored-from", "9");
+        var entry = new CatalogEntry(key, Encoding.UTF8.GetBytes(value)) { OwnerSubscription = key.Resource };
+
+        await aws.Native.Admin.Catalog.ChangeAsync([CatalogChange.Put(entry)], Token);
+
+        await UntilTaskAsync(source, static task => task is { Status: "COMPLETED", ApproximateNumberOfMessagesMoved: 7 });
+        Assert.Equal((0, 2), ((await aws.CountAsync(source)).Visible, (await aws.CountAsync(target)).Visible));
     }
 
     private Task UntilTaskAsync(string url, Func<ListMessageMoveTasksResultEntry, bool> condition) =>
