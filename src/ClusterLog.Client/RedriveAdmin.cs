@@ -203,13 +203,24 @@ public sealed class RedriveAdmin
         }
     }
 
-    private async Task<List<CatalogEntry>> ReadAsync(string? subscription, CancellationToken cancellationToken) =>
-    [
-        .. (await _admin.Catalog.ListAsync(StoredRedrive.Kind, cancellationToken).ConfigureAwait(false))
-            .Where(entry => subscription is null || entry.Key.Resource == subscription)
-            .OrderBy(static entry => entry.Key.Resource, StringComparer.Ordinal)
-            .ThenByDescending(static entry => StoredRedrive.IdOf(entry.Key)),
-    ];
+    private async Task<List<CatalogEntry>> ReadAsync(string? subscription, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var entries = await _admin.Catalog.ListAsync(StoredRedrive.Kind, cancellationToken).ConfigureAwait(false);
+            return
+            [
+                .. entries.Where(entry => subscription is null || entry.Key.Resource == subscription)
+                    .OrderBy(static entry => entry.Key.Resource, StringComparer.Ordinal)
+                    .ThenByDescending(static entry => StoredRedrive.IdOf(entry.Key)),
+            ];
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownApi or ErrorCode.FeatureLevelTooLow)
+        {
+            // A cluster without a catalog has no jobs.
+            return [];
+        }
+    }
 
     private Task PauseAsync(int milliseconds, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _access.Time, cancellationToken);

@@ -1,7 +1,4 @@
 using System.Globalization;
-using ClusterLog.Client;
-using ClusterLog.Client.Queues;
-using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;
@@ -18,7 +15,7 @@ internal static class DeadLetterRoutes
             .Named("countDeadLetters", "Count each subscription's dead letters");
         var letters = all.MapGroup("/subscriptions/{subscription}/dead-letters");
         letters.MapGet("", ListAsync).Named("listDeadLetters", "Read dead letters");
-        letters.MapPost("/redrive", RedriveAsync).Named("redrive", "Deliver dead letters again: all, or by offset or exact reason");
+        RedriveRoutes.Map(letters);
         letters.MapDelete("", static async (ApiCall call, string subscription) => new PurgeResult(await call.Admin.PurgeDeadLettersAsync(subscription, call.Aborted)))
             .Named("purgeDeadLetters", "Discard all dead letters");
     }
@@ -46,35 +43,6 @@ internal static class DeadLetterRoutes
             ? (colon < 0 ? null : cursor[..colon], Math.Max(0, offset))
             : throw new ArgumentException("'cursor' must be the 'next' of an earlier page.");
     }
-
-    private static async Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
-    {
-        var offsets = body.Offsets is null ? null : Require.Items(body.Offsets, "offsets").ToHashSet();
-        SortedSet<long> missing = [.. offsets ?? []];
-        var options = new RedriveOptions
-        {
-            Where = letter =>
-            {
-                missing.Remove(letter.Offset.Value);
-                return offsets?.Contains(letter.Offset.Value) != false
-                    && (body.Reason is null || letter.GetHeader(LetterHeaders.Reason) == body.Reason);
-            },
-            RecordsMax = body.Limit ?? offsets?.Count ?? long.MaxValue,
-            Copies = body.Copies,
-        };
-        var result = await call.Admin.RedriveAsync(subscription, options, call.Aborted);
-
-        // A run that stopped at its limit has not seen all letters.
-        return missing.Count == 0 || result.Redriven >= options.RecordsMax
-            ? result
-            : throw new ClusterLogException(
-                ErrorCode.OffsetOutOfRange,
-                $"No dead letter of '{subscription}' was found at these offsets: {string.Join(", ", missing)}. "
-                + "They do not exist, were already redriven or purged, or another client is holding them. "
-                + $"Of the others, {result.Redriven} were redriven and {result.Gone} have no original.");
-    }
-
-    internal sealed record RedriveBody(long[]? Offsets = null, string? Reason = null, long? Limit = null, bool Copies = false);
 
     internal sealed record PurgeResult(long Purged);
 }

@@ -1,0 +1,34 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Web.Tests.Clusters;
+
+namespace ClusterLog.Web.Tests.Api;
+
+public sealed class RedriveTests(SecureCluster secure)
+{
+    [Fact]
+    public async Task Job_StartedWithoutWaiting_ShowsItsProgressAndCanBeCancelled()
+    {
+        const string Queue = "subscriptions/jobs", Jobs = $"{Queue}/dead-letters/redrives";
+        var admin = secure.Admin;
+        await Task.WhenAll(secure.Cluster.Brokers.Select(static broker =>
+            broker.WaitForFeatureLevelAsync(FeatureLevel.QueueModel, TestContext.Current.CancellationToken)));
+        await admin.OkAsync("POST topics", "{'name':'jobs','partitions':1}");
+        await admin.OkAsync("POST subscriptions", "{'name':'jobs','topic':'jobs'}");
+        for (var i = 0; i < 2; i++)
+        {
+            await admin.OkAsync("POST topics/jobs/records", "{'records':[{'value':1}]}");
+            var receipt = (await admin.OkAsync($"POST {Queue}/receive", "{'waitMs':60000}"))["items/receipt"];
+            await admin.OkAsync($"POST {Queue}/nack", $"{{'receipts':['{receipt}'],'action':'reject'}}");
+        }
+
+        await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Queue}"))["deadLetters"] == "2");
+        (await admin.SendAsync($"POST {Jobs}", "{'rate':0}")).IsProblem(400, "InvalidArgument");
+
+        (await admin.OkAsync($"POST {Jobs}", "{'rate':0.0001}")).Has("id", "1").Has("total", "2");
+        await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Jobs}/1"))["redriven"] == "1");
+        await admin.OkAsync($"DELETE {Jobs}/1");
+
+        await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Jobs}"))["items/state"] == "cancelled");
+        (await admin.OkAsync($"GET {Queue}")).Has("deadLetters", "1");
+    }
+}
