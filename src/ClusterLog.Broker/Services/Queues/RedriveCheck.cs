@@ -20,9 +20,13 @@ internal sealed class RedriveCheck(ClientServices services)
     private const long ExpiryMarginMs = 1_000;
 
     /// <summary>The indexes of the items whose original is not stored now, or cannot be delivered again.</summary>
+    /// <param name="priorities">Gets the priority of each original that was read, by offset.</param>
     /// <exception cref="BrokerException">The records or the letters cannot be read now.</exception>
     public async Task<HashSet<int>> FindMismatchesAsync(
-        SubscribedPartition queue, IReadOnlyList<SettledItem> items, CancellationToken cancellationToken)
+        SubscribedPartition queue,
+        IReadOnlyList<SettledItem> items,
+        Dictionary<long, byte> priorities,
+        CancellationToken cancellationToken)
     {
         var expected = await CollectAsync(queue, items, cancellationToken);
         var requeued = items.Where(static item => item is { Verb: SettleVerb.Redeliver, Offset: >= 0 })
@@ -43,6 +47,7 @@ internal sealed class RedriveCheck(ClientServices services)
                 {
                     stored.Add((offset, RecordFingerprint.OfTimestamp(found.Timestamp)));
                     stored.Add((offset, RecordFingerprint.Of(found.Timestamp, found.Key, found.Value, found.Headers)));
+                    priorities[offset] = found.Delivery.Priority;
 
                     // A re-created or rewound subscription has yet to filter the record.
                     if ((found.Delivery.ExpiresAt > 0 && found.Delivery.ExpiresAt <= expiredAt)

@@ -68,9 +68,12 @@ internal sealed class SettleService(ClientServices services)
     private async Task<SettleResponse> SettleMatchingAsync(
         ServiceRequest request, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
-        var mismatches = await _redrives.FindMismatchesAsync(found, items, request.Caller.Closed);
+        Dictionary<long, byte> priorities = [];
+        var mismatches = await _redrives.FindMismatchesAsync(found, items, priorities, request.Caller.Closed);
         int[] matching = [.. Enumerable.Range(0, items.Count).Where(i => !mismatches.Contains(i))];
-        var work = matching.Length == 0 ? null : Post(found, [.. matching.Select(i => items[i])], timeoutMs);
+        var work = matching.Length == 0
+            ? null
+            : Post(found, [.. matching.Select(i => items[i])], timeoutMs, priorities);
         var errors = work is null ? [] : await work.Answer;
         var next = 0;
         return new([.. items.Select((_, i) => mismatches.Contains(i) ? ErrorCode.OffsetOutOfRange : errors[next++])])
@@ -79,12 +82,17 @@ internal sealed class SettleService(ClientServices services)
         };
     }
 
-    private SettleWork Post(SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+    private SettleWork Post(
+        SubscribedPartition found,
+        IReadOnlyList<SettledItem> items,
+        int timeoutMs,
+        Dictionary<long, byte>? priorities = null)
     {
         var work = new SettleWork(found.Partition, found.Subscription, items, services.RandomOf(found.Partition.Group))
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
+            Priorities = priorities,
         };
         found.Post(services, work);
         return work;

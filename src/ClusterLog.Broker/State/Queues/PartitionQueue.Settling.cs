@@ -24,7 +24,7 @@ internal sealed partial class PartitionQueue
         switch (change.Verb)
         {
             case SettleVerb.Redeliver:
-                return Redeliver(change.First, end, startOffset);
+                return Redeliver(change.First, end, startOffset, change.Priority);
             case SettleVerb.Drop:
                 Drop(first, end);
                 return ErrorCode.None;
@@ -94,7 +94,7 @@ internal sealed partial class PartitionQueue
     // A worker that reports a failure has survived the record, which is therefore no suspect.
     private static QueueRun Failed(QueueRun run, long now) => run.Failed(now) with { Expiries = 0 };
 
-    private ErrorCode Redeliver(long first, long end, long startOffset)
+    private ErrorCode Redeliver(long first, long end, long startOffset, byte? priority)
     {
         if (first < startOffset || end > Next || Freed.FirstFrom(first) < end)
         {
@@ -120,9 +120,10 @@ internal sealed partial class PartitionQueue
             done.Remove(aside.First, aside.End);
         }
 
+        var at = priority is null ? 0 : QueueRun.RedrivenAt;
         foreach (var range in done.Ranges)
         {
-            Runs.Add(new QueueRun(range.First, range.End, RunState.Waiting));
+            Runs.Add(new QueueRun(range.First, range.End, RunState.Waiting) { At = at, Priority = priority ?? 0 });
         }
 
         return ErrorCode.None;

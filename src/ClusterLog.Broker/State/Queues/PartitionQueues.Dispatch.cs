@@ -102,6 +102,10 @@ internal sealed partial class PartitionQueues
     private Backlog? StrictBacklogOf(SubscriptionInfo subscription) =>
         !subscription.IsOfLetters && BacklogOf(subscription) is { Order: QueueOrder.Strict } backlog ? backlog : null;
 
-    private int HighestMissing(Backlog backlog, PartitionQueue queue, long awaitedEnd) =>
-        backlog.HighestMissing(Priorities, Math.Min(awaitedEnd, SortableEnd(queue)), UnixNow, queue);
+    private int HighestMissing(Backlog backlog, PartitionQueue queue, long awaitedEnd)
+    {
+        // A seek or a redrive can bring records with priorities back.
+        Priorities.IsUnused = Priorities.IsUnused && Priorities.End <= queue.LowWatermark;
+        return backlog.HighestMissing(Priorities, Math.Min(awaitedEnd, SortableEnd(queue)), UnixNow, queue);
+    }
 }

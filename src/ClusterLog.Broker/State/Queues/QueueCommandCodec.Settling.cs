@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -11,7 +12,8 @@ internal static partial class QueueCommandCodec
 
     private static void WriteSettle(ref WireWriter writer, SettleChange settle)
     {
-        var optional = settle.KeepsToken ? 5
+        var optional = settle.Priority is not null ? 6
+            : settle.KeepsToken ? 5
             : settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
         WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
         writer.Write(settle.First);
@@ -42,11 +44,16 @@ internal static partial class QueueCommandCodec
         {
             writer.Write(settle.KeepsToken);
         }
+
+        if (settle.Priority is { } priority)
+        {
+            writer.Write(priority);
+        }
     }
 
     private static SettleChange ReadSettle(ref WireReader reader, LogIndex subscription, int count, out int known)
     {
-        known = Math.Min(count, SettleFieldCountMin + 5);
+        known = Math.Min(count, SettleFieldCountMin + 6);
         var change = new SettleChange(
             subscription,
             ReadNumber(ref reader),
@@ -59,7 +66,13 @@ internal static partial class QueueCommandCodec
         {
             KeepsReason = known > SettleFieldCountMin + 3 && reader.ReadBoolean(),
             KeepsToken = known > SettleFieldCountMin + 4 && reader.ReadBoolean(),
+            Priority = known > SettleFieldCountMin + 5 && !reader.TryReadNil() ? reader.ReadByte() : null,
         };
+        if (reader.Ok && change.Priority > DeliveryAttributes.PriorityMax)
+        {
+            reader.Fail($"a priority of 0 to {DeliveryAttributes.PriorityMax}", $"{change.Priority}");
+        }
+
         if (reader.Ok && (!Enum.IsDefined(change.Verb) || change.First > long.MaxValue - change.Count))
         {
             reader.Fail("a verb of 1 to 8 and offsets of 64 bits", $"{change}");

@@ -11,6 +11,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The most bytes of <see cref="Reason"/>, as UTF-8.</summary>
     public const int ReasonBytesMax = 128;
 
+    /// <summary>The <see cref="At"/> of redriven records that keep their priority. That of the others is 0.</summary>
+    public const long RedrivenAt = 2;
+
     /// <summary>
     /// The index of the entry that leased them last. Waiting records keep it from feature level 22, so that they can
     /// be settled until the next lease. Otherwise 0.

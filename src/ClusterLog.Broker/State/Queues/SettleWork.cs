@@ -42,6 +42,9 @@ internal sealed class SettleWork(
     /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
     public bool KeepsReasons { get; init; } = true;
 
+    /// <summary>The priorities of the records that are to be delivered again, by offset, as far as they were read.</summary>
+    public IReadOnlyDictionary<long, byte>? Priorities { get; init; }
+
     /// <inheritdoc/>
     public override bool SetsDeadline => items.Any(static item =>
         item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
@@ -177,8 +180,16 @@ internal sealed class SettleWork(
             item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty)
         {
             KeepsToken = item.Verb == SettleVerb.Release && _queues!.HasQueueModel,
+            Priority = item.Verb == SettleVerb.Redeliver && count == 1 ? PriorityOf(item.Offset) : null,
         });
     }
+
+    /// <summary>The priority that a redriven record keeps; null if the queue does not go by priorities.</summary>
+    private byte? PriorityOf(long offset) =>
+        _queues is { HasQueueModel: true, Priorities.End: > 0 } && subscription.Settings.Order == QueueOrder.Strict
+        && Priorities is not null && Priorities.TryGetValue(offset, out var priority)
+            ? priority
+            : null;
 
     /// <summary>
     /// How long a record pauses depends on how often it has failed, so each run gets a change of its own. Should it be another run by

@@ -82,7 +82,7 @@ internal static class ScheduledWork
             _ when retriesForever && run.Failures > UnlimitedRetriesSpared => false,
 
             // A redriven record has no time: it is spared until a worker takes it.
-            _ when run.At == 0 => true,
+            _ when run.At is 0 or QueueRun.RedrivenAt => true,
             _ when rule == Rule.DeleteBySize && run.Failures == 0 => run.State == RunState.Waiting && run.At > now,
             _ => run.At >= cutoff,
         };

@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.State.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
@@ -54,6 +55,26 @@ public sealed class DispatchTests(DefaultBroker broker) : IClassFixture<DefaultB
         }
 
         Task<ReceiveResponse> NextAsync() => client.ReceiveAsync(RawWorker.Receive("ranks", "ranks", partitions: [0, 1, 2]));
+    }
+
+    [Fact]
+    public async Task RedrivenRecord_KeepsItsPriority()
+    {
+        await using var client = await OpenAsync("redriven", partitions: 1);
+        await ProduceAsync(client, "redriven", partition: 0, priority: 5);
+        var done = (await NextAsync()).Leases[0];
+        await client.SettleAsync("redriven", "redriven", done.Settled(SettleVerb.Ack));
+        await ProduceAsync(client, "redriven", partition: 0, priority: 1);
+        await ProduceAsync(client, "redriven", partition: 0, priority: 9);
+        var redrive = new SettledItem(done.Offset, 1, 0, SettleVerb.Redeliver, 0, string.Empty);
+        Assert.Equal([ErrorCode.None], await client.SettleAsync("redriven", "redriven", redrive));
+
+        foreach (var expected in "951")
+        {
+            Assert.Equal([$"{expected}"], (await NextAsync()).Values());
+        }
+
+        Task<ReceiveResponse> NextAsync() => client.ReceiveAsync(RawWorker.Receive("redriven", "redriven"));
     }
 
     /// <summary>Produces records whose value is their priority.</summary>

@@ -56,6 +56,18 @@ public sealed class QueueCommandCodecTests
     }
 
     [Fact]
+    public void Encode_OfARedriveWithAPriority_AppendsIt_AndOneOutOfRangeIsRefused()
+    {
+        QueueChange[] changes = [Settle(23, 1, SettleVerb.Redeliver) with { Priority = 31 }];
+        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, changes)).ToArray();
+        Assert.EndsWith("a0c2c21f", Convert.ToHexStringLower(bytes), StringComparison.Ordinal);
+        Assert.Equal(changes, Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _)).Changes);
+
+        bytes[^1]++;
+        Assert.Null(PartitionCommandCodec.Decode(bytes, out _));
+    }
+
+    [Fact]
     public void Encode_OfRanges_GivesGoldenBytesThatReadBack()
     {
         var sort = new SortChange(Subscription, 10, 40, [(10, 12), (20, 40)]);
@@ -116,7 +128,7 @@ public sealed class QueueCommandCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem()
     {
         var decoded = PartitionCommandCodec.Decode(
-            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9c03070a015a010000" + "a0c2c2" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
+            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9d03070a015a010000" + "a0c2c2c0" + "c0" + "96040709" + "c207c0" + "90" + "c0"), out var error);
         Assert.Null(error);
         Assert.Equal(
             [

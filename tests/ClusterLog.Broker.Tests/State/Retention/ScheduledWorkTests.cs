@@ -1,8 +1,11 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Raft;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.State.Retention;
@@ -52,6 +55,29 @@ public sealed class ScheduledWorkTests : IDisposable
         _topic.Pass(ScheduledWork.SizeGraceMilliseconds);
         AssertOldRecordsLeft(1);
         Assert.Contains(_topic.Receive(), static lease => lease.First == 1);
+    }
+
+    [Fact]
+    public void Redrive_ThatKeepsItsPriority_OutlivesALimit()
+    {
+        _topic.Hand.Cluster.Level = FeatureLevel.QueueModel;
+        _topic.Send();
+        _topic.Settle(_topic.Receive()[0], SettleVerb.Ack);
+        var info = _topic.Hand.Info;
+        var change = new SettleChange(info.Subscriptions[0].Id, 0, 1, 0, SettleVerb.Redeliver, 0, 0, string.Empty);
+        var command = new QueueCommand(_topic.Partition.UnixNow, [change with { Priority = 3 }]);
+        _topic.Partition.Replica.Propose(
+            new UnattendedProposal { DeadlineMilliseconds = long.MaxValue },
+            EntryKind.Command,
+            offsetCount: 0,
+            maxTimestamp: 0,
+            QueueCommandCodec.Encode(command));
+        _topic.Partition.Replica.Touch();
+        _topic.Limit("retention.time");
+        _topic.ExceedLimits();
+
+        AssertOldRecordsLeft(0);
+        Assert.Equal(3, _topic.Partition.Queues.QueueOf(info.Subscriptions[0]).Runs.FirstWaiting!.Rank);
     }
 
     [Theory]
