@@ -8,6 +8,9 @@ internal static class QueueNames
 {
     public const string DefaultVirtualHost = "/";
 
+    /// <summary>Ends the virtual host in a stored name.</summary>
+    public const string HostSeparator = Marker + ".";
+
     private const string Marker = "._";
     private const int HashBytes = 10;
 
@@ -20,14 +23,17 @@ internal static class QueueNames
 
     /// <summary>What the stored names of a virtual host start with.</summary>
     public static string PrefixOf(string virtualHost) =>
-        virtualHost == DefaultVirtualHost ? string.Empty : $"{Escape(virtualHost, 56)}{Marker}.";
+        virtualHost == DefaultVirtualHost ? string.Empty : Escape(virtualHost, 56) + HostSeparator;
+
+    /// <summary>Whether the text has the form of <see cref="PrefixOf"/>.</summary>
+    public static bool IsPrefix(string text) => text.Split(HostSeparator, 2) is [_, ""];
 
     /// <summary>False if the text has no stored name that differs from its given name.</summary>
     public static bool MayBeIn(string text) => text.Contains(Marker, StringComparison.Ordinal);
 
     /// <summary>Reads <c>host._.name</c>. Null for any other name, and if a part has a hash.</summary>
     public static QueueName? Parse(string stored) =>
-        stored.Split(Marker + ".", 2) is [var host, var name] && Of(name, host) == stored ? new(name, host) : null;
+        stored.Split(HostSeparator, 2) is [var host, var name] && Of(name, host) == stored ? new(name, host) : null;
 
     private static string Escape(string name, int lengthMax)
     {

@@ -14,7 +14,9 @@ internal sealed class NameDisplay
 {
     private static readonly string[] Fields = ["name", "topic", "subscription", "queue", "deleted", "resourceName"];
 
-    public NameDisplay() => Translator = new(stored => Recorded?.Value.GetValueOrDefault(stored));
+    public NameDisplay() => Translator = new(stored => QueueNames.IsPrefix(stored)
+        ? Recorded?.Value.Values.FirstOrDefault(name => QueueNames.PrefixOf(name.VirtualHost) == stored)
+        : Recorded?.Value.GetValueOrDefault(stored));
 
     public NameTranslator Translator { get; }
 

@@ -70,7 +70,7 @@ internal static class QueueCollector
         var depth = new QueueDepth(
             queue.Partitions.Sum(static one => one.Ready),
             queue.Partitions.Sum(static one => one.Delayed),
-            queue.Partitions.Sum(static one => one.Waiting),
+            queue.Partitions.Sum(static one => one.Retrying),
             queue.Partitions.Sum(static one => one.InFlight),
             entries.Count(static entry =>
                 entry.Key.Kind == Attachment.Kind && Attachment.Of(entry).Role != AttachmentRole.Owner));

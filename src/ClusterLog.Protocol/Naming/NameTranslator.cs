@@ -9,7 +9,9 @@ namespace ClusterLog.Protocol.Naming;
 /// Translates between given and stored queue names for one command, request or console tab. It remembers the names
 /// that it resolved, so that a message about a queue that does not exist can show them too. Thread safe.
 /// </summary>
-/// <param name="lookUp">Finds the given name of a stored name that has a hash.</param>
+/// <param name="lookUp">
+/// Finds the given name of a stored name that has a hash. For the prefix of a virtual host, it finds any queue in it.
+/// </param>
 internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
 {
     private ImmutableDictionary<string, QueueName> _resolved = ImmutableDictionary<string, QueueName>.Empty;
@@ -20,6 +22,11 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     /// <inheritdoc cref="QueueName.Resolve"/>
     public string Resolve(string name, string? virtualHost)
     {
+        if (BufferSuffix().Match(name) is { Success: true } suffix)
+        {
+            return Resolve(name[..suffix.Index], virtualHost) + suffix.Value;
+        }
+
         var stored = QueueName.Resolve(name, virtualHost);
         if (stored != name)
         {
@@ -52,13 +59,14 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
             return acl;
         }
 
-        if (!isAll && !acl.IsPrefix)
+        if ((!isAll && !acl.IsPrefix) || BufferSuffix().IsMatch(acl.ResourceName))
         {
             return acl with { ResourceName = Resolve(acl.ResourceName, virtualHost) };
         }
 
         var prefix = isAll ? "" : acl.ResourceName;
         var host = QueueName.Create(SecurityNames.Any, virtualHost).VirtualHost;
+        ImmutableInterlocked.TryAdd(ref _resolved, QueueNames.PrefixOf(host), new(string.Empty, host));
         if (isAll && host == QueueNames.DefaultVirtualHost)
         {
             throw new ArgumentException("'*' cannot be limited to the virtual host '/'. Name no virtual host for all.");
@@ -72,11 +80,26 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     }
 
     /// <summary>The given name; null if it is the stored name, or is not known.</summary>
-    public QueueName? Find(string stored) => !QueueNames.MayBeIn(stored)
-        ? null
-        : _resolved.GetValueOrDefault(stored)
-            ?? QueueNames.Parse(stored)
-            ?? (Hash().IsMatch(stored) ? lookUp(stored) : null);
+    public QueueName? Find(string stored)
+    {
+        if (!QueueNames.MayBeIn(stored))
+        {
+            return null;
+        }
+
+        if (BufferSuffix().Match(stored) is { Success: true } suffix)
+        {
+            return Find(stored[..suffix.Index]) is { } queue ? queue with { Name = queue.Name + suffix.Value } : null;
+        }
+
+        if (QueueNames.IsPrefix(stored))
+        {
+            var known = _resolved.GetValueOrDefault(stored) ?? QueueNames.Parse(stored + "x") ?? LookUp(stored);
+            return known is null ? null : known with { Name = string.Empty };
+        }
+
+        return _resolved.GetValueOrDefault(stored) ?? QueueNames.Parse(stored) ?? LookUp(stored);
+    }
 
     /// <summary>Replaces the stored names in text for people. Control characters in given names are escaped.</summary>
     public string Show(string text) => QueueNames.MayBeIn(text) ? Word().Replace(text, Show) : text;
@@ -88,17 +111,29 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     [GeneratedRegex(@"\._[0-9a-f]{20}")]
     private static partial Regex Hash();
 
+    /// <summary>An AMQP queue's dead letters wait in a queue with this suffix. An ACL prefix has no id.</summary>
+    [GeneratedRegex(@"(?<=.)\._dlx-([0-9a-f]{8})?\z")]
+    private static partial Regex BufferSuffix();
+
+    private QueueName? LookUp(string stored) => Hash().IsMatch(stored) ? lookUp(stored) : null;
+
+    /// <summary>An ACL prefix is the prefix of a virtual host, followed by plain text or a queue's name.</summary>
+    private QueueName? FindPrefix(string prefix) => Find(prefix)
+        ?? (prefix.Split(QueueNames.HostSeparator, 2) is [var host, var rest]
+            && Find(host + QueueNames.HostSeparator) is { } all
+                ? all with { Name = rest }
+                : null);
+
     private string Show(Match word)
     {
         var (stored, tail) = (word.Groups["name"].Value, word.Groups["tail"]);
         if (tail.Value == "*")
         {
-            // An ACL prefix, whose part after the virtual host may be empty.
-            return Find(stored + "x") is { } longer ? Format(longer.Name[..^1] + "*", longer) : word.Value;
+            return FindPrefix(stored) is { } prefix ? Format(prefix.Name + "*", prefix) : word.Value;
         }
 
         var endsSentence = !tail.Success && stored.EndsWith('.') && !_resolved.ContainsKey(stored);
-        return Find(endsSentence ? stored[..^1] : stored) is { } name
+        return Find(endsSentence ? stored[..^1] : stored) is { Name.Length: > 0 } name
             ? Format(name.Name + tail.Value, name) + (endsSentence ? "." : "")
             : word.Value;
 

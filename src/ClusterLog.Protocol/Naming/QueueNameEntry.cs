@@ -30,8 +30,13 @@ internal static class QueueNameEntry
         return [new(KeyOf(Kind, stored), Encoding.UTF8.GetBytes(json)) { OwnerSubscription = stored }];
     }
 
-    public static QueueName? Find(CatalogSnapshot catalog, string stored) =>
-        Read(catalog.Find(KeyOf(Kind, stored))) ?? Read(catalog.Find(KeyOf(SqsKind, stored)));
+    /// <summary>The given name of a stored name. For the prefix of a virtual host, that of any queue in it.</summary>
+    public static QueueName? Find(CatalogSnapshot catalog, string stored) => QueueNames.IsPrefix(stored)
+        ? catalog.From(KeyOf(Kind, stored))
+            .TakeWhile(entry => entry.Key.Resource.StartsWith(stored, StringComparison.Ordinal))
+            .Select(Read)
+            .FirstOrDefault(name => name is not null && QueueNames.PrefixOf(name.VirtualHost) == stored)
+        : Read(catalog.Find(KeyOf(Kind, stored))) ?? Read(catalog.Find(KeyOf(SqsKind, stored)));
 
     /// <summary>Null for a missing or malformed entry, and for a name that does not belong to the resource.</summary>
     public static QueueName? Read(CatalogEntry? entry)

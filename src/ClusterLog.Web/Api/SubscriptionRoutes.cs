@@ -24,12 +24,18 @@ internal static class SubscriptionRoutes
         one.MapDelete("", static (ApiCall call, string subscription) => call.Admin.DeleteSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
             .Named("deleteSubscription", "Delete a subscription");
         one.MapPatch("/settings", static (ApiCall call, string subscription, Dictionary<string, ScalarText> body) =>
-                call.Admin.AlterSubscriptionAsync(subscription, call.Names.Resolve(Require.Settings(body)), call.Aborted))
+                call.Admin.AlterSubscriptionAsync(
+                    subscription, call.Names.Resolve(Require.Settings(body)), call.Aborted))
             .Named("configureSubscription", "Change a subscription's settings");
         one.MapPost("/seek", static (ApiCall call, string subscription, SeekBody body) => call.Admin.SeekSubscriptionAsync(
                 subscription,
                 call.Position(body.To.Text),
-                new() { Topic = call.Names.Resolve(body.Topic), Partition = body.Partition, SkipEarlier = body.SkipEarlier },
+                new()
+                {
+                    Topic = call.Names.Resolve(body.Topic),
+                    Partition = body.Partition,
+                    SkipEarlier = body.SkipEarlier,
+                },
                 call.Aborted)
                 .OnePageAsync())
             .Named("seekSubscription", "Deliver again from a position");
@@ -42,7 +48,8 @@ internal static class SubscriptionRoutes
             .Named("traceRecord", "List one record's leases and failures");
     }
 
-    private static async Task<Page<QueueSummary>> ListQueuesAsync(ApiCall call, int? limit, string? cursor, string? vhost)
+    private static async Task<Page<QueueSummary>> ListQueuesAsync(
+        ApiCall call, int? limit, string? cursor, string? vhost)
     {
         var queues = await call.Admin.Queues.ListAsync(call.Aborted);
         return new PageQuery(limit, cursor).Of(
@@ -52,7 +59,8 @@ internal static class SubscriptionRoutes
     private static async Task<Created> CreateAsync(ApiCall call, NewSubscription body)
     {
         var options = new SubscriptionOptions { From = call.Position(body.From?.Text ?? "earliest"), Settings = Require.Settings(body.Settings) };
-        await call.Admin.CreateSubscriptionAsync(body.Name, call.Names.ResolveTopics(body.Topic), options, call.Aborted);
+        var topic = call.Names.ResolveTopics(body.Topic);
+        await call.Admin.CreateSubscriptionAsync(body.Name, topic, options, call.Aborted);
         return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");
     }
 

@@ -21,8 +21,8 @@ public sealed class QueueNameTests(SharedCluster shared) : AmqpTest(shared)
         await Two.ListenAsync(Name);
 
         var queue = Assert.Single(await ListAsync());
-        Assert.Equal(
-            (Name, Host, QueueProtocol.Amqp, 1), (queue.Name, queue.VirtualHost, queue.Protocol, queue.Depth.Consumers));
+        Assert.Equal((Name, Host, QueueProtocol.Amqp), (queue.Name, queue.VirtualHost, queue.Protocol));
+        Assert.Equal(1, queue.Depth.Consumers);
     }
 
     [Fact]

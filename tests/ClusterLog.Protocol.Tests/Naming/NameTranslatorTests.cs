@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 
@@ -26,7 +27,8 @@ public class NameTranslatorTests
     [Theory]
     [InlineData("eu._.*", "* (vhost eu)")]
     [InlineData("eu._.ord*", "ord* (vhost eu)")]
-    [InlineData("eu._.jobs._dlx-0a1b2c3d", "eu._.jobs._dlx-0a1b2c3d")]
+    [InlineData("eu._.jobs._dlx-0a1b2c3d", "jobs._dlx-0a1b2c3d (vhost eu)")]
+    [InlineData("jobs._dlx-0a1b2c3d", "jobs._dlx-0a1b2c3d")]
     [InlineData("a-b._0123456789abcdef0123", "a-b._0123456789abcdef0123")]
     public void Show_NameThatWasNotResolved_IsParsedOrKept(string text, string expected) =>
         Assert.Equal(expected, _names.Show(text));
@@ -37,6 +39,7 @@ public class NameTranslatorTests
     [InlineData("ord*", "eu", "eu._.ord*")]
     [InlineData("jobs", "eu", "eu._.jobs")]
     [InlineData("eu._.*", null, "eu._.*")]
+    [InlineData("jobs._dlx-*", "eu", "eu._.jobs._dlx-*")]
     [InlineData("*", "/", null)]
     [InlineData("orders:*", null, null)]
     public void Resolve_Acl_MatchesWhatWasMeantOrFails(string name, string? host, string? expected)
@@ -52,6 +55,22 @@ public class NameTranslatorTests
         }
 
         static AclEntry Rule(string name) => AclText.ToEntry("ann", AclResourceType.Topic, name, AclOperation.Read);
+    }
+
+    [Theory]
+    [InlineData("*")]
+    [InlineData("ord*")]
+    [InlineData("a b")]
+    [InlineData("a b._dlx-*")]
+    [InlineData("a b._dlx-0a1b2c3d")]
+    public void Show_AclInAHashedVirtualHost_IsWhatWasTyped(string typed)
+    {
+        var acl = _names.Resolve(AclText.ToEntry("ann", AclResourceType.Topic, typed, AclOperation.Read), "/prod");
+        var catalog = CatalogSnapshot.Empty.With(QueueNameEntry.For(new("a b", "/prod"))[0]);
+        var later = new NameTranslator(stored => QueueNameEntry.Find(catalog, stored));
+        Assert.All(
+            [_names, later],
+            names => Assert.Equal($"{typed} (vhost /prod)", names.Show(acl.ResourceName + (acl.IsPrefix ? "*" : ""))));
     }
 
     [Fact]
