@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 
 namespace ClusterLog.Amqp.Topology;
@@ -9,15 +10,15 @@ internal sealed class TemporaryTopics
 {
     private const int SweepEvery = 64;
 
-    private static readonly ConditionalWeakTable<ClusterAccess, TemporaryTopics> OfClient = [];
+    private static readonly ConditionalWeakTable<ClusterLogClient, TemporaryTopics> OfClient = [];
 
     private readonly HashSet<string> _topics = [];
     private long _added;
 
     /// <summary>If the name can be reused, call this before watching the topic, so that no sweep can undo that.</summary>
-    public static void Add(ClusterAccess access, ILocalBroker broker, string topic)
+    public static void Add(ClusterLogClient client, ILocalBroker broker, string topic)
     {
-        var known = OfClient.GetValue(access, static _ => new());
+        var known = OfClient.GetValue(client, static _ => new());
         lock (known._topics)
         {
             if (known._topics.Add(topic) && ++known._added % SweepEvery == 0)
@@ -25,7 +26,7 @@ internal sealed class TemporaryTopics
                 foreach (var deleted in known._topics.Where(name => broker.FindTopic(name) is null).ToList())
                 {
                     known._topics.Remove(deleted);
-                    access.Metadata.Unwatch(deleted);
+                    client.ForgetTopic(deleted);
                 }
             }
         }

@@ -21,8 +21,6 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
 
     public ClusterLogClient Client => lease.Client;
 
-    public ClusterAccess Access => lease.Client.Access;
-
     public ExchangeTable Exchanges => cache.Exchanges;
 
     /// <summary>The same access through <see cref="ClientLease.Routing"/>.</summary>
@@ -51,7 +49,7 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
             {
                 if (queue.Definition is not { Exclusive: false, AutoDelete: false, Expires: null })
                 {
-                    TemporaryTopics.Add(Access, broker, queue.Topic);
+                    TemporaryTopics.Add(Client, broker, queue.Topic);
                 }
 
                 return broker.FindTopic(queue.Topic) is not var (id, _)
