@@ -75,7 +75,7 @@ internal static partial class QueueCommandCodec
 
         if (reader.Ok && (!Enum.IsDefined(change.Verb) || change.First > long.MaxValue - change.Count))
         {
-            reader.Fail("a verb of 1 to 8 and offsets of 64 bits", $"{change}");
+            reader.Fail("a verb of 1 to 9 and offsets of 64 bits", $"{change}");
         }
 
         return change;
