@@ -145,12 +145,12 @@ public sealed class RedriveAdmin
         var id = entries.Count == 0 ? 1 : StoredRedrive.IdOf(entries[0].Key) + 1;
         var entry = job.ToEntry(StoredRedrive.KeyOf(subscription, id));
         var outdated = entries.Where(static one => StoredRedrive.Of(one) is not { IsActive: true }).Skip(EndedKeptMax);
-        CatalogChange[] changes =
-            [CatalogChange.Put(entry, CatalogChange.Absent), .. outdated.Select(static one => CatalogChange.Delete(one.Key))];
-        return (RedriveJob.Of(entry)!, changes);
+        var deletions = outdated.Select(static one => CatalogChange.Delete(one.Key));
+        return (RedriveJob.Of(entry)!, [CatalogChange.Put(entry, CatalogChange.Absent), .. deletions]);
     }
 
-    private async Task<long> CountAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken)
+    private async Task<long> CountAsync(
+        string subscription, RedriveOptions options, CancellationToken cancellationToken)
     {
         if (options.IsMove)
         {
@@ -159,7 +159,8 @@ public sealed class RedriveAdmin
         }
 
         // An older broker would store the job and never run it. It names no letter topics.
-        var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken)
+            .ConfigureAwait(false);
         if (found.Letters.Count == 0)
         {
             throw DeadLetterQueue.TopicOf(found.Settings) is null
@@ -172,7 +173,8 @@ public sealed class RedriveAdmin
         var (letters, count) = (new WaitingLetters(_access, subscription), 0L);
         foreach (var topic in found.Letters.Where(static topic => !topic.IsBuffer))
         {
-            count = Math.Max(count, (await letters.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false)).Count);
+            var (waiting, _) = await letters.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            count = Math.Max(count, waiting);
         }
 
         return count;

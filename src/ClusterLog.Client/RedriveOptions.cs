@@ -30,7 +30,7 @@ public sealed record RedriveOptions
     /// </summary>
     public bool Copies { get; init; }
 
-    /// <summary>Whether the subscription is itself a dead-letter queue, whose own records are moved as copies.</summary>
+    /// <summary>Whether the subscription is itself a dead-letter queue, whose records are moved.</summary>
     internal bool IsMove { get; init; }
 
     /// <summary>The queue that a move fills; null for each record's source.</summary>
@@ -63,9 +63,6 @@ public sealed record RedriveOptions
         ArgumentNullException.ThrowIfNull(Where);
         ArgumentNullException.ThrowIfNull(Headers);
         ArgumentOutOfRangeException.ThrowIfLessThan(RecordsMax, 1);
-        if (Rate is <= 0 or double.NaN)
-        {
-            throw new ArgumentOutOfRangeException(nameof(Rate), Rate, "The rate must be positive.");
-        }
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Rate ?? 1, 0);
     }
 }

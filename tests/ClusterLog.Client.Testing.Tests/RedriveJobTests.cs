@@ -172,7 +172,8 @@ public sealed class RedriveJobTests : IAsyncLifetime
 
     private async Task CreateAsync(string config = "", string settings = "")
     {
-        await _client.Admin.CreateTopicAsync(Name, new CreateTopicOptions { Partitions = 1, Config = Parse(config) }, Token);
+        await _client.Admin.CreateTopicAsync(
+            Name, new CreateTopicOptions { Partitions = 1, Config = Parse(config) }, Token);
         await _client.Admin.CreateSubscriptionAsync(Name, Name, new() { Settings = Parse(settings) }, Token);
     }
 

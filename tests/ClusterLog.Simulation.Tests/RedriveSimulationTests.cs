@@ -7,5 +7,6 @@ public sealed class RedriveSimulationTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public void Run_UnderFaults_LosesNoLetter(ulong seed) => Assert.Null(RedriveWorkload.Run(seed, text: null).Violation);
+    public void Run_UnderFaults_LosesNoLetter(ulong seed) =>
+        Assert.Null(RedriveWorkload.Run(seed, text: null).Violation);
 }

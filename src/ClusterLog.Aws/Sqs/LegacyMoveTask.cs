@@ -16,7 +16,8 @@ internal sealed record LegacyMoveTask(CatalogEntry Entry, Definition Definition)
 {
     private const string Kind = "sqs.move";
 
-    private static readonly EntryCache<LegacyMoveTask> Cache = new(static (entry, definition) => new(entry, definition));
+    private static readonly EntryCache<LegacyMoveTask> Cache =
+        new(static (entry, definition) => new(entry, definition));
 
     public bool IsRunning => Definition.Get("Status") == "RUNNING";
 
@@ -47,7 +48,8 @@ internal sealed record LegacyMoveTask(CatalogEntry Entry, Definition Definition)
         var (definition, earlier) = (new Definition(source.Name, attributes, []), Of(call, source));
 
         // Numbers start at the queue's id, so the handle of an earlier queue's task cannot cancel this one.
-        var sequence = earlier.FirstOrDefault()?.Sequence + 1 ?? call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
+        var sequence = earlier.FirstOrDefault()?.Sequence + 1
+            ?? call.Broker.FindSubscription(source.Topic)?.Version ?? 1;
         var key = source.Entry.Key with { Kind = Kind, Name = $"{sequence}" };
         var entry = new CatalogEntry(key, definition.Encode()) { OwnerSubscription = source.Topic };
         var outdated = earlier.Skip(MoveTask.KeptMax - 1).Select(static task => CatalogChange.Delete(task.Entry.Key));
@@ -60,7 +62,8 @@ internal sealed record LegacyMoveTask(CatalogEntry Entry, Definition Definition)
     public CatalogChange Cancel() => Definition.With(new() { ["Status"] = "CANCELLED" }).Replace(Entry);
 
     public long? Number(string attribute) =>
-        long.TryParse(Definition.Get(attribute), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        long.TryParse(Definition.Get(attribute), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number : null;
 
     public Reply Describe()
     {
@@ -105,7 +108,8 @@ internal sealed record LegacyMoveTask(CatalogEntry Entry, Definition Definition)
                         entry.Key.Resource, options with { IsResumed = run > 0 }, cancellationToken);
                 }
             }
-            catch (ClusterLogException error) when (AwsException.From(error) is { Status: < 500, Type: not "RequestThrottled" })
+            catch (ClusterLogException error)
+                when (AwsException.From(error) is { Status: < 500, Type: not "RequestThrottled" })
             {
                 failure = MoveTask.ReasonOf(error);
             }

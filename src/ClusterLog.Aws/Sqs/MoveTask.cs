@@ -65,7 +65,8 @@ internal static class MoveTask
             return new() { [Moved] = legacy.Number(Moved) };
         }
 
-        var job = JobsOf(call, source).FirstOrDefault(one => one.State <= RedriveState.Running && HandleOf(source, one) == handle)
+        var job = JobsOf(call, source)
+            .FirstOrDefault(one => one.State <= RedriveState.Running && HandleOf(source, one) == handle)
             ?? throw new AwsException("ResourceNotFoundException", "The task does not exist or is not running.", 404);
         return new() { [Moved] = (await call.Admin.Redrives.CancelAsync(source.Topic, job.Id, call.Aborted)).Redriven };
     }
@@ -85,7 +86,8 @@ internal static class MoveTask
             : AwsException.From(error).Code(isSns: false);
 
     private static Queue Find(AwsCall call, string name, AclOperation right) =>
-        Queue.Find(call, name, right) ?? throw new AwsException("ResourceNotFoundException", $"The queue {name} does not exist.", 404);
+        Queue.Find(call, name, right)
+            ?? throw new AwsException("ResourceNotFoundException", $"The queue {name} does not exist.", 404);
 
     private static IEnumerable<RedriveJob> JobsOf(AwsCall call, Queue queue) =>
         call.Catalog.List(StoredRedrive.Kind, AclResourceType.Subscription, queue.Topic)

@@ -26,7 +26,8 @@ internal static class RedriveJobCommands
             var context = new CommandContext(host, parse);
             await using var cluster = context.Connect();
             var jobs = await cluster.ListRedrivesAsync(parse.GetValue(subscription), cancellationToken);
-            return await WriteAsync(context, jobs, RedriveJobText.List(jobs, context.Console.Palette), cancellationToken);
+            var text = RedriveJobText.List(jobs, context.Console.Palette);
+            return await WriteAsync(context, jobs, text, cancellationToken);
         });
         return command;
     }
@@ -45,7 +46,10 @@ internal static class RedriveJobCommands
         };
         command.Details = "A job stops after its current batch. The remaining dead letters stay.";
         command.SetAction((parse, cancellationToken) => CancelAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(id), cancellationToken));
+            new CommandContext(host, parse),
+            parse.GetRequiredValue(subscription),
+            parse.GetValue(id),
+            cancellationToken));
         return command;
     }
 

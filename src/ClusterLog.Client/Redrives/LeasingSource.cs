@@ -69,7 +69,7 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
 
     public ValueTask DisposeAsync() => worker.DisposeAsync();
 
-    /// <summary>Waits for up to one lease, so that the letters of a run that died are neither missed nor overtaken.</summary>
+    /// <summary>Waits for up to one lease, so that a dead run's letters are neither missed nor overtaken.</summary>
     private static async Task WaitForLeasesAsync(ClusterAccess access, string name, CancellationToken cancellationToken)
     {
         var (queues, start) = (new Admin(access).Queues, access.Time.GetTimestamp());

@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Client.Redrives;
 
-/// <summary>Produces copies of dead letters' records, if their subscription will deliver them. One call at a time.</summary>
+/// <summary>Produces the copies of dead letters that their subscription will deliver. One call at a time.</summary>
 internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
 {
     private const string IdPrefix = "redrive-";
@@ -20,7 +20,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     /// <summary>Whether any copy was stored.</summary>
     public bool HasCopied { get; private set; }
 
-    /// <summary>False if copies only stand in for missing originals. A letter that gets none is then no error.</summary>
+    /// <summary>False if copies only stand in for missing originals. Then a refused copy is no error.</summary>
     private bool AreRequested => redrive.Copies || redrive.IsMove;
 
     /// <summary>Copies the letters in their order.</summary>

@@ -17,7 +17,10 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
     private long _next;
 
     public static async Task<ILetterSource> OpenAsync(
-        WaitingLetters waiting, IEnumerable<LetterTopic> topics, RedriveOptions options, CancellationToken cancellationToken)
+        WaitingLetters waiting,
+        IEnumerable<LetterTopic> topics,
+        RedriveOptions options,
+        CancellationToken cancellationToken)
     {
         var source = new QueuedSource(waiting, options);
 
@@ -35,7 +38,8 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
         while (_unread.TryPeek(out var unread))
         {
             var (taken, bytes) = (new List<LeasedRecord>(), 0L);
-            var letters = waiting.ReadAsync(unread.Topic.Topic, _next, unread.End, skipsLeased: true, cancellationToken);
+            var letters = waiting.ReadAsync(
+                unread.Topic.Topic, _next, unread.End, skipsLeased: true, cancellationToken);
             await foreach (var letter in letters.ConfigureAwait(false))
             {
                 (_next, bytes) = (letter.Offset.Value + 1, bytes + letter.PayloadBytes);

@@ -21,7 +21,9 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     /// <summary>How many letters may be redriven next: with a rate, about those of a tenth of a second.</summary>
     private int BatchMax => (int)Math.Clamp(
-        Math.Min(options.RecordsMax - _redriven, options.Rate / 10 ?? DeadLetterQueue.BatchMax), 1, DeadLetterQueue.BatchMax);
+        Math.Min(options.RecordsMax - _redriven, options.Rate / 10 ?? DeadLetterQueue.BatchMax),
+        1,
+        DeadLetterQueue.BatchMax);
 
     public async Task<RedriveResult> RunAsync(CancellationToken cancellationToken)
     {

@@ -72,7 +72,8 @@ internal static class RedriveRoutes
         double? Rate = null,
         string? Topic = null);
 
-    internal sealed record RedriveJobBody(string? Reason = null, long? Limit = null, bool Copies = false, double? Rate = null)
+    internal sealed record RedriveJobBody(
+        string? Reason = null, long? Limit = null, bool Copies = false, double? Rate = null)
     {
         public RedriveOptions ToOptions() => new()
         {

@@ -13,10 +13,11 @@ public class RedriveRightsTests(SecureCluster secure)
     [Fact]
     public async Task Job_UserMayNotWrite_RequeuesButDoesNotCopyAndIsAudited()
     {
-        const string Name = "redriver";
+        const string Name = "redriver", Started = "action=redrive total=2 copies=true";
         await using var client = await CreateLettersAsync(Name);
         await secure.Admin.Security.AddAclsAsync(
-            [new AclEntry($"User:{Name}", AclResourceType.Topic, Name, AclOperation.Write) { IsDeny = true }], Cancellation);
+            [new AclEntry($"User:{Name}", AclResourceType.Topic, Name, AclOperation.Write) { IsDeny = true }],
+            Cancellation);
         await secure.Cluster.SyncAsync();
         var jobs = client.Admin.Redrives;
 
@@ -28,7 +29,7 @@ public class RedriveRightsTests(SecureCluster secure)
 
         var audited = await secure.Cluster.Client.ConsumeAsync(new() { Topic = "__audit" }, Cancellation)
             .Select(static record => Encoding.UTF8.GetString(record.Value!.Value.Span))
-            .FirstAsync(static text => text.Contains("action=redrive total=2 copies=true", StringComparison.Ordinal), Cancellation);
+            .FirstAsync(static text => text.Contains(Started, StringComparison.Ordinal), Cancellation);
         Assert.Contains(Name, audited, StringComparison.Ordinal);
     }
 
@@ -38,7 +39,7 @@ public class RedriveRightsTests(SecureCluster secure)
         const string Name = "leaver";
         await using var client = await CreateLettersAsync(Name);
         var job = await client.Admin.Redrives.StartAsync(Name, new() { Rate = 0.0001 }, Cancellation);
-        await UntilAsync(async () => (await secure.Admin.Redrives.GetAsync(Name, job.Id)).Redriven == 1);
+        await UntilAsync(async () => (await secure.Admin.Redrives.GetAsync(Name, job.Id, Cancellation)).Redriven == 1);
 
         await secure.Admin.Security.DeleteUserAsync(Name, Cancellation);
 
@@ -61,10 +62,11 @@ public class RedriveRightsTests(SecureCluster secure)
         for (var i = 0; i < 2; i++)
         {
             await producer.ProduceAsync(new ProducerRecord(name, "x"u8.ToArray()), Cancellation);
-            await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(2), Cancellation), "no", Cancellation);
+            var received = await worker.ReceiveAsync(1, TimeSpan.FromMinutes(2), Cancellation);
+            await worker.RejectAsync(received, "no", Cancellation);
         }
 
-        await UntilAsync(async () => (await client.Admin.DescribeSubscriptionAsync(name)).DeadLetters == 2);
+        await UntilAsync(async () => (await client.Admin.DescribeSubscriptionAsync(name, Cancellation)).DeadLetters == 2);
         return client;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class RedriveWorkload : IWorkload
     private const string Queue = "queue";
     private const string Letters = "letters";
 
-    /// <summary>Originals are reclaimed 5 to 10 s after they die, so redrives come before, during and after that.</summary>
+    /// <summary>Originals are reclaimed 5 to 10 s after they die, so redrives come before and after that.</summary>
     private const int RedriveDelayMsMax = 14_000;
 
     // Record numbers.
@@ -58,7 +58,8 @@ internal sealed class RedriveWorkload : IWorkload
         while (Leader(Queue) is null)
         {
             await _calls.PauseAsync(600);
-            world.Clients.Call(_random.Next(1, world.Brokers.Count + 1), (broker, _) => Create(broker.Life!), static () => { });
+            world.Clients.Call(
+                _random.Next(1, world.Brokers.Count + 1), (broker, _) => Create(broker.Life!), static () => { });
         }
 
         for (_missing = "no record is dead"; !world.IsHealed || _seen.Count == 0; await _calls.PauseAsync(300))
@@ -76,7 +77,7 @@ internal sealed class RedriveWorkload : IWorkload
 
         var lost = string.Join(", ", _redriven.Except(_acked).Order());
         TransactionHistory.Require(
-            lost.Length == 0, Invariant.NoLetterIsLost, $"the letters of records {lost} were removed without a delivery");
+            lost.Length == 0, Invariant.NoLetterIsLost, $"redriven records {lost} were never delivered");
     }
 
     public void OnStep(SimulatedBroker broker)
@@ -104,18 +105,25 @@ internal sealed class RedriveWorkload : IWorkload
     }
 
     private Partition? Leader(string topic) =>
-        _world.Brokers.Select(broker => TransactionCalls.Find(broker.Life, topic)).OfType<PartitionInfo>().FirstOrDefault()
-            is { } found ? Leaders.Find(_world, found.Group)?.Machine as Partition : null;
+        _world.Brokers.Select(broker => TransactionCalls.Find(broker.Life, topic)).OfType<PartitionInfo>().Take(1)
+            .Select(found => Leaders.Find(_world, found.Group)?.Machine as Partition).FirstOrDefault();
 
     private async void Create(BrokerLife life)
     {
-        var settings = new SubscriptionSettings { FailuresMax = 0, DeadLetterTopic = Letters, IsByKey = _world.Seed % 3 == 0 };
-        var topic = new CreateTopicCommand(Queue, 1, 3, 2, []) { Config = TopicConfigText.Parse([new("cleanup", "acked")]) };
+        var settings = new SubscriptionSettings
+        {
+            FailuresMax = 0,
+            DeadLetterTopic = Letters,
+            IsByKey = _world.Seed % 3 == 0,
+        };
+        var config = TopicConfigText.Parse([new("cleanup", "acked")]);
+        var topic = new CreateTopicCommand(Queue, 1, 3, 2, []) { Config = config };
         try
         {
             await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.QueueModel), default);
             await life.MetadataService.ProposeAsync(new CreateTopicCommand(Letters, 1, 3, 1, []), default);
-            await life.MetadataService.ProposeAsync(new CreateQueueCommand(topic, new(Queue, Queue, 2, [], settings), []), default);
+            await life.MetadataService.ProposeAsync(
+                new CreateQueueCommand(topic, new(Queue, Queue, 2, [], settings), []), default);
         }
         catch (BrokerException error)
         {
@@ -181,7 +189,7 @@ internal sealed class RedriveWorkload : IWorkload
                 : answer == ErrorCode.None);
             if (isDelivered)
             {
-                _world.Trace.Note($"operator: letter {letter} of record {number} is removed; its original answered {answer}");
+                _world.Trace.Note($"operator: removed letter {letter} of record {number}; requeue: {answer}");
                 _redriven.Add(number);
                 _removed.Add(letter);
             }
@@ -196,7 +204,7 @@ internal sealed class RedriveWorkload : IWorkload
         }
 
         var queue = partition.Queues.QueueOf(partition.Address.Subscriptions[0]);
-        return _removed.Count < letters.HighWatermark ? $"{letters.HighWatermark - _removed.Count} letters are not redriven"
+        return _removed.Count < letters.HighWatermark ? "a letter is not redriven"
             : queue.LowWatermark < partition.HighWatermark ? $"offset {queue.LowWatermark} is not done"
             : null;
     }

@@ -15,6 +15,7 @@ internal static class LogCategories
     public const string MetadataState = "ClusterLog.Broker.Metadata.MetadataState";
     public const string PeerMesh = "ClusterLog.Broker.Peers.PeerMesh";
     public const string QueueSorter = "ClusterLog.Broker.Queues.Sorting.QueueSorter";
+    public const string Redrives = "ClusterLog.Broker.Queues.Redrives";
     public const string ReplicaManager = "ClusterLog.Broker.Hosting.ReplicaManager";
     public const string Timetables = "ClusterLog.Broker.Queues.Delays.Timetables";
 }

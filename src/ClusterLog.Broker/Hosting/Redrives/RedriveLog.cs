@@ -6,11 +6,13 @@ namespace ClusterLog.Broker.Hosting.Redrives;
 /// <summary>What redrive jobs log.</summary>
 internal static partial class RedriveLog
 {
-    [LoggerMessage(4930, LogLevel.Information, "Redrive job {Id} of '{Subscription}' is {State} after {Redriven} letters")]
+    [LoggerMessage(
+        4930, LogLevel.Information, "Redrive job {Id} of '{Subscription}' is {State} after {Redriven} letters")]
     public static partial void RedriveChanged(
         this ILogger logger, string id, string subscription, RedriveState state, long redriven);
 
-    [LoggerMessage(4931, LogLevel.Warning, "Redrive job {Id} of '{Subscription}' could not record its progress: {Reason}")]
+    [LoggerMessage(
+        4931, LogLevel.Warning, "Redrive job {Id} of '{Subscription}' could not record its progress: {Reason}")]
     public static partial void RedriveNotSaved(this ILogger logger, string id, string subscription, string reason);
 
     [LoggerMessage(4932, LogLevel.Error, "Redrive job {Id} of '{Subscription}' failed unexpectedly")]

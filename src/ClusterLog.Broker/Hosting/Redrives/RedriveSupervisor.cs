@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -12,7 +13,7 @@ namespace ClusterLog.Broker.Hosting.Redrives;
 /// On the metadata leader, runs the redrive jobs of the catalog: one per subscription at a time, in the order of their
 /// numbers. The next leader resumes them.
 /// </summary>
-internal sealed class RedriveSupervisor(GatewayAccess access, ILogger<RedriveSupervisor> logger)
+internal sealed class RedriveSupervisor(GatewayAccess access, ILoggerFactory loggers)
     : BackgroundService, IAsyncDisposable
 {
     /// <summary>Further jobs stay queued. Each run has a client and up to a few batches of letters.</summary>
@@ -20,6 +21,7 @@ internal sealed class RedriveSupervisor(GatewayAccess access, ILogger<RedriveSup
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
+    private readonly ILogger _logger = loggers.CreateLogger(LogCategories.Redrives);
     private readonly Dictionary<CatalogKey, (SupervisedRedrive Run, Task Task)> _runs = [];
 
     private IMetadataGroup Metadata => access.Services.Metadata;
@@ -88,7 +90,7 @@ internal sealed class RedriveSupervisor(GatewayAccess access, ILogger<RedriveSup
             // A cancelled job only has to be marked as ended, so it waits for no other.
             if (job.State == RedriveState.Cancelling || (_runs.Count < RunsMax && busy.Add(entry.Key.Resource)))
             {
-                var run = new SupervisedRedrive(access, entry, job, logger);
+                var run = new SupervisedRedrive(access, entry, job, _logger);
                 _runs[entry.Key] = (run, Task.Run(() => run.RunAsync(stoppingToken), CancellationToken.None));
             }
         }

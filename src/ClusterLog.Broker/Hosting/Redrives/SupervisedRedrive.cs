@@ -23,6 +23,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
     private const int SaveAttemptsMax = 3;
 
     private static readonly TimeSpan SaveInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
 
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile StoredRedrive _progress = job with { State = RedriveState.Running, Runs = job.Runs + 1, Gone = 0 };
@@ -30,7 +31,8 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
     private ClientServices Services => access.Services;
 
     /// <summary>False once the job is cancelled, deleted or taken over.</summary>
-    public bool IsWanted(CatalogEntry? current) => StoredRedrive.Of(current) is { State: <= RedriveState.Running } stored
+    public bool IsWanted(CatalogEntry? current) =>
+        StoredRedrive.Of(current) is { State: <= RedriveState.Running } stored
         && stored.StartedMs == job.StartedMs && stored.Runs <= _progress.Runs;
 
     /// <summary>Ends the run after its current batch.</summary>
@@ -49,6 +51,8 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
             if (error.Code is not (ErrorCode.CatalogConflict or ErrorCode.ShuttingDown))
             {
                 logger.RedriveNotSaved(entry.Key.Name, entry.Key.Resource, error.Message);
+                await Task.Delay(RetryInterval, Services.Time, aborted)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         catch (OperationCanceledException) when (aborted.IsCancellationRequested)
@@ -127,7 +131,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
     /// <summary>A ticket for a deleted account is refused at the login.</summary>
     private string IssueTicket() => Services.Tickets.Issue(new(entry.Writer, FindCredentialVersion(entry) ?? -1));
 
-    /// <summary>Null unless the writer's account is older than the entry. A new user of that name inherits no job.</summary>
+    /// <summary>Null unless the account is older than the entry: a new user of that name inherits no job.</summary>
     private long? FindCredentialVersion(CatalogEntry written) =>
         Services.Metadata.Snapshot.Security.Users.GetValueOrDefault(written.Writer) is { } account
         && account.CreatedVersion <= written.Version ? account.CredentialVersion : null;
