@@ -102,7 +102,7 @@ internal enum Invariant
 
     /// <summary>
     /// Where a queue goes by keys, of those records of a key that are due the first is delivered first, and none while a dead one of it
-    /// is parked.
+    /// is parked. No record is redelivered ahead of an unfinished earlier one of its batch.
     /// </summary>
     KeysInOrder,
 

@@ -8,7 +8,7 @@ internal enum LeaseRules : byte
 {
     None = 0,
 
-    /// <summary>Expired records that are queued again keep their token until they are leased again.</summary>
+    /// <summary>A record's token outlasts its expiry, and a later lease that is returned undelivered.</summary>
     KeepsTokens = 1,
 
     /// <summary>The lease may take several records of one key, in order.</summary>

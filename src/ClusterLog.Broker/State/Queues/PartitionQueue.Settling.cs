@@ -142,7 +142,7 @@ internal sealed partial class PartitionQueue
 
     private void Settle(QueueRun run, SettleChange change, long now)
     {
-        var token = change.KeepsToken ? run.Token : 0;
+        var token = change.Verb == SettleVerb.Return ? run.PreviousToken : change.KeepsToken ? run.Token : 0;
         switch (change.Verb)
         {
             case SettleVerb.Release or SettleVerb.Fail when run.State == RunState.Waiting:

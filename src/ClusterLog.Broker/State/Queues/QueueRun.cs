@@ -20,6 +20,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// </summary>
     public ulong Token { get; init; }
 
+    /// <summary>The token before this lease. It is valid again if the records are returned undelivered.</summary>
+    public ulong PreviousToken { get; init; }
+
     /// <summary>
     /// Of leased ones until when, and of waiting ones not before when, in Unix milliseconds. Of dead ones the number of the first
     /// record's letter; the others' follow it. Of parked ones 0.

@@ -64,6 +64,22 @@ public sealed class SettlementTests
     }
 
     [Fact]
+    public void Ack_AfterLeasesThatReachedNobody_RemovesTheRecord()
+    {
+        Receive(1);
+        var token = _index;
+        _now += LeaseMs;
+        for (var i = 0; i < 2; i++)
+        {
+            Assert.Equal([0], Receive(1));
+            Assert.Equal(ErrorCode.None, Settle(SettleVerb.Return, 0, _index));
+        }
+
+        Assert.Equal(ErrorCode.None, Settle(SettleVerb.Ack, 0, token));
+        Assert.False(Queue.HasUnfinished(0, 1));
+    }
+
+    [Fact]
     public void Ack_AfterAReleaseByAnOlderLeader_IsRefusedAsOlderReplicasDo()
     {
         Receive(1);
