@@ -77,7 +77,8 @@ public sealed class RouteAdmin
             (key, existed) = (entry.Key, true);
             if (route is ExchangeDefinition)
             {
-                await ApplyAsync(ExchangeChanges.Delete(catalog, key.Resource), cancellationToken).ConfigureAwait(false);
+                await ApplyAsync(ExchangeChanges.Delete(catalog, key.Resource), cancellationToken)
+                    .ConfigureAwait(false);
                 return;
             }
 
@@ -123,7 +124,8 @@ public sealed class RouteAdmin
         }
 
         // An existing route with a destination is written again, so that the broker records the caller's right to it.
-        var put = CatalogChange.Put(existing is null ? route.ToEntry() : entry!, entry?.Version ?? CatalogChange.Absent);
+        var put =
+            CatalogChange.Put(existing is null ? route.ToEntry() : entry!, entry?.Version ?? CatalogChange.Absent);
         switch (route)
         {
             case ExchangeDefinition exchange when existing is null:
@@ -211,6 +213,7 @@ public sealed class RouteAdmin
     {
         var lists = await Task.WhenAll(kinds.Select(kind => _admin.Catalog.ListAsync(kind, cancellationToken)))
             .ConfigureAwait(false);
-        return lists.SelectMany(static list => list).Aggregate(CatalogSnapshot.Empty, static (all, one) => all.With(one));
+        return lists.SelectMany(static list => list)
+            .Aggregate(CatalogSnapshot.Empty, static (all, one) => all.With(one));
     }
 }

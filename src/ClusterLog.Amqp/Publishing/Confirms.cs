@@ -33,6 +33,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName)
             {
                 Exchange = exchange,
+                RoutedAt = writer.MetadataVersion,
                 Copies = copies,
                 Error = routingError,
             };
@@ -69,12 +70,16 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         {
             _ = RecheckAsync(pending, report);
         }
-        else if (report.Error is not null && pending.Exchange is { } exchange)
+        else if (report.Error is not null && pending.Exchange is not null)
         {
-            // As in RabbitMQ, a full queue gets the publish nacked. No other choice of a subscriber fails it.
-            var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error.Code);
-            writer.ReportDropped(exchange, report.Topic, reason);
-            EndCopy(pending, reason is DropReason.Full or DropReason.Failed ? report.Error : null);
+            if (!isGone && report.Error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated)
+            {
+                _ = RecheckRoutedAsync(pending, report);
+            }
+            else
+            {
+                EndRoutedCopy(pending, report, isGone);
+            }
         }
         else
         {
@@ -84,6 +89,17 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     private async Task RecheckAsync(Pending pending, DeliveryReport report) =>
         EndCopy(pending, await writer.IsQueueStillGoneAsync(report) ? null : report.Error);
+
+    private async Task RecheckRoutedAsync(Pending pending, DeliveryReport report) =>
+        EndRoutedCopy(pending, report, await writer.WasQueueDeletedAsync(report, pending.RoutedAt));
+
+    /// <summary>As in RabbitMQ, a full queue gets the publish nacked. No other choice of a subscriber does.</summary>
+    private void EndRoutedCopy(Pending pending, in DeliveryReport report, bool isGone)
+    {
+        var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error!.Code);
+        writer.ReportDropped(pending.Exchange!, report.Topic, reason);
+        EndCopy(pending, reason is DropReason.Full or DropReason.Failed ? report.Error : null);
+    }
 
     private void EndCopy(Pending pending, ClusterLogException? error)
     {
@@ -149,6 +165,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted, bool IsByName)
     {
         public string? Exchange { get; init; }
+
+        public long RoutedAt { get; init; }
 
         public int Copies { get; set; }
 

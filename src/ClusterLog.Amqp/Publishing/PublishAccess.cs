@@ -40,7 +40,8 @@ internal sealed class PublishAccess(VirtualHost host)
 
     /// <inheritdoc cref="ILocalRoutes.IsTrusted"/>
     public bool IsTrusted(CatalogEntry route) =>
-        _trusted.TryGetValue(route, out var isTrusted) ? isTrusted : _trusted[route] = host.Broker.Routes.IsTrusted(route);
+        _trusted.TryGetValue(route, out var isTrusted)
+            ? isTrusted : _trusted[route] = host.Broker.Routes.IsTrusted(route);
 
     private void Refresh()
     {

@@ -75,7 +75,8 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
         var onDelivery = Confirms.Add(
-            queues.Count, (int)bytes, mayOverflow, isByName: named is not null, exchange, canRoute ? null : Router.UnknownRoute());
+            queues.Count, (int)bytes, mayOverflow, isByName: named is not null,
+            exchange, canRoute ? null : Router.UnknownRoute());
         try
         {
             await writer.WriteAsync(message, queues, onDelivery, connection.Closing, isRouted: exchange is not null);

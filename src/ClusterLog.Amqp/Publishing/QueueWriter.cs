@@ -22,11 +22,20 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
 
     public PublishAccess Access { get; } = new(host);
 
+    public long MetadataVersion => host.Broker.Version;
+
     /// <summary>Whether a failed copy's queue has been deleted. The copy then counts as delivered.</summary>
     public bool IsQueueGone(in DeliveryReport report) => report.Error is not null && host.Broker.FindTopic(report.Topic) is null;
 
     /// <summary>The same with current metadata: a lagging broker may know of a deletion, but not of the queue that replaced it.</summary>
     public async Task<bool> IsQueueStillGoneAsync(DeliveryReport report) => await host.Broker.TrySyncAsync() && IsQueueGone(report);
+
+    /// <summary>
+    /// Whether a failed copy's queue was deleted after a metadata version, also if a new one has its name. The queue's
+    /// leader may know that before this broker does.
+    /// </summary>
+    public async Task<bool> WasQueueDeletedAsync(DeliveryReport report, long since) => await host.Broker.TrySyncAsync()
+        && (IsQueueGone(report) || host.Broker.FindSubscription(report.Topic)?.Version > since);
 
     public static long? ExpirationOf(Message message) => message[Property.Expiration] is not { Type: 'S' } field ? null
         : long.TryParse(field.Bytes.Span, NumberStyles.None, CultureInfo.InvariantCulture, out var ms) && ms <= QueueDefinition.TtlMsMax
@@ -37,7 +46,9 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
         host.Broker.Routes.ReportDropped(host.ResourceOf(exchange), topic, reason);
 
     /// <summary>Completes when the copies are buffered, after which the body's memory is free. Unless it throws, each copy is reported once.</summary>
-    /// <param name="isRouted">Whether the caller may publish to the message's exchange, whose routes lead to the queues.</param>
+    /// <param name="isRouted">
+    /// Whether the caller may publish to the message's exchange, whose routes lead to the queues.
+    /// </param>
     public async ValueTask WriteAsync(
         Message message,
         List<Queue> queues,
@@ -57,14 +68,16 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             {
                 Headers = headers,
                 Priority = (byte)Math.Clamp(priority, 0, PriorityMax),
-                ExpireAfter = ttl is { } ms ? TimeSpan.FromMilliseconds(Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
+                ExpireAfter = ttl is { } ms
+                    ? TimeSpan.FromMilliseconds(Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
             };
             try
             {
                 var writer = isRouted && Access.PathTo(queue) != CopyPath.Direct
                     ? _routing ??= new(host.ForRouting(), options)
                     : this;
-                await (writer._known.ContainsKey(queue.Id) ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
+                await (writer._known.ContainsKey(queue.Id)
+                    ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
                 await writer._producer!.EnqueueAsync(record, onDelivery, cancellationToken);
             }
             catch (ClusterLogException error) when (error.Code != ErrorCode.RecordTooLarge)

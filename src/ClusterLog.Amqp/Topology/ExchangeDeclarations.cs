@@ -20,7 +20,8 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
             var catalog = Catalog;
             if (Find(definition.Name) is { } existing)
             {
-                Definitions.RequireEquivalent(host.Describe("exchange", definition.Name), definition, existing.Definition);
+                Definitions.RequireEquivalent(
+                    host.Describe("exchange", definition.Name), definition, existing.Definition);
                 return Task.CompletedTask;
             }
 
@@ -40,32 +41,33 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
         cancellationToken);
 
     /// <summary>Binds a queue, or an exchange if <paramref name="queue"/> is null.</summary>
-    public Task BindAsync(BindingDefinition binding, Queue? queue, CancellationToken cancellationToken) => host.UpdateAsync(
-        async token =>
-        {
-            var (catalog, source) = (Catalog, Get(binding.Source));
-            var destination = queue?.Topic ?? Get(binding.Destination).Resource;
-            var existing = catalog.Find(binding.Key);
-            if (existing is not null)
+    public Task BindAsync(BindingDefinition binding, Queue? queue, CancellationToken cancellationToken) =>
+        host.UpdateAsync(
+            async token =>
             {
-                // Clients repeat their bindings on every start, which should not cost a commit.
-                host.Authorize("AmqpBind", destination, AclOperation.Write);
-                if (host.Broker.Routes.IsTrusted(existing))
+                var (catalog, source) = (Catalog, Get(binding.Source));
+                var destination = queue?.Topic ?? Get(binding.Destination).Resource;
+                var existing = catalog.Find(binding.Key);
+                if (existing is not null)
                 {
-                    return;
+                    // Clients repeat their bindings on every start, which should not cost a commit.
+                    host.Authorize("AmqpBind", destination, AclOperation.Write);
+                    if (host.Broker.Routes.IsTrusted(existing))
+                    {
+                        return;
+                    }
                 }
-            }
 
-            try
-            {
-                await ApplyAsync([ExchangeChanges.Bind(catalog, source, binding)], token);
-            }
-            catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied && existing is not null)
-            {
-                // Repeating a binding needs no right to create one. It stays as it is.
-            }
-        },
-        cancellationToken);
+                try
+                {
+                    await ApplyAsync([ExchangeChanges.Bind(catalog, source, binding)], token);
+                }
+                catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied && existing is not null)
+                {
+                    // Repeating a binding needs no right to create one. It stays as it is.
+                }
+            },
+            cancellationToken);
 
     public Task UnbindAsync(BindingDefinition binding, CancellationToken cancellationToken) => host.UpdateAsync(
         token => ApplyAsync(Find(binding.Source) is null ? [] : [[CatalogChange.Delete(binding.Key)]], token),

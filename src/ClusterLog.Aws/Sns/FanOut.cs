@@ -71,7 +71,8 @@ internal sealed class FanOut(AwsCall call, Topic topic)
 
             for (var i = 0; i < messages; i++)
             {
-                call.Broker.Routes.ReportDropped(source, QueueNames.Of($"{source}.{entry.Key.Name}"), DropReason.Invalid);
+                call.Broker.Routes.ReportDropped(
+                    source, QueueNames.Of($"{source}.{entry.Key.Name}"), DropReason.Invalid);
             }
         }
 
@@ -106,7 +107,8 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         var message = notification.CopyFor(call, subscription);
         var refusal = await (subscription.QueueName is { } name
             ? SendAsync(subscription, name, message)
-            : StoreAsync(subscription, HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body)));
+            : StoreAsync(
+                subscription, HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body)));
         if (refusal is { } reason
             && (subscription is not { QueueName: not null, DeadLetterQueue: { } letters }
                 || await SendAsync(subscription, letters, message) is not null))
@@ -155,7 +157,8 @@ internal sealed class FanOut(AwsCall call, Topic topic)
 
         try
         {
-            await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing).Producer.ProduceAsync(record, call.Aborted);
+            await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing)
+                .Producer.ProduceAsync(record, call.Aborted);
             return null;
         }
         catch (ClusterLogException error)
@@ -178,7 +181,9 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         bool IsGone() => call.Broker.FindTopic(record.Topic)?.Id != id;
     }
 
-    /// <summary>Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart.</summary>
+    /// <summary>
+    /// Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart.
+    /// </summary>
     private string? DeduplicationId(Queue queue, QueueMessage message)
     {
         var isPerQueue = queue["DeduplicationScope"] == "queue";

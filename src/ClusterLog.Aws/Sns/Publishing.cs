@@ -5,7 +5,9 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sns;
 
-/// <summary>Publish and PublishBatch. A message succeeds when every matching subscription has taken or refused it.</summary>
+/// <summary>
+/// Publish and PublishBatch. A message succeeds when every matching subscription has taken or refused it.
+/// </summary>
 internal sealed class Publishing
 {
     public const string Fields = "Message Subject MessageStructure MessageAttributes MessageDeduplicationId MessageGroupId";
@@ -54,12 +56,14 @@ internal sealed class Publishing
         }
     }
 
-    private static async Task<List<Task<Reply>>> FanOutAsync(AwsCall call, Topic topic, List<Notification> notifications)
+    private static async Task<List<Task<Reply>>> FanOutAsync(
+        AwsCall call, Topic topic, List<Notification> notifications)
     {
         if (!await call.Broker.TrySyncAsync().WaitAsync(call.Aborted))
         {
             throw new AwsException(
-                "ServiceUnavailable", "This broker cannot reach the controller, so it may not know all subscriptions.", 503);
+                "ServiceUnavailable",
+                "This broker cannot reach the controller, so it may not know all subscriptions.", 503);
         }
 
         return [.. notifications.Zip(await new FanOut(call, topic).StartAsync(notifications), CompleteAsync)];

@@ -116,7 +116,8 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         call.Authorize(subscription.Destination, AclOperation.Write);
         if (attributes.Any(one => subscription.Definition.Get(one.Key) != one.Value))
         {
-            throw AwsException.Invalid("Invalid parameter: Attributes Reason: Subscription already exists with different attributes");
+            throw AwsException.Invalid(
+                "Invalid parameter: Attributes Reason: Subscription already exists with different attributes");
         }
 
         if (secret is not null || !call.Broker.Routes.IsTrusted(subscription.Entry))
@@ -148,7 +149,8 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         if (protocol == "sqs")
         {
             // The broker checks this too, but clients know SNS's wording.
-            var problem = Arn.Resource(endpoint, "sqs") is not { } queue || !SnsValue.IsName(queue, 80) ? "SQS endpoint ARN"
+            var problem = Arn.Resource(endpoint, "sqs") is not { } queue || !SnsValue.IsName(queue, 80)
+                ? "SQS endpoint ARN"
                 : topic.IsFifo || !Queue.IsFifoName(queue) ? null
                 : "Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
             if (problem is not null)

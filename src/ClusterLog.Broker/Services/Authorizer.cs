@@ -26,9 +26,10 @@ internal readonly struct Authorizer(ServiceRequest request)
         Mode == AuthorizationMode.Off ? null : Decide(Allows(type, name, operation), type, name, operation);
 
     /// <summary>As <see cref="Refuse"/>, for a batch. Only here does a route give access to a topic.</summary>
-    public BrokerException? RefuseBatch(string topic) => request.Caller.Principal.IsRouting && Mode != AuthorizationMode.Off
-        ? request.Caller.RoutedWrites.Refuse(request, topic)
-        : Refuse(AclResourceType.Topic, topic, AclOperation.Write);
+    public BrokerException? RefuseBatch(string topic) =>
+        request.Caller.Principal.IsRouting && Mode != AuthorizationMode.Off
+            ? request.Caller.RoutedWrites.Refuse(request, topic)
+            : Refuse(AclResourceType.Topic, topic, AclOperation.Write);
 
     public void Topic(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Topic, name, operation));
 

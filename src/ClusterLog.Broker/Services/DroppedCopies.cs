@@ -2,7 +2,9 @@ using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Broker.Services;
 
-/// <summary>Counts each copy that a route's destination did not get, and logs each route once a minute. Thread safe.</summary>
+/// <summary>
+/// Counts each copy that a route's destination did not get, and logs each route once a minute. Thread safe.
+/// </summary>
 internal sealed class DroppedCopies(ClientServices services)
 {
     /// <summary>Beyond this many routes in one interval, further ones are only counted.</summary>
@@ -44,7 +46,8 @@ internal sealed class DroppedCopies(ClientServices services)
         DropReason.Rejected => ("rejected", "the queue's policy or settings reject them"),
         DropReason.Invalid => ("invalid", "the subscription or its queue has an invalid definition"),
         DropReason.Unauthorized => (
-            "unauthorized", "neither the publisher nor the route's creator has Write on the queue; create the route again"),
+            "unauthorized",
+            "neither the publisher nor the route's creator has Write on the queue; create the route again"),
         _ => ("failed", "they could not be stored"),
     };
 }

@@ -52,7 +52,7 @@ internal sealed class RoutedWrites
             return null;
         }
 
-        if (!isKnown || known.Source is not null)
+        if (!isKnown || known.Source is not null || age >= 2 * Grace)
         {
             Remember(topic, null, time);
             return NotYet(topic);

@@ -8,12 +8,14 @@ namespace ClusterLog.Gateways.Sessions;
 internal interface ILocalRoutes
 {
     /// <summary>
-    /// Holds until the metadata changes. Where routes cannot grant access yet, as during an upgrade, this audits a denial
-    /// of <paramref name="action"/> and fails with AccessDenied unless the caller has Write on the topic.
+    /// Holds until the metadata changes. Where routes cannot grant access yet, as during an upgrade, this audits a
+    /// denial of <paramref name="action"/> and fails with AccessDenied unless the caller has Write on the topic.
     /// </summary>
     CopyPath PathTo(GatewayCaller caller, string action, string topic);
 
-    /// <summary>Whether someone with Write on its destinations made the route. True where that does not matter.</summary>
+    /// <summary>
+    /// Whether someone with Write on its destinations made the route. True where that does not matter.
+    /// </summary>
     bool IsTrusted(CatalogEntry route);
 
     /// <summary>The login of <see cref="ClientLease.Routing"/>.</summary>

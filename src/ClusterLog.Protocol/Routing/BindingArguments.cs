@@ -66,7 +66,8 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
 
         ReadOnlyMemory<byte> Take(int count)
         {
-            var taken = (uint)count <= rest.Length ? rest[..count] : throw new FormatException("an argument is cut off");
+            var taken = (uint)count <= rest.Length
+                ? rest[..count] : throw new FormatException("an argument is cut off");
             rest = rest[count..];
             return taken;
         }

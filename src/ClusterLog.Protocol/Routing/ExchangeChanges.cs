@@ -34,7 +34,8 @@ internal static class ExchangeChanges
         var entry = binding.ToEntry();
         CatalogChange[] changes =
         [
-            CatalogChange.Check(ExchangeDefinition.KeyOf(source.Resource), source.Entry?.Version ?? CatalogChange.Absent),
+            CatalogChange.Check(
+                ExchangeDefinition.KeyOf(source.Resource), source.Entry?.Version ?? CatalogChange.Absent),
             CatalogChange.Put(entry, catalog.Find(entry.Key)?.Version ?? CatalogChange.Absent),
         ];
         var mark = CatalogChange.Put(new(ExchangeDefinition.BoundKeyOf(source.Resource), default));

@@ -19,7 +19,9 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     /// <summary>Its virtual host. Default: <c>/</c>.</summary>
     public string VirtualHost { get; init; } = QueueNames.DefaultVirtualHost;
 
-    /// <summary>What AMQP clients must give to declare it again. Every exchange survives restarts. Default: true.</summary>
+    /// <summary>
+    /// What AMQP clients must give to declare it again. Every exchange survives restarts. Default: true.
+    /// </summary>
     public bool Durable { get; init; } = true;
 
     /// <summary>Whether it is deleted when it loses its last binding.</summary>

@@ -13,8 +13,8 @@ internal sealed class ExchangeRouter
     private readonly HashSet<(string Name, bool IsExchange)> _seen = [];
 
     /// <param name="follows">
-    /// If given, messages pass only the bindings and alternate exchanges whose entries it accepts, and never the default
-    /// exchange.
+    /// If given, messages pass only the bindings and alternate exchanges whose entries it accepts, and never the
+    /// default exchange.
     /// </param>
     public List<string> Route(
         ExchangeTable table,

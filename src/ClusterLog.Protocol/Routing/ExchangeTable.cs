@@ -7,7 +7,9 @@ namespace ClusterLog.Protocol.Routing;
 /// <summary>The exchanges of one version of the catalog, each resolved on first use. Thread safe.</summary>
 internal sealed class ExchangeTable
 {
-    /// <summary>Every virtual host name has built-in exchanges, so the catalog's size does not bound the cache.</summary>
+    /// <summary>
+    /// Every virtual host name has built-in exchanges, so the catalog's size does not bound the cache.
+    /// </summary>
     private const int ExchangesMax = 50_000;
 
     private static readonly ConditionalWeakTable<CatalogSnapshot, ExchangeTable> Tables = [];

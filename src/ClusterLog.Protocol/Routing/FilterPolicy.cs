@@ -42,7 +42,8 @@ internal sealed class FilterPolicy
         if (IsPolicy(rule))
         {
             var nested = allowsNesting ? new FilterPolicy(rule, true, depth + 1)
-                : throw new FormatException("Filter policy scope MessageAttributes does not support nested filter policy");
+                : throw new FormatException(
+                    "Filter policy scope MessageAttributes does not support nested filter policy");
             return (parent => Values(parent, key).DefaultIfEmpty().Any(nested.Holds), nested._keys, nested._combinations);
         }
 

@@ -11,7 +11,9 @@ namespace ClusterLog.Protocol.Routing;
 /// <summary>An SNS subscription: the endpoint gets a copy of each matching message of the topic.</summary>
 /// <param name="Topic">The name of the SNS topic.</param>
 /// <param name="Protocol"><c>sqs</c>, <c>http</c> or <c>https</c>.</param>
-/// <param name="Endpoint">The ARN of an SQS queue, or a URL. Together with the topic it identifies the subscription.</param>
+/// <param name="Endpoint">
+/// The ARN of an SQS queue, or a URL. Together with the topic it identifies the subscription.
+/// </param>
 public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, string Endpoint) : RouteDefinition
 {
     internal const string Kind = "sns.subscription";
@@ -44,7 +46,9 @@ public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, st
     /// <summary>Whether its HTTP endpoint has yet to confirm it. Until then it gets no notifications.</summary>
     public bool IsPending => Get(Pending) == "true";
 
-    /// <summary>The topic that stores its copies: the queue's, or the one from which brokers push to the endpoint.</summary>
+    /// <summary>
+    /// The topic that stores its copies: the queue's, or the one from which brokers push to the endpoint.
+    /// </summary>
     internal string Destination => QueueNames.Of(Queue ?? $"sns.{Topic}.{Id}");
 
     internal bool FiltersBody => Get("FilterPolicyScope") == "MessageBody";

@@ -5,7 +5,9 @@ using ClusterLog.Protocol.Security;
 namespace ClusterLog.Protocol.Routing;
 
 /// <summary>An SNS topic. It stores no messages. The ACLs of the topic name <c>sns.NAME</c> guard it.</summary>
-/// <param name="Name">1 to 256 ASCII letters, digits, <c>_</c> and <c>-</c>. A FIFO topic's ends in <c>.fifo</c>.</param>
+/// <param name="Name">
+/// 1 to 256 ASCII letters, digits, <c>_</c> and <c>-</c>. A FIFO topic's ends in <c>.fifo</c>.
+/// </param>
 public sealed record SnsTopicDefinition(string Name) : RouteDefinition
 {
     internal const string Kind = "sns.topic";
@@ -56,7 +58,8 @@ public sealed record SnsTopicDefinition(string Name) : RouteDefinition
                 or ("ContentBasedDeduplication", "true" or "false", true)
                 or ("ContentBasedDeduplication", "" or "false", false)
                 or ("FifoThroughputScope", "Topic" or "MessageGroup", true);
-            Require(isValid, $"the attribute {attribute.Key} is not supported, or not with this value or type of topic");
+            Require(
+                isValid, $"the attribute {attribute.Key} is not supported, or not with this value or type of topic");
         }
     }
 }

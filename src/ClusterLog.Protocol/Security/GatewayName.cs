@@ -13,7 +13,9 @@ internal static class GatewayName
 
     public static string For(IPAddress caller) => Prefix + caller;
 
-    /// <summary>For a client that sends the copies of exchanges and SNS topics. A full queue never makes it wait.</summary>
+    /// <summary>
+    /// For a client that sends the copies of exchanges and SNS topics. A full queue never makes it wait.
+    /// </summary>
     public static string ForRouting(IPAddress caller) => RoutingPrefix + caller;
 
     public static bool IsRouting(string clientName) => clientName.StartsWith(RoutingPrefix, StringComparison.Ordinal);

@@ -20,7 +20,9 @@ internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) 
 
     private bool HasLogins => services.Options.Authentication.Mode != AuthenticationMode.Off;
 
-    /// <summary>Only a login can show a broker that a connection is a gateway's, and older brokers know no grants.</summary>
+    /// <summary>
+    /// Only a login can show a broker that a connection is a gateway's, and older brokers know no grants.
+    /// </summary>
     private bool CanGrant => HasLogins
         && services.Options.Authorization.Mode != AuthorizationMode.Off
         && Snapshot.FeatureLevel >= FeatureLevel.QueueModel;
@@ -57,7 +59,8 @@ internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) 
     private string IssueTicket(Session session)
     {
         var version = Snapshot.Security.Users.GetValueOrDefault(session.User)?.CredentialVersion;
-        var holder = new LoginTickets.Holder(session.User, version ?? LoginTickets.Holder.NoAccount) { IsRouting = true };
+        var holder =
+            new LoginTickets.Holder(session.User, version ?? LoginTickets.Holder.NoAccount) { IsRouting = true };
         return session.IsValid ? services.Tickets.Issue(holder) : "ended";
     }
 }

@@ -120,7 +120,8 @@ public sealed class TopicTests(AwsCluster aws)
         await admin.AlterSubscriptionAsync("mixed-full", Limit("reject"), Token);
         await admin.AlterSubscriptionAsync("mixed-held", Limit("hold"), Token);
         await admin.AlterTopicAsync(
-            "mixed-small", new Dictionary<string, string> { [TopicSetting.MaxRecordBytes] = "1024" }, cancellationToken: Token);
+            "mixed-small", new Dictionary<string, string> { [TopicSetting.MaxRecordBytes] = "1024" },
+            cancellationToken: Token);
         var junk = """{"Name":"mixed-junk","Attributes":{"MaximumMessageSize":"big"},"Tags":{}}"""u8.ToArray();
         await admin.Catalog.ChangeAsync(
             [CatalogChange.Put(new(new("sqs.queue", AclResourceType.Subscription, "mixed-junk"), junk))], Token);

@@ -43,7 +43,8 @@ public sealed class SecurityTests
         denied = [sns.SubscribeAsync(topic, "sqs", ArnOf(other), Token), sns.SubscribeAsync(topic, "http", url, Token), sns.PublishAsync(topic + "2", "x", Token)];
         Assert.All(await Task.WhenAll(denied.Select(CodeAsync)), static code => Assert.Equal("AuthorizationError", code));
 
-        // The queue takes only another topic's messages, so this copy goes to a dead-letter queue. Ann may write neither.
+        // The queue takes only another topic's messages, so this copy goes to a dead-letter queue. Ann may write
+        // neither.
         using var adminSns = new AmazonSimpleNotificationServiceClient(
             adminKey.Id, adminKey.Secret, Config<AmazonSimpleNotificationServiceConfig>(url));
         var guarded = (await admin.CreateQueueAsync("guarded", Token)).QueueUrl;
@@ -53,7 +54,8 @@ public sealed class SecurityTests
         await adminSns.SubscribeAsync(new(topic, "sqs", ArnOf(guarded)) { Attributes = redrive }, Token);
         await sns.PublishAsync(topic, "routed", Token);
         var letter = await admin.ReceiveMessageAsync(
-            new Amazon.SQS.Model.ReceiveMessageRequest(other) { WaitTimeSeconds = 20, MessageSystemAttributeNames = ["SenderId"] },
+            new Amazon.SQS.Model.ReceiveMessageRequest(other)
+                { WaitTimeSeconds = 20, MessageSystemAttributeNames = ["SenderId"] },
             Token);
         Assert.Equal("ann", Assert.Single(letter.Messages).Attributes["SenderId"]);
         Assert.Equal("AccessDenied", await CodeAsync(ann.SendMessageAsync(other, "x", Token)));

@@ -30,16 +30,19 @@ public sealed class RouteAccessTests(SecureCluster secure)
         var listed = await ListAsync();
         Assert.Equal([amqp[1], amqp[0]], listed[..2]);
         Assert.Equal([sns[1].Key, sns[0].Key], listed[2..].Select(static route => route.Key));
-        await FailsAsync(ErrorCode.CatalogConflict, Routes.CreateAsync(new ExchangeDefinition("crud x", "fanout"), Token));
+        await FailsAsync(ErrorCode.CatalogConflict,
+            Routes.CreateAsync(new ExchangeDefinition("crud x", "fanout"), Token));
         await FailsAsync(ErrorCode.UnknownTopic, Routes.CreateAsync(new BindingDefinition("crud-no", "crud-q"), Token));
-        await FailsAsync(ErrorCode.UnknownSubscription, Routes.CreateAsync(new BindingDefinition("crud x", "no"), Token));
+        await FailsAsync(ErrorCode.UnknownSubscription,
+            Routes.CreateAsync(new BindingDefinition("crud x", "no"), Token));
 
         Assert.True(await Routes.DeleteAsync(amqp[0], Token) && await Routes.DeleteAsync(sns[0], Token));
         Assert.False(await Routes.DeleteAsync(amqp[1], Token));
         Assert.Empty(await ListAsync());
 
         async Task<List<RouteDefinition>> ListAsync() =>
-            [.. (await Routes.ListAsync(Token)).Where(static one => one.Key.Resource.Contains("crud", StringComparison.Ordinal))];
+            [.. (await Routes.ListAsync(Token))
+                .Where(static one => one.Key.Resource.Contains("crud", StringComparison.Ordinal))];
     }
 
     [Fact]
@@ -50,12 +53,15 @@ public sealed class RouteAccessTests(SecureCluster secure)
         await secure.Admin.Queues.CreateAsync("rta-q", cancellationToken: Token);
         await secure.Admin.CreateSubscriptionAsync("rta-alias", "payroll", cancellationToken: Token);
         await GrantAsync("rta", "sns.shared", AclOperation.Read, AclOperation.Alter);
-        await secure.Admin.Security.AddAclsAsync([new("User:rta", AclResourceType.Subscription, "payroll", AclOperation.Create),
+        await secure.Admin.Security.AddAclsAsync(
+            [new("User:rta", AclResourceType.Subscription, "payroll", AclOperation.Create),
             new("User:rta", AclResourceType.Subscription, "payroll", AclOperation.Describe)], Token);
         RouteDefinition[] others =
         [
-            new ExchangeDefinition("rta-x", "fanout"), new ExchangeDefinition("guarded", "fanout"), new SnsTopicDefinition("shared"),
-            new BindingDefinition("rta-x", "payroll") { RoutingKey = "k" }, SnsSubscriptionDefinition.ToQueue("shared", "payroll"),
+            new ExchangeDefinition("rta-x", "fanout"), new ExchangeDefinition("guarded", "fanout"),
+            new SnsTopicDefinition("shared"),
+            new BindingDefinition("rta-x", "payroll") { RoutingKey = "k" },
+            SnsSubscriptionDefinition.ToQueue("shared", "payroll"),
         ];
         foreach (var route in others)
         {
@@ -72,7 +78,8 @@ public sealed class RouteAccessTests(SecureCluster secure)
             Put(SnsSubscriptionDefinition.ToQueue("shared", "absent")),
             Put(With(own, "RedrivePolicy", """{"deadLetterTargetArn":"arn:aws:sqs:r:0:payroll"}""")),
             CatalogChange.Put(own.ToEntry() with { Key = others[4].Key }),
-            CatalogChange.Delete(others[2].Key), CatalogChange.Delete(others[3].Key), CatalogChange.Delete(others[4].Key),
+            CatalogChange.Delete(others[2].Key), CatalogChange.Delete(others[3].Key),
+            CatalogChange.Delete(others[4].Key),
             PutOnQueue("amqp.queue", "rta-q", """{"deadLetterExchange":"guarded"}"""u8),
             PutOnQueue("amqp.queue", "payroll", """{"messageTtl":1}"""u8),
         ];
@@ -106,6 +113,7 @@ public sealed class RouteAccessTests(SecureCluster secure)
     {
         var credentials = await secure.CreateUserAsync("rtb");
         await secure.Admin.Queues.CreateAsync("bound", cancellationToken: Token);
+        await secure.Admin.Queues.CreateAsync("unbound", cancellationToken: Token);
         await Routes.CreateAsync(new ExchangeDefinition("rtb-x", "fanout"), Token);
         await Routes.CreateAsync(new BindingDefinition("rtb-x", "bound"), Token);
         var callers = secure.Cluster.Services[0].GetRequiredService<Callers>();
@@ -116,6 +124,8 @@ public sealed class RouteAccessTests(SecureCluster secure)
         await lease.Routing.Producer.ProduceAsync(record, Token);
 
         await FailsAsync(ErrorCode.AccessDenied, lease.Producer.ProduceAsync(record, Token));
+        var stray = new ProducerRecord("unbound", "x"u8.ToArray());
+        await FailsAsync(ErrorCode.AccessDenied, lease.Routing.Producer.ProduceAsync(stray, Token));
         var request = record with { Headers = [RecordHeader.Text(ReplyNames.TopicHeader, "bound")] };
         await FailsAsync(ErrorCode.AccessDenied, lease.Routing.Producer.ProduceAsync(request, Token));
         Assert.Equal(1, (await secure.Admin.Queues.CountAsync("bound", Token)).Ready);
@@ -142,6 +152,7 @@ public sealed class RouteAccessTests(SecureCluster secure)
     private static async Task FailsAsync(ErrorCode code, Task call) =>
         Assert.Equal(code, (await Assert.ThrowsAsync<ClusterLogException>(() => call)).Code);
 
-    private Task GrantAsync(string user, string topic, params AclOperation[] operations) => secure.Admin.Security.AddAclsAsync(
-        operations.Select(operation => new AclEntry($"User:{user}", AclResourceType.Topic, topic, operation)), Token);
+    private Task GrantAsync(string user, string topic, params AclOperation[] operations) =>
+        secure.Admin.Security.AddAclsAsync(
+            operations.Select(one => new AclEntry($"User:{user}", AclResourceType.Topic, topic, one)), Token);
 }

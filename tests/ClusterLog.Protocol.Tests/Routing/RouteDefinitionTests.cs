@@ -8,10 +8,13 @@ namespace ClusterLog.Protocol.Tests.Routing;
 
 public sealed class RouteDefinitionTests
 {
-    /// <summary>What version 0.2.0 stored for pika and boto3: kind, resource, name, owner subscription and value.</summary>
+    /// <summary>
+    /// What version 0.2.0 stored for pika and boto3: kind, resource, name, owner subscription and value.
+    /// </summary>
     private static readonly CatalogEntry[] Released =
     [
-        .. File.ReadLines(Path.Combine(RepositoryRoot.Path, "tests/ClusterLog.Protocol.Tests/Golden/released-routes.txt"))
+        .. File.ReadLines(
+            Path.Combine(RepositoryRoot.Path, "tests/ClusterLog.Protocol.Tests/Golden/released-routes.txt"))
             .Select(static line => line.Split('|'))
             .Select(static parts => new CatalogEntry(
                 new(parts[0], AclResourceType.Topic, parts[1], parts[2]), Encoding.UTF8.GetBytes(parts[4]))
@@ -29,12 +32,14 @@ public sealed class RouteDefinitionTests
         var routes = Array.ConvertAll(Released, RouteDefinition.Parse);
 
         Assert.All(routes, static route => route.Validate());
-        Assert.Equal(Released.Select(static entry => entry.Key), routes.Select(static route => route.StoredKey ?? route.Key));
+        Assert.Equal(Released.Select(static entry => entry.Key),
+            routes.Select(static route => route.StoredKey ?? route.Key));
         Assert.Equal(
             new Dictionary<string, string> { ["n"] = "7", ["s"] = "eu", ["x-match"] = "any" },
             ((BindingDefinition)routes[0]).Arguments);
         var subscription = (SnsSubscriptionDefinition)routes[6];
-        Assert.Equal(("sales", "billing", "dead"), (subscription.Topic, subscription.Queue, subscription.DeadLetterQueue));
+        Assert.Equal(("sales", "billing", "dead"),
+            (subscription.Topic, subscription.Queue, subscription.DeadLetterQueue));
         Assert.Equal(Released[6].Key, SnsSubscriptionDefinition.ToQueue("sales", "billing").Key);
     }
 
@@ -72,17 +77,18 @@ public sealed class RouteDefinitionTests
     }
 
     [Fact]
-    public void Parse_MutatedEntries_GivesADefinitionOrAFormatException() => Assert.All(Enumerable.Range(0, 600), static seed =>
-    {
-        var random = new Random(seed);
-        var entry = Released[seed % Released.Length];
-        var value = entry.Value.ToArray();
-        value[random.Next(value.Length)] = (byte)random.GetItems("\"\\{}[]:,0anA/\0\u00ff".AsSpan(), 1)[0];
+    public void Parse_MutatedEntries_GivesADefinitionOrAFormatException() =>
+        Assert.All(Enumerable.Range(0, 600), static seed =>
+        {
+            var random = new Random(seed);
+            var entry = Released[seed % Released.Length];
+            var value = entry.Value.ToArray();
+            value[random.Next(value.Length)] = (byte)random.GetItems("\"\\{}[]:,0anA/\0\u00ff".AsSpan(), 1)[0];
 
-        var error = Record.Exception(() => RouteDefinition.Parse(entry with { Value = value }).Validate());
+            var error = Record.Exception(() => RouteDefinition.Parse(entry with { Value = value }).Validate());
 
-        Assert.True(error is null or FormatException, $"Seed {seed}: {error}");
-    });
+            Assert.True(error is null or FormatException, $"Seed {seed}: {error}");
+        });
 
     [Fact]
     public void Route_OnlyAlongAcceptedEntries_StopsAtOthersAndAtTheDefaultExchange()

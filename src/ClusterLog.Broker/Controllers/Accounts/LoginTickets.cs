@@ -106,7 +106,9 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, TimeProvid
         /// <summary>The credential version of an anonymous caller, or of one who has only a token.</summary>
         public const long NoAccount = -1;
 
-        /// <summary>Whether the connection sends copies along routes. Needs the feature level of the queue model.</summary>
+        /// <summary>
+        /// Whether the connection sends copies along routes. Needs the feature level of the queue model.
+        /// </summary>
         public bool IsRouting { get; init; }
     }
 }

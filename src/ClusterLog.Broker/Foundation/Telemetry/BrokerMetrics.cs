@@ -165,7 +165,8 @@ internal sealed partial class BrokerMetrics : IDisposable
 
     public void QuotaExceeded(string quota) => _quotaExceeded.Add(1, new KeyValuePair<string, object?>("quota", quota));
 
-    public void CopyDropped(string reason) => _copiesDropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
+    public void CopyDropped(string reason) =>
+        _copiesDropped.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
     public void BecameLeader() => _leaderChanges.Add(1);
 

@@ -58,7 +58,8 @@ internal sealed class CatalogService(ClientServices services)
             QueueEntryRules.Check(request.Access, change.Entry, newQueue);
         }
 
-        return RouteRules.Admit(request, [.. changes.Select(change => change with { Entry = Stamp(request, change.Entry) })]);
+        return RouteRules.Admit(
+            request, [.. changes.Select(change => change with { Entry = Stamp(request, change.Entry) })]);
     }
 
     public async Task<long> AlterAsync(ServiceRequest request, long changeId, IReadOnlyList<CatalogChange> changes, int timeoutMs)

@@ -14,7 +14,7 @@ internal static class QueueEntryRules
     public static void Check(Authorizer access, CatalogEntry entry, string? newQueue)
     {
         var key = entry.Key;
-        if (key.Kind is not ("amqp.queue" or "amqp.dead-letters" or "sqs.queue" or "sqs.move"))
+        if (key.Kind is not ("amqp.queue" or DeadLetterRoute.Kind or "sqs.queue" or "sqs.move"))
         {
             return;
         }
@@ -25,18 +25,18 @@ internal static class QueueEntryRules
             access.Subscription(key.Resource, AclOperation.Alter);
         }
 
-        if (key.Kind is "amqp.queue" or "amqp.dead-letters" && !entry.Value.IsEmpty)
+        // The default exchange, whose name is empty, needs Write on each queue when a letter is sent.
+        var exchange = key.Kind switch
         {
-            var value = Decode(entry);
-            if ((key.Kind == "amqp.queue" ? value.DeadLetterExchange : value.Exchange) is [_, ..] exchange)
-            {
-                // The default exchange needs Write on each queue when a letter is sent.
-                access.Topic(
-                    key.Kind == "amqp.dead-letters" && value.VirtualHost is { } host
-                        ? QueueNames.Of(exchange, host)
-                        : AmqpValues.Sibling(key.Resource, exchange),
-                    AclOperation.Write);
-            }
+            DeadLetterRoute.Kind when DeadLetterRoute.Of(entry) is { Exchange: [_, ..] name } route =>
+                QueueNames.Of(name, route.VirtualHost),
+            "amqp.queue" when !entry.Value.IsEmpty && Decode(entry).DeadLetterExchange is [_, ..] name =>
+                AmqpValues.Sibling(key.Resource, name),
+            _ => null,
+        };
+        if (exchange is not null)
+        {
+            access.Topic(exchange, AclOperation.Write);
         }
     }
 
@@ -53,5 +53,5 @@ internal static class QueueEntryRules
         }
     }
 
-    private sealed record Value(string? DeadLetterExchange = null, string? VirtualHost = null, string? Exchange = null);
+    private sealed record Value(string? DeadLetterExchange = null);
 }

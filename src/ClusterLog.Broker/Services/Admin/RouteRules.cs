@@ -114,7 +114,9 @@ internal sealed class RouteRules
 
     private bool MayWrite(string name) => _access.Allows(AclResourceType.Topic, name, AclOperation.Write);
 
-    /// <summary>Subscribers share their rights on a source, which must not let one remove or change another's route.</summary>
+    /// <summary>
+    /// Subscribers share their rights on a source, which must not let one remove or change another's route.
+    /// </summary>
     private void AuthorizeRemoval(CatalogEntry stored, bool isDelete)
     {
         var source = stored.Key.Resource;
@@ -199,7 +201,8 @@ internal sealed class RouteRules
     private void CheckAutoDeleteMark(CatalogChange change)
     {
         var key = change.Entry.Key;
-        if (change.Action == CatalogAction.Put && ExchangeDefinition.Find(_after, key.Resource) is not { AutoDelete: true })
+        if (change.Action == CatalogAction.Put
+            && ExchangeDefinition.Find(_after, key.Resource) is not { AutoDelete: true })
         {
             throw new BrokerException(
                 ErrorCode.CatalogConflict, $"'{key.Resource}' is not an auto-delete exchange with a binding.");

@@ -104,7 +104,8 @@ internal sealed class Authenticator(ClientServices services) : IDisposable
                 ?? throw new AuthenticationException("the ticket is unknown, used or expired");
             var principal = new Principal(holder.User, SaslMechanisms.Ticket)
             {
-                CredentialVersion = holder.CredentialVersion == LoginTickets.Holder.NoAccount ? null : holder.CredentialVersion,
+                CredentialVersion =
+                    holder.CredentialVersion == LoginTickets.Holder.NoAccount ? null : holder.CredentialVersion,
                 IsRouting = holder.IsRouting,
             };
             return IsValid(principal) ? principal : throw new BrokerException(ErrorCode.MetadataNotAvailable, "The accounts changed during the login.", RetryMs);

@@ -39,7 +39,9 @@ internal sealed class RouteGrants
             .Aggregate(snapshot.Catalog, static (catalog, entry) => catalog.With(entry)),
     };
 
-    /// <summary>Whether a binding, an SNS subscription or an exchange's alternate passes its source's publishers on.</summary>
+    /// <summary>
+    /// Whether a binding, an SNS subscription or an exchange's alternate passes its source's publishers on.
+    /// </summary>
     public static bool IsTrusted(MetadataSnapshot snapshot, CatalogEntry entry) =>
         IsTrusted(snapshot, entry, RouteTargets.Of(snapshot, entry));
 
@@ -75,7 +77,8 @@ internal sealed class RouteGrants
         targets.Names.Length > 0
         && (entry.CheckedTargets == targets.Fingerprint || MayWriterMake(snapshot, entry, targets));
 
-    // Decides for entries without a mark, such as those of an old backup. A later user of the writer's name does not count.
+    // Decides for entries without a mark, such as those of an old backup. A later user of the writer's name does not
+    // count.
     private static bool MayWriterMake(MetadataSnapshot snapshot, CatalogEntry entry, RouteTargets targets) =>
         !(snapshot.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version)
         && Array.TrueForAll(targets.Names, name =>

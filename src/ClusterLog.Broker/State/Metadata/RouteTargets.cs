@@ -7,7 +7,9 @@ using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>The exchanges and topics that a route leads to, by their names in ACLs. Making it needs Write on each.</summary>
+/// <summary>
+/// The exchanges and topics that a route leads to, by their names in ACLs. Making it needs Write on each.
+/// </summary>
 /// <param name="AreExchanges">Whether the names are those of exchanges, and not of topics that store records.</param>
 internal readonly record struct RouteTargets(string[] Names, bool AreExchanges = false)
 {

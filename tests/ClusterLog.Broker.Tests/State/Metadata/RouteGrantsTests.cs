@@ -50,7 +50,8 @@ public sealed class RouteGrantsTests
     public void Migrate_ThenTheWriterLosesItsRights_KeepsItsRoutesAlsoInACommand()
     {
         var migrated = RouteGrants.Migrate(Old) with { Security = SecuritySnapshot.Empty };
-        var restore = new AlterCatalogCommand(1, [.. migrated.Catalog.Entries.Select(static one => CatalogChange.Put(one))]);
+        var restore =
+            new AlterCatalogCommand(1, [.. migrated.Catalog.Entries.Select(static one => CatalogChange.Put(one))]);
 
         var decoded = (AlterCatalogCommand)MetadataCommandCodec.Decode(MetadataCommandCodec.Encode(restore), out _)!;
         var restored = decoded.Changes.Aggregate(CatalogSnapshot.Empty, static (all, change) => all.With(change.Entry));
