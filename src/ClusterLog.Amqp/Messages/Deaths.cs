@@ -3,21 +3,26 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Amqp.Messages;
 
-/// <summary>Translates a dead letter's trail into its envelope and its <c>x-death</c> history, most recent first.</summary>
+/// <summary>
+/// Translates a dead letter's trail into its envelope and its <c>x-death</c> history, most recent first.
+/// </summary>
 internal static class Deaths
 {
     public const string Rejected = LetterTrail.Rejected;
 
     private const string Header = "x-death";
 
-    /// <summary>A message that a client published again, or that 0.2.0 forwarded, has a history already. It is continued.</summary>
+    /// <summary>
+    /// A message that a client published again, or that 0.2.0 forwarded, has a history already. It is continued.
+    /// </summary>
     public static void Apply(Message message, LetterTrail trail)
     {
         var headers = message.Headers ??= [];
         var history = headers.Find(Header).Items().Select(static item => item.Table).OfType<FieldTable>().ToList();
         foreach (var death in Enumerable.Reverse(trail.Deaths))
         {
-            var entry = history.Find(one => one.Find("queue").Text == death.Queue && one.Find("reason").Text == death.Reason)
+            var entry = history.Find(
+                    one => one.Find("queue").Text == death.Queue && one.Find("reason").Text == death.Reason)
                 ?? Describe(death);
             entry["count"] = Field.Of((entry.Find("count").Integer ?? 0) + death.Count);
             if (death.IsFirst && message[Property.Expiration].Type != default)

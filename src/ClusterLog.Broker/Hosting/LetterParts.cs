@@ -27,7 +27,7 @@ internal sealed class LetterParts : IAsyncDisposable
             services.Metadata,
             services.MetadataService,
             services.Leaders,
-            partition => LeaderRead.ConfirmAsync(services, partition),
+            partition => LeaderRead.ReadLatestAsync(services, partition, isUncommitted: true),
             _forwarder,
             services.Time);
         box.OnAppended = _forwarder.Wake;

@@ -65,7 +65,7 @@ internal sealed class LetterPurge(
         // First, because a parked key cannot be freed once its letter is gone.
         await originals.DropAsync(batch.Select(static letter => new LeasedRecord(letter, 0, 0, 0)), cancellationToken)
             .ConfigureAwait(false);
-        _purged += await letters.RemoveAsync(topic, batch.Select(static letter => letter.Offset.Value), cancellationToken)
-            .ConfigureAwait(false);
+        var offsets = batch.Select(static letter => letter.Offset.Value);
+        _purged += await letters.RemoveAsync(topic, offsets, cancellationToken).ConfigureAwait(false);
     }
 }

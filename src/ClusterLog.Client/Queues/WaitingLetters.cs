@@ -12,13 +12,16 @@ namespace ClusterLog.Client.Queues;
 /// </summary>
 internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 {
-    /// <summary>Other records between two letters are read and skipped up to this many; then a new fetch begins.</summary>
+    /// <summary>
+    /// Other records between two letters are read and skipped up to this many; then a new fetch begins.
+    /// </summary>
     private const int GapOffsetsMax = 1_000;
 
     /// <summary>Where the letters wait. Null without a dead-letter topic, and below feature level 22.</summary>
     public async Task<IReadOnlyList<LetterTopic>?> FindAsync(CancellationToken cancellationToken)
     {
-        var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
+            .ConfigureAwait(false);
         return found.Letters.Count == 0
             ? null
             : [.. found.Letters.Select(static place => new LetterTopic(place.Topic, place.IsQueue, place.IsBuffer))];
@@ -33,7 +36,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
     /// <summary>Reads the letters between two offsets, in order. Letters that arrive meanwhile are left out.</summary>
     public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
-        string topic, long from, long end, bool skipsLeased, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string topic, long from, long end, bool skipsLeased,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (from < end)
         {
@@ -53,7 +57,9 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         }
     }
 
-    /// <summary>Reads topic after topic, from an offset in one of them. Without a topic, an offset is in the last.</summary>
+    /// <summary>
+    /// Reads topic after topic, from an offset in one of them. Without a topic, an offset is in the last.
+    /// </summary>
     /// <exception cref="ClusterLogException">OffsetOutOfRange: the position is in none of the topics.</exception>
     public async IAsyncEnumerable<ConsumedRecord> ReadAllAsync(
         string? topic, long offset, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -74,7 +80,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
         topic ??= topics[offset == 0 ? 0 : topics.Count - 1].Topic;
         var rest = topics.SkipWhile(one => one.Topic != topic).ToList();
-        if (rest.Count == 0 || (offset > 0 && offset > (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).End))
+        if (rest.Count == 0
+            || (offset > 0 && offset > (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).End))
         {
             throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange, $"The cursor {offset} is past the end of the dead letters in {topic}/0.");
@@ -82,7 +89,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
         foreach (var one in rest)
         {
-            var letters = ReadAsync(one.Topic, one.Topic == topic ? offset : 0, long.MaxValue, false, cancellationToken);
+            var from = one.Topic == topic ? offset : 0;
+            var letters = ReadAsync(one.Topic, from, long.MaxValue, skipsLeased: false, cancellationToken);
             await foreach (var letter in letters.ConfigureAwait(false))
             {
                 yield return letter;
@@ -92,7 +100,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
     /// <summary>Removes letters, except those that a consumer holds. Repeating it does no harm.</summary>
     /// <returns>How many were removed.</returns>
-    public async Task<long> RemoveAsync(LetterTopic topic, IEnumerable<long> offsets, CancellationToken cancellationToken)
+    public async Task<long> RemoveAsync(
+        LetterTopic topic, IEnumerable<long> offsets, CancellationToken cancellationToken)
     {
         List<LetterRange> ranges = [];
         foreach (var offset in offsets.Distinct().Order())
@@ -109,7 +118,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
         if (ranges.Count > 0 && !topic.IsQueue)
         {
-            await new DeadLetterQueue(access, subscription).TrackAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            await new DeadLetterQueue(access, subscription).TrackAsync(topic.Topic, cancellationToken)
+                .ConfigureAwait(false);
         }
 
         var removed = 0L;
@@ -134,7 +144,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
             UntilEnd = true,
             WhenOutOfRange = OffsetResetPolicy.Earliest,
         };
-        await foreach (var record in new TopicStream(access, options).ReadAsync(cancellationToken).ConfigureAwait(false))
+        var records = new TopicStream(access, options).ReadAsync(cancellationToken);
+        await foreach (var record in records.ConfigureAwait(false))
         {
             var offset = record.Offset.Value;
             DropBelow(offset);
@@ -164,11 +175,12 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     }
 
     private Task<DeadLettersResponse> AskAsync(DeadLettersRequest request, CancellationToken cancellationToken) =>
-        access.AskLeaderAsync<DeadLettersRequest, DeadLettersResponse>(new(request.Topic, 0), request, cancellationToken);
+        access.AskLeaderAsync<DeadLettersRequest, DeadLettersResponse>(
+            new(request.Topic, 0), request, cancellationToken);
 }
 
 /// <summary>A topic in whose first partition dead letters wait.</summary>
 /// <param name="Topic">Its name.</param>
-/// <param name="IsQueue">Whether its own subscription tracks the letters, and not the source's redrive subscription.</param>
+/// <param name="IsQueue">Whether its own subscription tracks the letters, and not NAME.redrive.</param>
 /// <param name="IsBuffer">Whether brokers are forwarding its letters to an exchange.</param>
 internal sealed record LetterTopic(string Topic, bool IsQueue, bool IsBuffer);

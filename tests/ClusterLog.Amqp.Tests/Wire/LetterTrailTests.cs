@@ -32,7 +32,12 @@ public sealed class LetterTrailTests
     [Fact]
     public void Apply_HistoryOfAnEarlierRelease_IsContinued()
     {
-        FieldTable earlier = new() { ["queue"] = Field.Of("q"), ["reason"] = Field.Of("rejected"), ["count"] = Field.Of(4L) };
+        FieldTable earlier = new()
+        {
+            ["queue"] = Field.Of("q"),
+            ["reason"] = Field.Of("rejected"),
+            ["count"] = Field.Of(4L),
+        };
         var message = new Message("", "")
         {
             Headers = new() { ["x-death"] = Field.Of([Field.Of(earlier)]), ["x-first-death-queue"] = Field.Of("old") },
@@ -41,7 +46,9 @@ public sealed class LetterTrailTests
         Deaths.Apply(message, Trail);
 
         var deaths = message.Headers.Find("x-death").Items().Select(static one => one.Table!);
-        Assert.Equal([("wait", 1), ("q", 5)], deaths.Select(static one => (one.Find("queue").Text, one.Find("count").Integer)));
+        Assert.Equal(
+            [("wait", 1), ("q", 5)],
+            deaths.Select(static one => (one.Find("queue").Text, one.Find("count").Integer)));
         Assert.Equal(("old", "q"), (message.Headers.Find("x-first-death-queue").Text, message.RoutingKey));
     }
 }

@@ -15,9 +15,9 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
-/// Empties the buffers that this broker leads into their dead-letter exchanges, at least once: a letter leaves its buffer
-/// after all its copies are committed. It waits for <see cref="FeatureLevel.QueueModel"/>, because older gateways forward
-/// letters themselves and cannot translate a <see cref="LetterTrail"/>. Thread safe.
+/// Empties the buffers that this broker leads into their dead-letter exchanges, at least once: a letter leaves its
+/// buffer after all its copies are committed. It waits for <see cref="FeatureLevel.QueueModel"/>, because older
+/// gateways forward letters themselves and cannot translate a <see cref="LetterTrail"/>. Thread safe.
 /// </summary>
 internal sealed class LetterForwarder : IAsyncDisposable
 {
@@ -80,7 +80,8 @@ internal sealed class LetterForwarder : IAsyncDisposable
         return records;
     }
 
-    private async Task<QueueStep> RunAsync(GroupId group, LogIndex id, bool isRetry, CancellationToken cancellationToken)
+    private async Task<QueueStep> RunAsync(
+        GroupId group, LogIndex id, bool isRetry, CancellationToken cancellationToken)
     {
         var snapshot = Metadata();
         if (snapshot.ByGroup.GetValueOrDefault(group) is not { } partition
@@ -99,7 +100,8 @@ internal sealed class LetterForwarder : IAsyncDisposable
         {
             problem = await ProcessAsync(buffer, waiting, entry, route, cancellationToken);
         }
-        catch (Exception error) when (error is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        catch (Exception error)
+            when (error is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             // Whatever it was, the letters stay and are tried again.
             problem = error.Message;
@@ -110,7 +112,9 @@ internal sealed class LetterForwarder : IAsyncDisposable
         {
             buffer.WarnedAt = Time.GetMilliseconds();
             Logger.LettersNotForwarded(
-                PrintableText.Escape(route.Queue), PrintableText.Escape(route.VirtualHost), PrintableText.Escape(problem));
+                PrintableText.Escape(route.Queue),
+                PrintableText.Escape(route.VirtualHost),
+                PrintableText.Escape(problem));
         }
 
         return problem is null ? QueueStep.Done : QueueStep.Failed;
@@ -133,7 +137,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
         var router = new LetterRouter(Metadata(), entry, Authorization.Mode);
         if (!router.MayUseBuffer(AclOperation.Read))
         {
-            return $"User '{entry.Writer}', who declared the queue, has no account or may not read '{entry.Key.Resource}'.";
+            return $"User '{entry.Writer}', who declared the queue, may not read '{entry.Key.Resource}'.";
         }
 
         buffer.Forwarding.BeginPass();
@@ -151,10 +155,12 @@ internal sealed class LetterForwarder : IAsyncDisposable
             }
 
             var page = OffsetRanges.Intersect([(offset, end)], waiting).ToList();
-            var records = Decode(entries).Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
+            var records = Decode(entries)
+                .Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
             var kept = await buffer.Forwarding.ForwardAsync(records, route, router, cancellationToken);
             var done = OffsetRanges.Except(page, kept.Select(static one => (one, one + 1))).ToList();
-            isHeld |= await Letters.DiscardAsync(buffer.Partition, buffer.Subscription, done) < done.Sum(static one => one.End - one.First);
+            var removed = await Letters.DiscardAsync(buffer.Partition, buffer.Subscription, done);
+            isHeld |= removed < done.Sum(static one => one.End - one.First);
             offset = end;
         }
 

@@ -8,8 +8,8 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
-/// Stores one buffer's letters in the queues behind its exchange. A queue that refuses a letter gets no later ones until
-/// the next pass, which keeps its order, and does not hold up the other queues. One call at a time.
+/// Stores one buffer's letters in the queues behind its exchange. A queue that refuses a letter gets no later ones
+/// until the next pass, which keeps its order, and does not hold up the other queues. One call at a time.
 /// </summary>
 /// <param name="append">Appends a batch to a partition, using the disk reserve.</param>
 /// <param name="batchBytesMax">A larger batch is compressed.</param>
@@ -19,7 +19,9 @@ internal sealed class LetterForwarding(
     int batchBytesMax,
     TimeProvider time)
 {
-    /// <summary>By queue, the letters that it has but that wait for another queue, so that a retry skips them.</summary>
+    /// <summary>
+    /// By queue, the letters that it has but that wait for another queue, so that a retry skips them.
+    /// </summary>
     private readonly Dictionary<string, OffsetSet> _stored = [];
     private readonly Dictionary<string, string> _refusals = [];
 
@@ -38,7 +40,10 @@ internal sealed class LetterForwarding(
 
     /// <returns>The offsets of the letters that some queue lacks.</returns>
     public async Task<SortedSet<long>> ForwardAsync(
-        IEnumerable<BatchRecord> records, DeadLetterRoute route, LetterRouter router, CancellationToken cancellationToken)
+        IEnumerable<BatchRecord> records,
+        DeadLetterRoute route,
+        LetterRouter router,
+        CancellationToken cancellationToken)
     {
         SortedSet<long> kept = [];
         List<(LetterTarget Target, long Offset, RoutedLetter Letter)> copies = [];

@@ -8,7 +8,9 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// </summary>
 internal sealed class LetterIndex
 {
-    /// <summary>Any producer can write the header. Beyond this many names, only existing subscriptions are added.</summary>
+    /// <summary>
+    /// Any producer can write the header. Beyond this many names, only existing subscriptions are added.
+    /// </summary>
     private const int SourcesMax = 10_000;
 
     private readonly Lock _gate = new();

@@ -42,7 +42,9 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
         return targets;
     }
 
-    /// <summary>Whether the declarer may publish to the exchange, and a trusted route leads from it to the queue.</summary>
+    /// <summary>
+    /// Whether the declarer may publish to the exchange, and a trusted route leads from it to the queue.
+    /// </summary>
     private bool IsGranted(DeadLetterRoute route, RoutedLetter letter, string queue) =>
         Allows(AclResourceType.Topic, QueueNames.Of(route.Exchange!, route.VirtualHost), AclOperation.Write)
         && Find(route, letter, link => RouteGrants.IsTrusted(snapshot, link)).Contains(queue);
@@ -73,7 +75,9 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
     }
 }
 
-/// <summary>A queue behind a dead-letter exchange, with the declared arguments that apply to each of its records.</summary>
+/// <summary>
+/// A queue behind a dead-letter exchange, with the declared arguments that apply to each of its records.
+/// </summary>
 internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long MaxPriority, long? MessageTtl)
 {
     public static LetterTarget Of(string queue, PartitionInfo partition, CatalogSnapshot catalog)

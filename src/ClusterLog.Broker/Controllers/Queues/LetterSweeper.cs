@@ -12,20 +12,20 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
-/// Looks after the dead-letter queues that this broker leads, once a second. It resumes forwarding after a leader change,
-/// deletes the empty buffers of deleted queues, and reconciles queues with redrive subscriptions.
+/// Looks after the dead-letter queues that this broker leads, once a second. It resumes forwarding after a leader
+/// change, deletes the empty buffers of deleted queues, and reconciles queues with redrive subscriptions.
 /// </summary>
 internal sealed class LetterSweeper(
     int broker,
     IMetadataGroup metadata,
     MetadataService service,
     ILeaderLookup leaders,
-    Func<PartitionInfo, Task> confirmLeader,
+    Func<PartitionInfo, Task<(ErrorCode Code, long Offset)>> readEnd,
     LetterForwarder forwarder,
     TimeProvider time) : IAsyncDisposable
 {
     /// <summary>A buffer is created before its queue, which gets this long to appear.</summary>
-    private const long UnusedMsMax = 60_000;
+    private const long UnusedMsMax = 30_000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -77,7 +77,7 @@ internal sealed class LetterSweeper(
         foreach (var buffer in _watched.Buffers.Where(one => IsLedHere(one.Partition)))
         {
             forwarder.Wake(buffer.Partition);
-            if (!buffer.IsUsed && _deletableAt[buffer.Subscription.Id] <= time.GetMilliseconds())
+            if (!buffer.IsUsed)
             {
                 await TryAsync(DeleteIfEmptyAsync(buffer, cancellationToken), cancellationToken);
             }
@@ -106,23 +106,22 @@ internal sealed class LetterSweeper(
     private async Task DeleteIfEmptyAsync(Buffer buffer, CancellationToken cancellationToken)
     {
         var (name, id) = (buffer.Subscription.Name, buffer.Subscription.Id);
-        if (new LetterRouter(metadata.Snapshot, buffer.Entry, forwarder.Authorization.Mode).MayUseBuffer(AclOperation.Delete)
+        var router = new LetterRouter(metadata.Snapshot, buffer.Entry, forwarder.Authorization.Mode);
+
+        // The read confirms that this broker has the newest letters. A buffer that ever had one has had its queue.
+        if (router.MayUseBuffer(AclOperation.Delete)
+            && await readEnd(buffer.Partition) is (ErrorCode.None, var end)
+            && (end > 0 || _deletableAt[id] <= time.GetMilliseconds())
             && await forwarder.SyncMetadata()
             && !metadata.Snapshot.Subscriptions.Values.Any(one => one.Settings.DeadLetterTopic == name)
-            && await IsEmptyAsync(buffer))
+            && await forwarder.Letters.TryListAsync(buffer.Partition, buffer.Subscription) is [])
         {
             await service.ProposeAsync(new DeleteQueueCommand(name, id, IfIdle: false), cancellationToken);
         }
     }
 
-    private async Task<bool> IsEmptyAsync(Buffer buffer)
-    {
-        // A former leader may not have the newest letters.
-        await confirmLeader(buffer.Partition);
-        return await forwarder.Letters.TryListAsync(buffer.Partition, buffer.Subscription) is [];
-    }
-
-    private sealed record Buffer(CatalogEntry Entry, PartitionInfo Partition, SubscriptionInfo Subscription, bool IsUsed);
+    private sealed record Buffer(
+        CatalogEntry Entry, PartitionInfo Partition, SubscriptionInfo Subscription, bool IsUsed);
 
     private sealed record Watched(
         MetadataSnapshot? Source, Buffer[] Buffers, (SubscriptionInfo Source, LetterQueue Queue)[] TrackedTwice);

@@ -7,7 +7,9 @@ using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
-/// <summary>A dead letter as an exchange sees it. It reads the envelope from the record's <c>amqp.</c> headers.</summary>
+/// <summary>
+/// A dead letter as an exchange sees it. It reads the envelope from the record's <c>amqp.</c> headers.
+/// </summary>
 internal sealed class RoutedLetter : IRouteHeaders
 {
     private const string Prefix = "amqp.";
@@ -36,15 +38,18 @@ internal sealed class RoutedLetter : IRouteHeaders
     /// <summary>Adds the copy for one queue.</summary>
     public void AppendTo(RecordBatchBuilder batch, LetterTarget target, long unixNow)
     {
-        var priority = byte.TryParse(Find(Prefix + "priority").GetValueOrDefault().Span, CultureInfo.InvariantCulture, out var published)
+        var header = Find(Prefix + "priority").GetValueOrDefault();
+        var priority = byte.TryParse(header.Span, CultureInfo.InvariantCulture, out var published)
             ? published
             : _record.Delivery.Priority;
         var delivery = _record.Delivery.OfCopy() with
         {
             Priority = (byte)Math.Clamp(target.MaxPriority, 0, Math.Min(priority, DeliveryAttributes.PriorityMax)),
-            ExpiresAt = target.MessageTtl is { } ms ? unixNow + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - unixNow) : 0,
+            ExpiresAt = target.MessageTtl is { } ms
+                ? unixNow + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - unixNow)
+                : 0,
         };
-        var kept = _record.Headers.Where(static header => header.Key != LetterTrail.Header);
+        var kept = _record.Headers.Where(static one => one.Key != LetterTrail.Header);
         batch.Append(unixNow, _record.Key, _record.Value, [.. kept, new(LetterTrail.Header, Trail.Encode())], delivery);
     }
 
@@ -78,7 +83,8 @@ internal sealed class RoutedLetter : IRouteHeaders
     {
         const int HeaderBytes = 5;
         while (array.Length >= HeaderBytes && array.Span[0] == 'S'
-            && BinaryPrimitives.ReadUInt32BigEndian(array.Span[1..]) is var length && length <= array.Length - HeaderBytes
+            && BinaryPrimitives.ReadUInt32BigEndian(array.Span[1..]) is var length
+            && length <= array.Length - HeaderBytes
             && ShortText(array.Slice(HeaderBytes, (int)length)) is { } text)
         {
             yield return text;
@@ -97,7 +103,9 @@ internal sealed class RoutedLetter : IRouteHeaders
 
     private ReadOnlyMemory<byte>? Find(string key) => Array.Find(_record.Headers, header => header.Key == key).Value;
 
-    /// <summary>An application header. <c>amqp.types</c> has one type letter for each, unless all are strings.</summary>
+    /// <summary>
+    /// An application header. <c>amqp.types</c> has one type letter for each, unless all are strings.
+    /// </summary>
     private (char Type, ReadOnlyMemory<byte> Value)? FindField(string name)
     {
         if (name.StartsWith("x-", StringComparison.Ordinal)

@@ -27,14 +27,14 @@ internal sealed class WaitingLetters(
     private readonly ConcurrentDictionary<GroupId, LetterIndex> _indexes = [];
 
     /// <summary>The ascending offsets of the letters from an offset on, and the partition's end.</summary>
-    /// <exception cref="BrokerException">NotLeader, or LeaderNotAvailable while the letters are being indexed.</exception>
+    /// <exception cref="BrokerException">NotLeader, or LeaderNotAvailable while letters are indexed.</exception>
     public Task<(Ranges Letters, long End)> FindAsync(
         SubscriptionInfo source, LetterQueue queue, long from, bool skipsLeased) =>
         FindAsync(source, queue, [(from, long.MaxValue)], skipsLeased, time.GetTimestamp());
 
     /// <summary>
-    /// Makes a function that counts a source's letters in one of its queues: null if another broker leads, or they are still
-    /// being indexed. Its calls, one at a time, share one time limit and one look at each queue.
+    /// Makes a function that counts a source's letters in one of its queues: null if another broker leads, or they are
+    /// still being indexed. Its calls, one at a time, share one time limit and one look at each queue.
     /// </summary>
     public Func<SubscriptionInfo, LetterQueue, ValueTask<long?>> NewCounter()
     {
@@ -52,7 +52,8 @@ internal sealed class WaitingLetters(
             try
             {
                 return look is var (start, waiting)
-                    ? (await FindOwnAsync(source, queue.Partition, start, waiting, startedAt)).Sum(static one => one.End - one.First)
+                    ? (await FindOwnAsync(source, queue.Partition, start, waiting, startedAt))
+                        .Sum(static one => one.End - one.First)
                     : null;
             }
             catch (BrokerException)
@@ -63,8 +64,11 @@ internal sealed class WaitingLetters(
         };
     }
 
-    /// <summary>All unfinished records of a subscription, whoever's letters they are; null if another broker leads.</summary>
-    public async Task<List<(long First, long End)>?> TryListAsync(PartitionInfo partition, SubscriptionInfo subscription) =>
+    /// <summary>
+    /// All unfinished records of a subscription, whoever's letters they are; null if another broker leads.
+    /// </summary>
+    public async Task<List<(long First, long End)>?> TryListAsync(
+        PartitionInfo partition, SubscriptionInfo subscription) =>
         (await TryLookAsync(new LetterQueue(partition, subscription, null), skipsLeased: false))?.Waiting.ToList();
 
     /// <summary>Removes the source's letters among ascending ranges, except those that a consumer holds.</summary>

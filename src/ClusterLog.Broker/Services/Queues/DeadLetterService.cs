@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed class DeadLetterService(ClientServices services)
 {
     /// <summary>
-    /// Beyond this many queues behind an exchange, a list names only those with letters. A thousand sources that share an
-    /// exchange with a thousand queues would not fit into a frame.
+    /// Beyond this many queues behind an exchange, a list names only those with letters. A thousand sources that share
+    /// an exchange with a thousand queues would not fit into a frame.
     /// </summary>
     private const int ListedPlacesMax = 16;
 
@@ -55,12 +55,13 @@ internal sealed class DeadLetterService(ClientServices services)
         request.Access.Subscription(name, AclOperation.Describe);
         var (source, queue) = await FindAsync(name, topic);
         var (letters, end) = await services.WaitingLetters.FindAsync(source, queue, Math.Max(0, from), skipsLeased);
-        LetterRange[] page = [.. letters.Take(LetterRange.CountMax).Select(static one => new LetterRange(one.First, one.End))];
-        return (page, letters.Sum(static range => range.End - range.First), end);
+        var page = letters.Take(LetterRange.CountMax).Select(static one => new LetterRange(one.First, one.End));
+        return ([.. page], letters.Sum(static range => range.End - range.First), end);
     }
 
     /// <returns>How many letters were removed.</returns>
-    public async Task<long> RemoveAsync(ServiceRequest request, string name, string topic, IReadOnlyList<LetterRange> ranges)
+    public async Task<long> RemoveAsync(
+        ServiceRequest request, string name, string topic, IReadOnlyList<LetterRange> ranges)
     {
         request.Access.Queue(name, topic);
         request.Access.Subscription(name, AclOperation.Alter);
@@ -69,11 +70,13 @@ internal sealed class DeadLetterService(ClientServices services)
         if (!isAscending || ranges.Count > LetterRange.CountMax)
         {
             throw new BrokerException(
-                ErrorCode.InvalidArgument, $"Expected up to {LetterRange.CountMax} ascending, non-empty offset ranges.");
+                ErrorCode.InvalidArgument,
+                $"Expected up to {LetterRange.CountMax} ascending, non-empty offset ranges.");
         }
 
         var (source, queue) = await FindAsync(name, topic);
-        return await services.WaitingLetters.RemoveAsync(source, queue, ranges.Select(static one => (one.First, one.End)));
+        return await services.WaitingLetters.RemoveAsync(
+            source, queue, ranges.Select(static one => (one.First, one.End)));
     }
 
     private bool IsLedElsewhere(PartitionInfo partition) =>

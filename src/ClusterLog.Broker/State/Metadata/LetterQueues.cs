@@ -8,8 +8,8 @@ namespace ClusterLog.Broker.State.Metadata;
 internal static class LetterQueues
 {
     /// <summary>
-    /// The queues behind its dead-letter exchange by topic, if it has one, and then its dead-letter topic. Empty if it has
-    /// no such topic, or that was deleted.
+    /// The queues behind its dead-letter exchange by topic, if it has one, and then its dead-letter topic. Empty if it
+    /// has no such topic, or that was deleted.
     /// </summary>
     public static IReadOnlyList<LetterQueue> Of(MetadataSnapshot snapshot, SubscriptionInfo source)
     {
@@ -34,7 +34,9 @@ internal static class LetterQueues
         return [.. routed, own with { IsBuffer = true }];
     }
 
-    /// <summary>Whether a subscription only holds letters on their way to an exchange, and is no user's queue.</summary>
+    /// <summary>
+    /// Whether a subscription only holds letters on their way to an exchange, and is no user's queue.
+    /// </summary>
     public static bool IsBuffer(MetadataSnapshot snapshot, string subscription) =>
         subscription.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)
         && snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;

@@ -17,7 +17,8 @@ internal sealed class UnfinishedOffsets
         _outstanding =
         [
             .. queue.Runs.InOrder
-                .Where(run => run.State == RunState.Waiting || (run.State == RunState.Leased && run.At <= leasesEndedBy))
+                .Where(run => run.State == RunState.Waiting
+                    || (run.State == RunState.Leased && run.At <= leasesEndedBy))
                 .Select(static run => (run.First, run.End)),
         ];
     }

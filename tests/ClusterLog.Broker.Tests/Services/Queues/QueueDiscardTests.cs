@@ -154,7 +154,7 @@ public sealed class QueueDiscardTests(DefaultBroker broker) : IClassFixture<Defa
             await using var letters = await CreateAsync(broker.Cluster);
             await queue.Admin.AlterSubscriptionAsync(queue.Name, Parse($"dead.letter.topic={letters.Name}"), Cancelled);
             await queue.Worker.RejectAsync(await queue.AwaitAsync(1), "bad", Cancelled);
-            await letters.AwaitAsync(1);
+            await UntilAsync(async () => (await letters.CountAsync()).Ready == 1);
 
             Assert.Equal(1, (await queue.Admin.RedriveAsync(queue.Name, cancellationToken: Cancelled)).Redriven);
         }

@@ -1,0 +1,64 @@
+using System.Net.Sockets;
+using ClusterLog.Amqp.Connections;
+using ClusterLog.Amqp.Tests.Clusters;
+using ClusterLog.Amqp.Tests.Wire;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Storage.Foundation;
+using Microsoft.Extensions.DependencyInjection;
+using RabbitMQ.Client;
+using static ClusterLog.Amqp.Tests.Clusters.Rabbit;
+
+namespace ClusterLog.Amqp.Tests.Clients;
+
+public sealed class FullDiskTests
+{
+    [Fact]
+    public async Task FullDisk_StillDeadLetters_AndFreesWhatADeadPublisherHeld()
+    {
+        // Publishes wait for longer than the test, so only noticing the close can end the connection.
+        await using var cluster = await GatewayCluster.StartAsync(
+            1, static options => options.Gateways.RequestTimeout = TimeSpan.FromMinutes(5));
+        var factory = new ConnectionFactory { HostName = GatewayCluster.Host, Port = cluster.AmqpPort() };
+        await using var connection = await factory.CreateConnectionAsync();
+        var channel = await connection.CreateChannelAsync(new(true, true));
+        await channel.DeclareAsync("dead");
+        await channel.DeclareAsync("q", ("x-dead-letter-exchange", ""), ("x-dead-letter-routing-key", "dead"));
+        await channel.SendAsync("q", "a");
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(GatewayCluster.Host, cluster.AmqpPort());
+        const int Exclusive = 4;
+        var frames = Samples.Open()
+            .Begin(1, Method.QueueDeclare).Short(0).Text("own").Octet(Exclusive).Table([]).End().Consume("q");
+        await socket.SendAsync(frames.Written);
+        await GatewayCluster.UntilAsync(async () => await channel.MessageCountAsync("q") == 0);
+
+        var disk = cluster.Services[0].GetRequiredService<GatewayAccess>().Services.Storage.Engines[0];
+        var reserve = disk.Options.MinFreeBytes;
+        disk.Options.MinFreeBytes = disk.Disk.FreeBytes * 3 / 2;
+        await GatewayCluster.UntilAsync(() => Task.FromResult(disk.Space == DiskSpace.Full));
+
+        // Far more than the gateway takes before it stops reading, so the close comes behind unread input.
+        var publishes = new FrameWriter();
+        for (var i = 0; i < 40; i++)
+        {
+            publishes.Publish(new("", "dead") { Body = new byte[500_000] });
+        }
+
+        Task sending = socket.SendAsync(publishes.Written).AsTask();
+        var gateway = cluster.Services[0].GetRequiredService<AmqpGateway>();
+        await GatewayCluster.UntilAsync(() => Task.FromResult(gateway.Budget.Used > 2_000_000));
+        socket.Close();
+        await sending.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        await GatewayCluster.UntilAsync(async () => await channel.MessageCountAsync("q") == 1);
+        await GatewayCluster.UntilAsync(
+            () => Task.FromResult(!cluster.Brokers[0].Metadata.Snapshot.Subscriptions.ContainsKey("own")));
+        await channel.BasicRejectAsync((await channel.BasicGetAsync("q", false))!.DeliveryTag, requeue: false);
+        Assert.Equal("a", (await (await channel.ListenAsync("dead")).NextAsync()).Body);
+        Assert.Equal(DiskSpace.Full, disk.Space);
+        disk.Options.MinFreeBytes = reserve;
+    }
+}
