@@ -152,9 +152,13 @@ internal sealed class ApiTable
                 TopicId = request.Caller.WantsIds ? result.TopicId : Guid.Empty,
             });
         }),
-        ApiRoute.Async<SettleRequest>(async (request, body) => request.Succeed(
-            await settle.SettleAsync(
-                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs, body.Transaction.ToProducer()))),
+        ApiRoute.Async<SettleRequest>(async (request, body) =>
+        {
+            var result = await settle.SettleAsync(
+                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs,
+                body.Transaction.ToProducer());
+            request.Succeed(new SettleResponse(result.Errors) { Outdated = result.Outdated });
+        }),
         ApiRoute.Async<SeekRequest>(async (request, body) => request.Succeed(new SeekResponse(
             await seek.SeekAsync(
                 request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.SkipsEarlier, body.TimeoutMs)))),

@@ -17,7 +17,7 @@ internal sealed class SettleService(ClientServices services)
     private readonly RedriveCheck _redrives = new(services);
 
     /// <param name="transaction">If set, the items are acks that take effect when it commits, and a lost lease fails the call.</param>
-    public async Task<SettleResponse> SettleAsync(
+    public async Task<SettleResult> SettleAsync(
         ServiceRequest request, string name, PartitionKey target, IReadOnlyList<SettledItem> items, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Queue(name, target.Topic);
@@ -65,7 +65,7 @@ internal sealed class SettleService(ClientServices services)
     }
 
     /// <summary>An original that has been replaced gets the same answer as a deleted one.</summary>
-    private async Task<SettleResponse> SettleMatchingAsync(
+    private async Task<SettleResult> SettleMatchingAsync(
         ServiceRequest request, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
         Dictionary<long, byte> priorities = [];
