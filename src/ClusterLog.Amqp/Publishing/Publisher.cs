@@ -79,7 +79,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             exchange, canRoute ? null : Router.UnknownRoute());
         try
         {
-            await writer.WriteAsync(message, queues, onDelivery, connection.Closing, isRouted: exchange is not null);
+            await writer.WriteAsync(message, queues, onDelivery, connection.Closing);
         }
         catch (Exception error) when (error is ClusterLogException or AmqpException)
         {

@@ -46,16 +46,9 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
         host.Broker.Routes.ReportDropped(host.ResourceOf(exchange), topic, reason);
 
     /// <summary>Completes when the copies are buffered, after which the body's memory is free. Unless it throws, each copy is reported once.</summary>
-    /// <param name="isRouted">
-    /// Whether the caller may publish to the message's exchange, whose routes lead to the queues.
-    /// </param>
-    public async ValueTask WriteAsync(
-        Message message,
-        List<Queue> queues,
-        Action<DeliveryReport> onDelivery,
-        CancellationToken cancellationToken,
-        bool isRouted = false)
+    public async ValueTask WriteAsync(Message message, List<Queue> queues, Action<DeliveryReport> onDelivery, CancellationToken cancellationToken)
     {
+        var isRouted = message.Exchange.Length > 0;
         var headers = MessageRecords.ToHeaders(message, message.Exchange.Length == 0 && queues is [var only] && only.Name == message.RoutingKey && only.Topic == only.Subscription);
         var expiration = ExpirationOf(message);
         foreach (var queue in queues)
