@@ -137,7 +137,8 @@ public sealed class Worker : IWorker
     }
 
     /// <summary>As <see cref="ReceiveAsync"/>, with what tells that a lease is over.</summary>
-    internal Task<IReadOnlyList<HeldLease>> TakeAsync(int recordsMax, TimeSpan wait, CancellationToken cancellationToken) =>
+    internal Task<IReadOnlyList<HeldLease>> TakeAsync(
+        int recordsMax, TimeSpan wait, CancellationToken cancellationToken) =>
         _receiver.TakeAsync(recordsMax, wait, cancellationToken);
 
     /// <summary>Keeps these received records leased without keeping their contents in memory.</summary>

@@ -27,6 +27,8 @@ internal enum SettleVerb : byte
     /// <summary>The worker is about to run this suspect alone. The lease goes on, and its expiry is blamed on the record.</summary>
     Isolate = 8,
 
-    /// <summary>They never reached a consumer. As <see cref="Release"/>, but the lease does not count as a delivery.</summary>
+    /// <summary>
+    /// They never reached a consumer. As <see cref="Release"/>, but the lease does not count as a delivery.
+    /// </summary>
     Return = 9,
 }

@@ -14,7 +14,9 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     private readonly Dictionary<string, Consumer> _consumers = [];
     private readonly List<QueueSource> _sources = [];
 
-    /// <summary>The sources of basic.get, by queue id. Each consumer has its own, so that it gets a fair share.</summary>
+    /// <summary>
+    /// The sources of basic.get, by queue id. Each consumer has its own, so that it gets a fair share.
+    /// </summary>
     private readonly Dictionary<long, QueueSource> _getSources = [];
     private int _prefetch;
 
@@ -168,7 +170,8 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         lock (connection.Gate)
         {
             Deliveries.Flush();
-            unused = [.. _sources.Except(Deliveries.Sources.Concat(_consumers.Values.Select(static one => one.Source)))];
+            var consumed = _consumers.Values.Select(static consumer => consumer.Source);
+            unused = [.. _sources.Except(Deliveries.Sources.Concat(consumed))];
         }
 
         await Task.WhenAll(unused.Select(CloseAsync));

@@ -6,7 +6,9 @@ namespace ClusterLog.Amqp.Consuming;
 /// <summary>The receiver of one consumer, or of a channel's basic.get calls, with its queue.</summary>
 internal sealed class QueueSource(VirtualHost host, Queue queue) : IAsyncDisposable
 {
-    /// <summary>How long a cancel or close waits for a leader to end a poll. After that it ends in the background.</summary>
+    /// <summary>
+    /// How long a cancel or close waits for a leader to end a poll. After that it ends in the background.
+    /// </summary>
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
 
     public Queue Queue => queue;

@@ -6,7 +6,9 @@ namespace ClusterLog.Client.FrontEnds;
 /// <summary>How a front end receives and settles a queue's records.</summary>
 internal static class QueueCalls
 {
-    /// <summary>How long a response waits for the polls at other leaders to end. Its leases are running meanwhile.</summary>
+    /// <summary>
+    /// How long a response waits for the polls at other leaders to end. Its leases are running meanwhile.
+    /// </summary>
     private static readonly TimeSpan CloseWaitMax = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Opens a receiver for a consumer that holds its records. The caller disposes it.</summary>

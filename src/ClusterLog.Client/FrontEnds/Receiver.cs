@@ -100,7 +100,9 @@ internal sealed class Receiver : IAsyncDisposable
         _access.AwaitOnDispose(closing);
     }
 
-    /// <summary>Stops receiving, releases the unsettled records, and waits up to the request timeout for that.</summary>
+    /// <summary>
+    /// Stops receiving, releases the unsettled records, and waits up to the request timeout for that.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 0)

@@ -25,10 +25,14 @@ internal sealed record ReceiverOptions
     /// <summary>Whether the caller runs suspected poison records alone.</summary>
     public bool Isolates { get; init; }
 
-    /// <summary>Whether a key-ordered queue may give several records of one key, which the caller handles in order.</summary>
+    /// <summary>
+    /// Whether a key-ordered queue may give several records of one key, which the caller handles in order.
+    /// </summary>
     public bool KeyBatches { get; init; }
 
-    /// <summary>Whether <see cref="Receiver.Settle"/> discards a rejected record if there is no dead-letter topic.</summary>
+    /// <summary>
+    /// Whether <see cref="Receiver.Settle"/> discards a rejected record if there is no dead-letter topic.
+    /// </summary>
     public bool DiscardsRejected { get; init; }
 
     /// <summary>

@@ -77,7 +77,9 @@ internal static class TopicCalls
     }
 
     /// <summary>The offsets at which a read from this position starts, in the order of the partitions.</summary>
-    /// <remarks>Shorter partitions start at their end. An offset past the end of all stays, for the read to refuse.</remarks>
+    /// <remarks>
+    /// Shorter partitions start at their end. An offset past the end of all stays, for the read to refuse.
+    /// </remarks>
     public static async Task<List<long>> FindOffsetsAsync(
         this ClusterLogClient client,
         string topic,

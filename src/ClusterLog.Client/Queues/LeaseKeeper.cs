@@ -97,7 +97,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     {
         Settle(Leases.FindAll(LeaseState.Taken), SettleVerb.Release);
 
-        // One deadline for both waits. The sender stays open for the first, because a refusal may need a second request.
+        // One deadline for both waits. The sender stays open for the first, because a refusal may need a second
+        // request.
         using var deadline = new CancellationTokenSource(_access.Options.RequestTimeout, _access.Time);
         await DrainAsync().WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _sender.CloseAsync(deadline.Token).ConfigureAwait(false);

@@ -17,7 +17,9 @@ internal sealed class LeaseReaders(LeaseTable leases, Prefetch ahead)
     /// <summary>Raised under the lock when a reader has taken records, before the next reader can take any.</summary>
     public event Action? Served;
 
-    /// <summary>Whether the last reader was cancelled and nothing is prefetched, so that no record is wanted soon.</summary>
+    /// <summary>
+    /// Whether the last reader was cancelled and nothing is prefetched, so that no record is wanted soon.
+    /// </summary>
     public bool IsAbandoned => _isAbandoned;
 
     /// <summary>How many more records there should be: none until half of those ahead are gone.</summary>

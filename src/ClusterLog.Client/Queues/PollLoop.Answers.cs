@@ -42,7 +42,8 @@ internal sealed partial class PollLoop
             asked.ForEach(partition => partition.EmptyAt = poll.StartedAt);
         }
 
-        if (_options.Prefetch > 0 && poll.Given is [var given] && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
+        if (_options.Prefetch > 0 && poll.Given is [var given]
+            && ZeroLease.Is(TimeSpan.FromMilliseconds(given.LeaseMs)))
         {
             // Its records go back with those of the polls that are under way.
             _answered.Enqueue(poll);
@@ -110,7 +111,8 @@ internal sealed partial class PollLoop
             : 0;
 
         // Of a pattern, one topic more or less says nothing about the subscription.
-        var isNewOne = unknown > 0 && (unknown < UnknownFailuresMax || _topics.IsPattern || _options.Exists is not null);
+        var isNewOne = unknown > 0
+            && (unknown < UnknownFailuresMax || _topics.IsPattern || _options.Exists is not null);
         if ((!error.IsTransient && !isNewOne) || _options.ReportsAtOnce?.Invoke(error.Code) == true)
         {
             throw error;

@@ -9,7 +9,9 @@ internal sealed partial class PollLoop
     /// <summary>When leaders are asked in turn, the next is asked after this long without an answer.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a consumer without credit keeps its polls and extra records. A busy one is back sooner.</summary>
+    /// <summary>
+    /// How long a consumer without credit keeps its polls and extra records. A busy one is back sooner.
+    /// </summary>
     private static readonly TimeSpan ConsumerLinger = TimeSpan.FromMilliseconds(20);
 
     private readonly List<LeasePoll> _underWay = [];

@@ -75,7 +75,8 @@ public sealed class ReceiverTests : QueueTest
         var kept = Assert.Single(await receiving).Record.Partition.Partition;
 
         var others = Enumerable.Range(0, Partitions).Where(one => one != kept).Select(one => Subscription.Queue(one));
-        await Cluster.WaitUntilAsync(() => others.All(static queue => queue.Outstanding.Values.Any(one => one.IsReady)));
+        await Cluster.WaitUntilAsync(
+            () => others.All(static queue => queue.Outstanding.Values.Any(one => one.IsReady)));
         Assert.All(others, queue => Assert.Equal(
             (deliveries, 0), (queue.Outstanding[0].Deliveries, queue.Outstanding[0].Failures)));
 
@@ -83,7 +84,8 @@ public sealed class ReceiverTests : QueueTest
         {
             lock (Cluster.Gate)
             {
-                Enumerable.Range(0, Partitions).ToList().ForEach(one => Subscription.Queue(one).Next = isHidden ? 1 : 0);
+                Enumerable.Range(0, Partitions).ToList()
+                    .ForEach(one => Subscription.Queue(one).Next = isHidden ? 1 : 0);
             }
 
             Cluster.SignalChange();
@@ -119,7 +121,8 @@ public sealed class ReceiverTests : QueueTest
 
         Volatile.Write(ref exists, false);
 
-        Assert.Equal(ErrorCode.UnknownSubscription, (await Assert.ThrowsAsync<ClusterLogException>(() => receiving)).Code);
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => receiving);
+        Assert.Equal(ErrorCode.UnknownSubscription, error.Code);
     }
 
     [Fact]

@@ -37,12 +37,15 @@ public partial class GatewaySeamTests
         var projects = Checkout.Files
             .Where(path => path.StartsWith("src/", StringComparison.Ordinal))
             .Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
-            .Where(path => (path + Checkout.Read(path)).Contains("ClusterLog.Gateways.csproj", StringComparison.Ordinal))
+            .Where(path => (path + Checkout.Read(path))
+                .Contains("ClusterLog.Gateways.csproj", StringComparison.Ordinal))
             .Select(path => path.Split('/')[1])
             .ToHashSet();
         Assert.Superset(new HashSet<string> { "ClusterLog.Amqp", "ClusterLog.Gateways", "ClusterLog.Web" }, projects);
 
-        Report.None($"Gateways use no wire messages, and only the client internals in {Page}:", projects.SelectMany(Check));
+        Report.None(
+            $"Gateways use no wire messages, and only the client internals in {Page}:",
+            projects.SelectMany(Check));
     }
 
     [Fact]
