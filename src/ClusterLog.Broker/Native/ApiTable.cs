@@ -30,7 +30,7 @@ internal sealed class ApiTable
             .. Groups(new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),
-            .. LetterRoutes.Of(new(services), new(services)),
+            .. LetterRoutes.Of(new(services)),
             .. Queues(new(services), new(services), new(services), new(services), new(services)),
             .. Topics(new(services), new(services)),
             .. Moves(new(services)),

@@ -6,15 +6,10 @@ namespace ClusterLog.Broker.Native;
 /// <summary>The rows of <see cref="ApiTable"/> that show dead letters.</summary>
 internal static class LetterRoutes
 {
-    public static ApiRoute[] Of(SubscriptionService subscriptions, DeadLetterService letters) =>
+    public static ApiRoute[] Of(DeadLetterService letters) =>
     [
         ApiRoute.Async<DescribeSubscriptionsRequest>(async (request, body) =>
-        {
-            var listed = await subscriptions.DescribeAsync(request, body.Names);
-            var isList = body.Names.Count == 0;
-            listed = await letters.AddPlacesAsync(isList ? letters.WithoutBuffers(listed) : listed, isList);
-            request.Succeed(new DescribeSubscriptionsResponse(listed));
-        }),
+            request.Succeed(new DescribeSubscriptionsResponse(await letters.DescribeAsync(request, body.Names)))),
 
         ApiRoute.Async<DeadLettersRequest>(async (request, body) =>
         {

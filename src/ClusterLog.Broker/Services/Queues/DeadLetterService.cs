@@ -16,14 +16,17 @@ internal sealed class DeadLetterService(ClientServices services)
     /// </summary>
     private const int ListedPlacesMax = 16;
 
-    /// <summary>Leaves out the buffers of dead-letter exchanges, which are no users' queues.</summary>
-    public ListedSubscription[] WithoutBuffers(ListedSubscription[] listed) =>
-        Array.FindAll(listed, one => !LetterQueues.IsBuffer(services.Metadata.Snapshot, one.Name));
+    private readonly SubscriptionService _subscriptions = new(services);
 
-    /// <summary>Adds where each subscription's letters wait, once every leader is new enough to list them.</summary>
-    public async Task<ListedSubscription[]> AddPlacesAsync(ListedSubscription[] listed, bool isList)
+    /// <summary>
+    /// Describes subscriptions, and where their letters wait once every leader is new enough to list them. A list of
+    /// all leaves out the buffers of dead-letter exchanges, which are no users' queues.
+    /// </summary>
+    public async Task<ListedSubscription[]> DescribeAsync(ServiceRequest request, IReadOnlyList<string> names)
     {
+        var (listed, isList) = (await _subscriptions.DescribeAsync(request, names), names.Count == 0);
         var (snapshot, countAsync) = (services.Metadata.Snapshot, services.WaitingLetters.NewCounter());
+        listed = isList ? Array.FindAll(listed, one => !LetterQueues.IsBuffer(snapshot, one.Name)) : listed;
         for (var i = 0; i < listed.Length && snapshot.FeatureLevel >= FeatureLevel.QueueModel; i++)
         {
             if (snapshot.Subscriptions.GetValueOrDefault(listed[i].Name) is not { } source)
