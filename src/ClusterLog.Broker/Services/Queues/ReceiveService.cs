@@ -116,13 +116,8 @@ internal sealed class ReceiveService(ClientServices services)
         var (nextDueAt, isBeingSorted, refusal) = (long.MaxValue, false, (BrokerException?)null);
         var holdsSuspect = await request.Caller.Suspects.HoldsAsync(body.Subscription, services);
         var awaitedUrgency = -1;
-        foreach (var partition in partitions)
+        foreach (var partition in partitions.TakeWhile(next => next.Urgency >= awaitedUrgency))
         {
-            if (partition.Urgency < awaitedUrgency)
-            {
-                break;
-            }
-
             request.Access.Queue(body.Subscription, partition.Topic);
             if (SubscribedPartition.TryFind(services, body.Subscription, partition.Topic, partition.Partition, out var asked) is { } unfit)
             {
