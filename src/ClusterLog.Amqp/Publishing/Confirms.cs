@@ -83,7 +83,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
         else
         {
-            EndCopy(pending, isGone ? null : report.Error);
+            EndCopy(pending, isGone ? null : report.Error, isStored: report.Error is null);
         }
     }
 
@@ -93,19 +93,28 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     private async Task RecheckRoutedAsync(Pending pending, DeliveryReport report) =>
         EndRoutedCopy(pending, report, await writer.WasQueueDeletedAsync(report, pending.RoutedAt));
 
-    /// <summary>As in RabbitMQ, a full queue gets the publish nacked. No other choice of a subscriber does.</summary>
+    /// <summary>
+    /// As in RabbitMQ, a full queue gets the publish nacked. A queue whose settings refuse the message does that only
+    /// if no other queue stores it, so that one subscriber cannot fail what the others receive.
+    /// </summary>
     private void EndRoutedCopy(Pending pending, in DeliveryReport report, bool isGone)
     {
         var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error!.Code);
         writer.ReportDropped(pending.Exchange!, report.Topic, reason);
+        if (reason is DropReason.TooLarge or DropReason.Rejected)
+        {
+            pending.Refusal = report.Error;
+        }
+
         EndCopy(pending, reason is DropReason.Full or DropReason.Failed ? report.Error : null);
     }
 
-    private void EndCopy(Pending pending, ClusterLogException? error)
+    private void EndCopy(Pending pending, ClusterLogException? error, bool isStored = false)
     {
         lock (connection.Gate)
         {
             pending.Error ??= error;
+            pending.IsStored |= isStored;
             pending.Copies--;
             Advance();
         }
@@ -131,6 +140,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     private void Report(Pending done)
     {
+        done.Error ??= done.IsStored ? null : done.Refusal;
         Failure = done.Error ?? Failure;
         if (done is { Sequence: > 0, Error: null })
         {
@@ -172,8 +182,14 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
         public ClusterLogException? Error { get; set; }
 
+        /// <summary>Why a bound queue's settings refused its copy.</summary>
+        public ClusterLogException? Refusal { get; set; }
+
+        /// <summary>Whether any queue has stored a copy.</summary>
+        public bool IsStored { get; set; }
+
         /// <summary>Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch that overflowed.</summary>
-        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated
+        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated || Error == Refusal
             || (MayOverflow && Error?.Code is ErrorCode.QueueFull or ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer);
 
         public void OnDelivery(DeliveryReport report) => Owner.OnDelivery(this, report);

@@ -41,7 +41,6 @@ internal sealed class DroppedCopies(ClientServices services)
     {
         DropReason.Missing => ("missing", "the queue does not exist"),
         DropReason.Full => ("full", "the queue is full"),
-        DropReason.Restoring => ("restoring", "the queue is being restored from a backup"),
         DropReason.TooLarge => ("too_large", "they exceed the queue's size limit"),
         DropReason.Rejected => ("rejected", "the queue's policy or settings reject them"),
         DropReason.Invalid => ("invalid", "the subscription or its queue has an invalid definition"),

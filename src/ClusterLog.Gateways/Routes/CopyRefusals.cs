@@ -9,7 +9,6 @@ internal static class CopyRefusals
     public static DropReason ReasonOf(ErrorCode code) => code switch
     {
         ErrorCode.QueueFull => DropReason.Full,
-        ErrorCode.TopicRestoring => DropReason.Restoring,
         ErrorCode.RecordTooLarge => DropReason.TooLarge,
 
         // A compacted topic takes neither records without a key nor delivery options.

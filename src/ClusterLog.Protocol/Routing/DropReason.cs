@@ -7,7 +7,6 @@ internal enum DropReason
     Failed,
     Missing,
     Full,
-    Restoring,
     TooLarge,
     Rejected,
     Invalid,

@@ -1,5 +1,7 @@
 using ClusterLog.Amqp.Tests.Clusters;
+using ClusterLog.Gateways.Routes;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -21,6 +23,26 @@ public sealed class SubscriberIsolationTests(SharedCluster shared) : AmqpTest(sh
         Assert.Equal((body, ""), (await Two.DrainAsync("good"), await Two.DrainAsync("small")));
         await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("small", body));
     }
+
+    [Fact]
+    public async Task Publish_ThatNoBoundQueueCanTake_IsNacked()
+    {
+        await BindAsync("small");
+        var limit = new Dictionary<string, string> { [TopicSetting.MaxRecordBytes] = "1024" };
+        await Cluster.Client.Admin.AlterTopicAsync(QueueNames.Of("small", Host), limit);
+        await Cluster.SyncAsync();
+        var body = new string('x', 2_000);
+        var unconfirmed = await OpenAsync(confirms: false);
+
+        await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("", body, exchange: "amq.fanout"));
+        await unconfirmed.SendAsync("", body, exchange: "amq.fanout");
+
+        Assert.Equal("", await unconfirmed.DrainAsync("small"));
+    }
+
+    [Fact]
+    public void Restore_OfABoundQueue_FailsThePublishInsteadOfDroppingItsCopy() =>
+        Assert.Equal(DropReason.Failed, CopyRefusals.ReasonOf(ErrorCode.TopicRestoring));
 
     [Theory]
     [InlineData("reject")]
