@@ -74,7 +74,9 @@ internal sealed class SubscriptionService(ClientServices services)
 
     public async Task<ListedSubscription[]> DescribeAsync(ServiceRequest request, IReadOnlyList<string> names)
     {
-        foreach (var name in names)
+        // Clients also ask for the redrive subscription of each name, to count its dead letters. That needs no right.
+        var companions = names.Select(RedriveSubscription.NameOf).ToHashSet();
+        foreach (var name in names.Where(name => !companions.Contains(name)))
         {
             request.Access.Subscription(name, AclOperation.Describe);
         }
@@ -88,6 +90,9 @@ internal sealed class SubscriptionService(ClientServices services)
         SubscriptionInfo[] asked = names.Count == 0
             ? [.. known.Values.Where(subscription => request.Access.CanSee(AclResourceType.Subscription, subscription.Name))]
             : [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => known.GetValueOrDefault(name)).OfType<SubscriptionInfo>()];
+        asked = Array.FindAll(asked, one => !companions.Contains(one.Name)
+            || (one.IsOfLetters && !companions.Contains(one.Name[..^RedriveSubscription.Suffix.Length]))
+            || request.Access.CanSee(AclResourceType.Subscription, one.Name));
 
         // Only for named subscriptions: a list must not have the logs of all of them read.
         while (names.Count > 0 && await _reader.RequestSortingAsync(asked)
