@@ -23,7 +23,7 @@ public class WireArrayTests
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { CountFrom = 3 });
         HoldAppended(new ListedOffset("t", 1, ErrorCode.None, 2, 3), plain => plain with { Records = 0 });
         HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
-        Hold(new StatusHealth(false, ["r"], 2));
+        HoldAppended(new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
             plain => plain with { CreatedAt = 4, TopicId = id });
