@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Security;
@@ -15,7 +16,7 @@ public sealed class SecureCluster : IAsyncLifetime
     internal Admin Admin => Cluster.Client.Admin;
 
     public async ValueTask InitializeAsync() =>
-        Cluster = await GatewayCluster.StartAsync(3, static options => options.Push.AllowedDestinations = GatewayCluster.Host, isSecure: true);
+        Cluster = await GatewayCluster.StartAsync(3, Configure, isSecure: true);
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 
@@ -28,4 +29,7 @@ public sealed class SecureCluster : IAsyncLifetime
         await Cluster.SyncAsync();
         return new() { User = name, Password = "password" };
     }
+
+    private static void Configure(BrokerOptions options) =>
+        (options.Push.AllowedDestinations, options.Web.Mode) = (GatewayCluster.Host, WebMode.Api);
 }

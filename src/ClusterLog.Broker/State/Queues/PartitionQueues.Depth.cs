@@ -120,6 +120,10 @@ internal sealed partial class PartitionQueues
         return deepest;
     }
 
+    /// <summary>How many receives wait here for records of a subscription.</summary>
+    public int CountWaitingReceives(LogIndex subscription) =>
+        _waiting.TryGetValue(subscription, out var waiting) ? waiting.Waiters.Count : 0;
+
     /// <summary>Has this called again when a queue that drops its oldest records has any to drop.</summary>
     public void LookForExcess() => _shedder.Schedule();
 
