@@ -48,6 +48,8 @@ public sealed record SubscriptionProgress(
     /// <summary>Records that are due and wait for a worker, including due retries and expired leases.</summary>
     public long Ready => Math.Max(0, HighWatermark.Value - Next.Value - Uncounted + Aside - Delayed);
 
-    /// <summary>Offsets from <see cref="Next"/> on that hold no record for a worker, such as transaction markers.</summary>
+    /// <summary>
+    /// Offsets from <see cref="Next"/> on that hold no record for a worker, such as transaction markers.
+    /// </summary>
     internal long Uncounted { get; init; }
 }

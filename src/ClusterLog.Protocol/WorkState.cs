@@ -21,6 +21,8 @@ public enum WorkState : byte
     /// <summary>A worker holds it under a lease that has not expired. Brokers up to 0.2.0 refuse this state.</summary>
     InFlight = 6,
 
-    /// <summary>It was released or has failed, and is not due again yet. Brokers up to 0.2.0 refuse this state.</summary>
+    /// <summary>
+    /// It was released or has failed, and is not due again yet. Brokers up to 0.2.0 refuse this state.
+    /// </summary>
     Retrying = 7,
 }

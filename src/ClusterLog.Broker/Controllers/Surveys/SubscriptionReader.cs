@@ -36,7 +36,8 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
     }
 
     /// <summary>
-    /// Has the sorter inspect the records that a filter or a delay may keep from being ready. Returns whether any are left.
+    /// Has the sorter inspect the records that a filter or a delay may keep from being ready. Returns whether any are
+    /// left.
     /// </summary>
     /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
     public async Task<bool> RequestSortingAsync(IReadOnlyList<SubscriptionInfo> subscriptions)

@@ -22,7 +22,9 @@ internal sealed record TrackEmptyCommand : IPartitionCommand
         return new();
     }
 
-    /// <summary>Logs the command ahead of a proposal that may add empty offsets, unless they are tracked already.</summary>
+    /// <summary>
+    /// Logs the command ahead of a proposal that may add empty offsets, unless they are tracked already.
+    /// </summary>
     public static void ProposeBefore(Partition partition, Proposal next)
     {
         var replica = partition.Replica;

@@ -68,10 +68,14 @@ internal sealed class EmptyOffsets(int rangesMax = EmptyOffsets.RangesMax)
         }
     }
 
-    /// <summary>The empty offsets from <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
+    /// <summary>
+    /// The empty offsets from <paramref name="first"/> up to, but not including, <paramref name="end"/>.
+    /// </summary>
     public long CountIn(long first, long end) => first < end ? CountBelow(end) - CountBelow(first) : 0;
 
-    /// <summary>A running total of the empty offsets below an offset. Only differences between totals have a meaning.</summary>
+    /// <summary>
+    /// A running total of the empty offsets below an offset. Only differences between totals have a meaning.
+    /// </summary>
     public long CountBelow(long offset)
     {
         var index = IndexOf(offset);
@@ -121,7 +125,9 @@ internal sealed class EmptyOffsets(int rangesMax = EmptyOffsets.RangesMax)
         }
     }
 
-    /// <summary>Merges the closer half of the older neighbours, which keeps the merged ranges about equally long.</summary>
+    /// <summary>
+    /// Merges the closer half of the older neighbours, which keeps the merged ranges about equally long.
+    /// </summary>
     private void MergeOldRanges()
     {
         var ranges = RemoveFrom(0);

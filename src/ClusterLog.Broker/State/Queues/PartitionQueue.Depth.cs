@@ -11,7 +11,9 @@ internal sealed partial class PartitionQueue
     /// <summary>For statistics only; null in a queue outside a partition. No part of the state.</summary>
     public RecordCounter? Records { get; set; }
 
-    /// <summary>Those of them below an offset, which is <see cref="Next"/> or higher. Empty offsets count too.</summary>
+    /// <summary>
+    /// Those of them below an offset, which is <see cref="Next"/> or higher. Empty offsets count too.
+    /// </summary>
     public WaitingRecords WaitingBelow(long end) => new(
         Freed.CountKept(Next, end) + Aside.Count + Runs.Waiting,
         Math.Min(Next, Math.Min(Runs.FirstWaiting?.First ?? Next, Aside.First ?? Next)));

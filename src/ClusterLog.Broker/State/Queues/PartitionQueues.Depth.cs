@@ -85,7 +85,9 @@ internal sealed partial class PartitionQueues
         return count <= records.Count(queue.Next, stable) ? records.Skip(queue.Next, stable, count) : 0;
     }
 
-    /// <summary>Ascending ranges below an offset that cover the waiting records, and the empty offsets among new ones.</summary>
+    /// <summary>
+    /// Ascending ranges below an offset that cover the waiting records, and the empty offsets among new ones.
+    /// </summary>
     public IEnumerable<(long First, long End)> WaitingRanges(SubscriptionInfo subscription, long end)
     {
         var queue = Table.Find(subscription.Id);
@@ -182,11 +184,15 @@ internal sealed partial class PartitionQueues
         return CountByState(subscription, delayed) with { UnsortedFrom = unsorted, IsShedding = _shedder.IsBusy };
     }
 
-    /// <summary>Counts a subscription's records as far as they are sorted. Others count as ready. Reads no log.</summary>
+    /// <summary>
+    /// Counts a subscription's records as far as they are sorted. Others count as ready. Reads no log.
+    /// </summary>
     public QueueCount EstimateOf(SubscriptionInfo subscription) =>
         CountByState(subscription, DelayedOf(subscription.Id));
 
-    /// <summary>Has the sorter read what a queue lacks. Returns the offset where that starts; null if nothing.</summary>
+    /// <summary>
+    /// Has the sorter read what a queue lacks. Returns the offset where that starts; null if nothing.
+    /// </summary>
     public long? RequestSorting(SubscriptionInfo subscription)
     {
         var unsorted = FindUnsorted(subscription);
@@ -198,7 +204,9 @@ internal sealed partial class PartitionQueues
         return unsorted?.First;
     }
 
-    /// <summary>The one definition of the states that every view shows. A due retry or an expired lease is ready.</summary>
+    /// <summary>
+    /// The one definition of the states that every view shows. A due retry or an expired lease is ready.
+    /// </summary>
     private QueueCount CountByState(SubscriptionInfo subscription, long delayed)
     {
         var (runs, now, end) = (QueueOf(subscription).Runs, UnixNow, _partition.StableOffset);

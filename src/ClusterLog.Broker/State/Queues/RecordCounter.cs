@@ -9,7 +9,9 @@ internal sealed class RecordCounter(IQueueHost partition)
     // The offsets that are both empty and freed, and what they were computed from.
     private (EmptyOffsets Offsets, FreedOffsets Freed, EmptyOffsets Empty, long Revision)? _both;
 
-    /// <summary>Null until the log starts tracking them; only aborted records are known until then. Replicated.</summary>
+    /// <summary>
+    /// Null until the log starts tracking them; only aborted records are known until then. Replicated.
+    /// </summary>
     public EmptyOffsets? Empty { get; set; }
 
     /// <summary>The records from <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
@@ -28,7 +30,9 @@ internal sealed class RecordCounter(IQueueHost partition)
     public WaitingRecords Find(long first, long end) =>
         Count(first, end) is > 0 and var count ? new(count, Skip(first, end, 1) - 1) : new(0, Math.Max(first, end));
 
-    /// <summary>The offset after the first <paramref name="count"/> records of a range, which has at least so many.</summary>
+    /// <summary>
+    /// The offset after the first <paramref name="count"/> records of a range, which has at least so many.
+    /// </summary>
     public long Skip(long first, long end, long count)
     {
         var (low, high) = (first + count, end);
