@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client.Consuming;
-using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

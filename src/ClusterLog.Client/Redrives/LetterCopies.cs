@@ -58,7 +58,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         var place = $"{letter.TopicId}/{letter.Partition}/{letter.Offset}/{letter.Timestamp.ToUnixTimeMilliseconds()}";
         hash.AppendData(Encoding.UTF8.GetBytes(letter.GetHeader(LetterHeaders.Id) ?? place));
         hash.AppendData(copy.Value.GetValueOrDefault().Span);
-        return IdPrefix + Convert.ToHexStringLower(hash.GetHashAndReset(), 0, 16);
+        return IdPrefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
     }
 
     private string? TopicOf(LeasedRecord letter) => redrive.IsMove

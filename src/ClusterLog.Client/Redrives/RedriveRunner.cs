@@ -72,7 +72,7 @@ internal sealed class RedriveRunner
         }
     }
 
-    private Task RedriveAsync(ClusterAccess access, bool isResumed)
+    private Task<RedriveResult> RedriveAsync(ClusterAccess access, bool isResumed)
     {
         var before = _job.Redriven;
         var options = new RedriveOptions

@@ -35,21 +35,30 @@ internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : Head
 
     protected override bool? Evaluate(ReadOnlySpan<byte> value) => Wildcards.IsMatch(pattern, new Utf8Text(value));
 
+#if NET9_0_OR_GREATER
     private readonly ref struct Utf8Text(ReadOnlySpan<byte> utf8) : IWildcardText<Rune>
     {
-        private readonly ReadOnlySpan<byte> _utf8 = utf8;
+        private ReadOnlySpan<byte> Bytes { get; } = utf8;
+#else
+    // .NET 8 takes no ref struct as a type argument. Brokers never run on it, so the copy is off their hot path.
+    private readonly struct Utf8Text(ReadOnlySpan<byte> utf8) : IWildcardText<Rune>
+    {
+        private readonly byte[] _copy = utf8.ToArray();
 
-        public int End => _utf8.Length;
+        private ReadOnlySpan<byte> Bytes => _copy;
+#endif
+
+        public int End => Bytes.Length;
 
         public int Next(int at)
         {
-            Rune.DecodeFromUtf8(_utf8[at..], out _, out var bytes);
+            Rune.DecodeFromUtf8(Bytes[at..], out _, out var bytes);
             return at + bytes;
         }
 
         public int Skip(int at, Rune literal)
         {
-            Rune.DecodeFromUtf8(_utf8[at..], out var found, out var bytes);
+            Rune.DecodeFromUtf8(Bytes[at..], out var found, out var bytes);
             return found == literal ? at + bytes : -1;
         }
     }

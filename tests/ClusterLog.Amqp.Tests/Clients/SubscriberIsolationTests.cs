@@ -2,7 +2,6 @@ using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Gateways.Routes;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
-using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
 namespace ClusterLog.Amqp.Tests.Clients;

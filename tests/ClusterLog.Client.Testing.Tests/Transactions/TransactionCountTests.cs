@@ -1,4 +1,3 @@
-using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Testing.Tests.Transactions;
 

@@ -3,7 +3,6 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;

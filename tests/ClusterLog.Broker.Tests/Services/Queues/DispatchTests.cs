@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.State.Queues;
 using ClusterLog.Protocol;
