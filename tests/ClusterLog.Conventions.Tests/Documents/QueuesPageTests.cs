@@ -24,6 +24,7 @@ public partial class QueuesPageTests
         "docs/guides/message-ids.md",
         "docs/guides/queues/backpressure.md",
         "docs/guides/queues/dead-letters.md",
+        "docs/guides/queues/redrive.md",
         "docs/guides/queues/seek.md",
         "docs/guides/queues/inspecting.md",
         "docs/guides/queues/manual-acks.md",
@@ -61,7 +62,7 @@ public partial class QueuesPageTests
         string[] expected =
         [
             "> WorkAsync send-mails", "> WorkAsync send-mails", "> WorkAsync audit", "orders.eu has got a record.",
-            "It is new, at offset 0.", "4711: no such address", "1 mails are sent again.",
+            "It is new, at offset 0.", "4711: no such address", "1 mails are sent again.", "Completed: 0 of 0",
             "mails/0 4711: handed out 0 times", "mails/0 4712: handed out 0 times", "mails/0 4713: handed out 0 times",
         ];
         Assert.Equal(expected, printed.Take(expected.Length));

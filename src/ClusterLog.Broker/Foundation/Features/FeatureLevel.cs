@@ -34,7 +34,9 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 21     evicted producers continue (partition command 42); archived transactional ids (transaction verb 9); more
 ///        aborted ranges; append times in imports; token epochs of subscriptions; peer questions 20 to 28; snapshots
 ///        in parts
-/// 22     one queue model for all protocols
+/// 22     tokens that outlast a release, key batches, the verb Return and redrive priorities (in queue changes and
+///        runs); offsets without records (partition command 64, and its state); checked targets of catalog entries;
+///        routing tickets; redrive jobs
 /// </code>
 /// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
 /// command that it brings.
