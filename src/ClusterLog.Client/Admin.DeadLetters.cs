@@ -22,7 +22,9 @@ public sealed partial class Admin
         string subscription, CancellationToken cancellationToken = default) =>
         ReadDeadLettersFromAsync(subscription, null, 0, cancellationToken);
 
-    /// <summary>Reads them from an offset in one of their topics, by default the subscription's dead-letter topic.</summary>
+    /// <summary>
+    /// Reads them from an offset in one of their topics, by default the subscription's dead-letter topic.
+    /// </summary>
     internal IAsyncEnumerable<ConsumedRecord> ReadDeadLettersFromAsync(
         string subscription, string? topic, long offset, CancellationToken cancellationToken)
     {
@@ -31,8 +33,8 @@ public sealed partial class Admin
     }
 
     /// <summary>
-    /// Gives up the dead letters of a subscription that are left, and tells how many. They leave a dead-letter queue, and
-    /// stay in a plain topic. Records that they held back, with <c>dead.keys=park</c>, go on.
+    /// Gives up the dead letters of a subscription that are left, and tells how many. They leave a dead-letter queue,
+    /// and stay in a plain topic. Records that they held back, with <c>dead.keys=park</c>, go on.
     /// </summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Ends the call; what is purged by then stays so.</param>

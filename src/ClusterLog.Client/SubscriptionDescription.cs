@@ -19,7 +19,8 @@ public sealed record SubscriptionDescription(
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
 
     /// <summary>
-    /// Its dead letters that were neither redriven, purged nor consumed from their queue. Null if a leader does not answer now.
+    /// Its dead letters that were neither redriven, purged nor consumed from their queue. Null if a leader does not
+    /// answer now.
     /// </summary>
     public long? DeadLetters { get; init; }
 

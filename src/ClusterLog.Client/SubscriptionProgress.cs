@@ -9,7 +9,9 @@ namespace ClusterLog.Client;
 /// <param name="HighWatermark">One past the last committed record.</param>
 /// <param name="InFlight">Records under a lease that has not expired.</param>
 /// <param name="Waiting">The same as <see cref="Retrying"/>.</param>
-/// <param name="Dead">Dead-lettering records, on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.</param>
+/// <param name="Dead">
+/// Dead-lettering records, on their way to the <see cref="SubscriptionDescription.DeadLetters"/>.
+/// </param>
 public sealed record SubscriptionProgress(
     int Partition,
     Offset LowWatermark,

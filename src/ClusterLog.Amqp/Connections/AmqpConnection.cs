@@ -156,8 +156,8 @@ internal sealed class AmqpConnection(
             state.Outbox.Trim();
             var seconds = state.HeartbeatSeconds;
 
-            // A stalled reader never reaches the end of the stream. A client that only publishes is not cut short, so that
-            // all it sent is stored.
+            // A stalled reader never reaches the end of the stream. A client that only publishes is not cut short, so
+            // that all it sent is stored.
             var isStalled = _mayHold && _readingSince == 0 && _frames == _framesAtTick;
             _framesAtTick = _frames;
             var failure = handshake.Lease is not { } lease ? (IsOver(_startedAt, state.Options.HandshakeTimeout) ? "the handshake timed out" : null)

@@ -12,9 +12,12 @@ internal sealed record AmqpGateway(
 {
     /// <param name="transport">The client's connection.</param>
     /// <param name="address">The client's address.</param>
-    /// <param name="disconnected">Cancelled when the socket has closed, which may be before all its input is read.</param>
+    /// <param name="disconnected">
+    /// Cancelled when the socket has closed, which may be before all its input is read.
+    /// </param>
     /// <param name="stopping">Cancelled when the broker stops.</param>
-    public async Task ServeAsync(IDuplexPipe transport, IPAddress address, CancellationToken disconnected, CancellationToken stopping)
+    public async Task ServeAsync(
+        IDuplexPipe transport, IPAddress address, CancellationToken disconnected, CancellationToken stopping)
     {
         using var state = new ConnectionState(Options, Budget, Time);
         using var handshake = new Handshake(state, this, address);

@@ -9,7 +9,8 @@ namespace ClusterLog.Amqp.Consuming;
 
 /// <summary>Pushes a queue's messages to a channel, leasing only as many as its credit allows. No credit means no-ack mode.</summary>
 internal sealed class Consumer(
-    ConnectionState connection, VirtualHost host, Deliveries deliveries, QueueSource source, QueueAttachment attachment, string tag, Credit? credit)
+    ConnectionState connection, VirtualHost host, Deliveries deliveries, QueueSource source,
+    QueueAttachment attachment, string tag, Credit? credit)
     : IAsyncDisposable
 {
     private const int BatchRecordsMax = 1_000;
@@ -82,7 +83,9 @@ internal sealed class Consumer(
     {
         while (true)
         {
-            await (source.Queue.Definition.SingleActiveConsumer ? host.UntilAsync(IsActive, cancellationToken) : Task.CompletedTask);
+            await (source.Queue.Definition.SingleActiveConsumer
+                ? host.UntilAsync(IsActive, cancellationToken)
+                : Task.CompletedTask);
             var wanted = await WaitForCreditAsync(cancellationToken);
             if (_batch.Count == 0)
             {

@@ -35,7 +35,8 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     public IEnumerable<QueueSource> Sources => _unacked.Concat(_decided).Select(static entry => entry.Source);
 
     /// <summary>Sends basic.deliver, or basic.get-ok without a consumer tag. Without credit, the message counts as acknowledged.</summary>
-    public void Send(QueueSource source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
+    public void Send(
+        QueueSource source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
     {
         var message = MessageRecords.ToMessage(leased.Record, source.Queue.Name);
         if (leased.Failures > 0)

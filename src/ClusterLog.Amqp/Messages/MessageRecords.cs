@@ -81,7 +81,9 @@ internal static class MessageRecords
         if (trail is not null)
         {
             // x-death replaces these.
-            foreach (var header in record.Headers.Where(static one => one.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal)))
+            var letterHeaders = record.Headers.Where(
+                static one => one.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal));
+            foreach (var header in letterHeaders)
             {
                 message.Headers?.Remove(header.Name);
             }

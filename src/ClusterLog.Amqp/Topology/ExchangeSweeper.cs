@@ -15,7 +15,8 @@ internal sealed class ExchangeSweeper(ILocalBroker broker) : IBackgroundJob
     public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
     {
         var (catalog, resource) = (broker.Catalog, entry.Key.Resource);
-        foreach (var changes in ExchangeDefinition.IsAbandoned(catalog, resource) ? ExchangeChanges.Delete(catalog, resource) : [])
+        var isAbandoned = ExchangeDefinition.IsAbandoned(catalog, resource);
+        foreach (var changes in isAbandoned ? ExchangeChanges.Delete(catalog, resource) : [])
         {
             await lease.Client.Admin.Catalog.ChangeAsync(changes, cancellationToken);
         }

@@ -60,20 +60,22 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
             cancellationToken);
 
     /// <summary>Repeats a read of the local metadata and a conditional update while another client wins the race.</summary>
-    public Task UpdateAsync(Func<CancellationToken, Task> update, CancellationToken cancellationToken) => Client.RetryAsync(
-        async token =>
-        {
-            try
+    public Task UpdateAsync(Func<CancellationToken, Task> update, CancellationToken cancellationToken) =>
+        Client.RetryAsync(
+            async token =>
             {
-                await update(token);
-                return true;
-            }
-            catch (ClusterLogException error) when (error.Code is ErrorCode.CatalogConflict or ErrorCode.SubscriptionAlreadyExists)
-            {
-                throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true };
-            }
-        },
-        cancellationToken);
+                try
+                {
+                    await update(token);
+                    return true;
+                }
+                catch (ClusterLogException error)
+                    when (error.Code is ErrorCode.CatalogConflict or ErrorCode.SubscriptionAlreadyExists)
+                {
+                    throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true };
+                }
+            },
+            cancellationToken);
 
     /// <summary>Waits for a condition on the local metadata.</summary>
     public async Task UntilAsync(Func<bool> condition, CancellationToken cancellationToken)

@@ -143,7 +143,8 @@ internal sealed class ApiTable
         ApiRoute.Async<ReceiveRequest>(async (request, body) =>
         {
             var result = await receive.ReceiveAsync(request, new(
-                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords, body.MaxBytes, body.Isolates, body.PollId)
+                body.Subscription, body.Partitions, body.LeaseMs, body.MaxWaitMs, body.MaxRecords,
+                body.MaxBytes, body.Isolates, body.PollId)
             {
                 KeyBatches = body.KeyBatches,
             });

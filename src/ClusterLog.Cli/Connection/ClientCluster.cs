@@ -168,7 +168,8 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.Redrives.StartAsync(subscription, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(
+        string? subscription, CancellationToken cancellationToken) =>
         _client.Admin.Redrives.ListAsync(subscription, cancellationToken);
 
     /// <inheritdoc/>

@@ -122,7 +122,8 @@ internal interface ICluster : IAsyncDisposable
     Task<RedriveResult> RedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken);
 
     /// <summary>Starts a redrive job without waiting for it.</summary>
-    Task<RedriveJob> StartRedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken);
+    Task<RedriveJob> StartRedriveAsync(
+        string subscription, RedriveOptions options, CancellationToken cancellationToken);
 
     /// <summary>The redrive jobs of one subscription, or of all.</summary>
     Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken);

@@ -32,7 +32,8 @@ internal static class DeadLetterText
     {
         var others = HumanFormat.Count(result.Gone, "other");
         var gone = result.Gone == 0 ? string.Empty
-            : areCopies ? $"The subscription no longer has the topic of {others}, or filters them out: their letters stay.\n"
+            : areCopies
+                ? $"The subscription no longer has the topic of {others}, or filters them out: their letters stay.\n"
             : $"The topic no longer holds {others}: their letters stay, and --copies produces them anew.\n";
         return $"{HumanFormat.Count(result.Redriven, "record")} of {subscription} will be worked on again.\n{gone}";
     }

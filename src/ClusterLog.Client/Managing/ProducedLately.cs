@@ -19,10 +19,12 @@ internal static class ProducedLately
         var partitions = subscriptions
             .SelectMany(static one => one.Partitions.Select(static partition => new TopicPartition(partition.Topic, partition.Partition)))
             .Distinct();
-        var positions = partitions.Select(one => new ListOffsetsPartition(one.Topic, one.Partition, since) { CountFrom = 0 });
+        var positions = partitions.Select(
+            one => new ListOffsetsPartition(one.Topic, one.Partition, since) { CountFrom = 0 });
         var found = await new OffsetLookup(access).FindEachAsync(topics, positions, cancellationToken)
             .ConfigureAwait(false);
-        var firsts = found.Where(static one => one.Error is null).ToDictionary(static one => one.Id, static one => one.Listed!);
+        var firsts = found.Where(static one => one.Error is null)
+            .ToDictionary(static one => one.Id, static one => one.Listed!);
         return Array.ConvertAll(subscriptions, subscription => subscription with
         {
             Partitions =

@@ -104,7 +104,8 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
 
         // Brokers write all letters to the first partition.
         var ends = await access.RetryAsync(
-            token => new OffsetLookup(access).FindAsync(topic, [0], OffsetLookup.Latest, token), cancellationToken).ConfigureAwait(false);
+            token => new OffsetLookup(access).FindAsync(topic, [0], OffsetLookup.Latest, token),
+            cancellationToken).ConfigureAwait(false);
         _end = ends[0].Offset;
         return new Worker(access, _name, Options);
     }

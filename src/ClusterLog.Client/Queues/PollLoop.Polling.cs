@@ -185,9 +185,9 @@ internal sealed partial class PollLoop
     }
 
     /// <summary>
-    /// Asks a broker for records of these partitions: at once, for those whose time is over and who do not know yet that there are none, else
-    /// for as long as somebody waits. If it is being asked about others of its own already, both end at the same time, and then all go
-    /// together.
+    /// Asks a broker for records of these partitions: at once, for those whose time is over and who do not know yet
+    /// that there are none, else for as long as somebody waits. If it is being asked about others of its own already,
+    /// both end at the same time, and then all go together.
     /// </summary>
     private void StartPoll(BrokerAddress broker, List<PolledPartition> partitions, int recordsMax, long now)
     {
@@ -206,7 +206,8 @@ internal sealed partial class PollLoop
                 spare.Interrupt();
             }
 
-            // The spare has asked for all that is wanted, or may be getting what this one would say is not there. Its answer wakes the loop.
+            // The spare has asked for all that is wanted, or may be getting what this one would say is not there. Its
+            // answer wakes the loop.
             return;
         }
 

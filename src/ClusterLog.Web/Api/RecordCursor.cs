@@ -32,7 +32,8 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
             throw new ArgumentException($"Topic '{topic}' has more than {PartitionsMax} partitions. Read one at a time with ?partition=.");
         }
 
-        await CheckAccessAsync(client, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
+        await CheckAccessAsync(
+            client, new(topic, Require.Range(partition ?? 0, 0, int.MaxValue, "partition")), call.Aborted);
         int[] numbers = partition is { } only ? [only] : [.. Enumerable.Range(0, partitionCount)];
         return resumed ?? new(topic, id, partition, await client.FindOffsetsAsync(topic, numbers, from, call.Aborted))
         {

@@ -39,7 +39,8 @@ internal static class SubscriptionRoutes
                 call.Aborted)
                 .OnePageAsync())
             .Named("seekSubscription", "Deliver again from a position");
-        one.MapGet("/records", PeekAsync).Named("peek", "Read ready, delayed, inFlight, retrying or parked records without leasing them");
+        one.MapGet("/records", PeekAsync)
+            .Named("peek", "Read ready, delayed, inFlight, retrying or parked records without leasing them");
         one.MapGet("/trace/{partition}/{offset}", static (ApiCall call, string subscription, int partition, long offset, string? topic) => (topic is null
                 ? call.Admin.TraceRecordAsync(subscription, partition, new(offset), call.Aborted)
                 : call.Admin.TraceRecordAsync(

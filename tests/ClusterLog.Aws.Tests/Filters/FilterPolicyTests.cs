@@ -33,7 +33,10 @@ public sealed class FilterPolicyTests
     [InlineData("String", "1", false)]
     [InlineData("Binary", "x", false)]
     public void Matches_Attribute_ByItsType(string type, string value, bool expected) =>
-        Assert.Equal(expected, FilterPolicy.Parse(Json("{'a':['x',1]}"), false).Matches(Notification.FilterInputOf([new("a", type, Encoding.UTF8.GetBytes(Json(value)))])));
+        Assert.Equal(
+            expected,
+            FilterPolicy.Parse(Json("{'a':['x',1]}"), false)
+                .Matches(Notification.FilterInputOf([new("a", type, Encoding.UTF8.GetBytes(Json(value)))])));
 
     [Theory]
     [InlineData("{'a':'x'}")]
@@ -44,7 +47,8 @@ public sealed class FilterPolicyTests
     [InlineData("{'a':['\\ud800']}")]
     [InlineData("{'a':[1],'b':[1],'c':[1],'d':[1],'e':[1],'f':[1]}")]
     [InlineData("{'a':[1,2,3,4,5,6],'b':[1,2,3,4,5,6],'c':[1,2,3,4,5]}")]
-    public void Parse_InvalidForAttributes_Throws(string policy) => Assert.Throws<FormatException>(() => FilterPolicy.Parse(Json(policy), isForBody: false));
+    public void Parse_InvalidForAttributes_Throws(string policy) =>
+        Assert.Throws<FormatException>(() => FilterPolicy.Parse(Json(policy), isForBody: false));
 
     private static string Json(string text) => text.Replace('\'', '"');
 }

@@ -114,7 +114,8 @@ public sealed class MessageTests(AwsCluster aws)
     public async Task Fifo_BatchOfOneGroup_ReturnsInOrderAndRefusesOutdatedHandles()
     {
         var url = await aws.CreateAsync("batch.fifo", ("FifoQueue", "true"), ("ContentBasedDeduplication", "true"));
-        var entries = "abc".Select(static c => new SendMessageBatchRequestEntry($"{c}", $"{c}") { MessageGroupId = "g" });
+        var entries = "abc".Select(
+            static c => new SendMessageBatchRequestEntry($"{c}", $"{c}") { MessageGroupId = "g" });
         await aws.Sqs[0].SendMessageBatchAsync(url, [.. entries], Token);
         var first = await aws.ReceiveAsync(url, 3);
         await aws.Sqs[2].DeleteMessageAsync(url, first[0].ReceiptHandle, Token);

@@ -117,7 +117,8 @@ public sealed class QueueTests(AwsCluster aws)
 
         await aws.Native.Admin.Catalog.ChangeAsync([CatalogChange.Put(entry)], Token);
 
-        await UntilTaskAsync(source, static task => task is { Status: "COMPLETED", ApproximateNumberOfMessagesMoved: 7 });
+        await UntilTaskAsync(
+            source, static task => task is { Status: "COMPLETED", ApproximateNumberOfMessagesMoved: 7 });
         Assert.Equal((0, 2), ((await aws.CountAsync(source)).Visible, (await aws.CountAsync(target)).Visible));
     }
 

@@ -86,7 +86,8 @@ internal sealed class DispatchRig : IDisposable
     }
 
     /// <summary>Asks once.</summary>
-    public Received Ask(int room, ReceiveWaiter? waiter = null, long awaitedEnd = long.MaxValue, bool keyBatches = false)
+    public Received Ask(
+        int room, ReceiveWaiter? waiter = null, long awaitedEnd = long.MaxValue, bool keyBatches = false)
     {
         var work = Begin(room, waiter, awaitedEnd, keyBatches);
         Cluster.Settle();

@@ -120,9 +120,12 @@ public sealed class RecordCountTests : IDisposable
     private void AssertStates(long ready, long retrying, long inFlight)
     {
         Assert.Equal((ready, retrying, inFlight), (Count.Ready, Count.Retrying, Count.InFlight));
-        Assert.Equal((ready, retrying, inFlight), (Peek(WorkState.Ready), Peek(WorkState.Retrying), Peek(WorkState.InFlight)));
+        Assert.Equal(
+            (ready, retrying, inFlight),
+            (Peek(WorkState.Ready), Peek(WorkState.Retrying), Peek(WorkState.InFlight)));
 
-        long Peek(WorkState state) => Partition.Queues.Peek(Hand.Info.Subscriptions[0], state, 10).Sum(static run => run.Count);
+        long Peek(WorkState state) =>
+            Partition.Queues.Peek(Hand.Info.Subscriptions[0], state, 10).Sum(static run => run.Count);
     }
 
     /// <summary>Runs transactions of one record each. Each commits, aborts, or stays open (null).</summary>
@@ -132,7 +135,8 @@ public sealed class RecordCountTests : IDisposable
         {
             Send(new ParticipantCommand(new(++_producer, 0), 1, IsCommitted: null));
             var batch = RawFrames.Batch(_producer, 0, 0, HandSurvivors.ValueAt(Partition.HighWatermark));
-            Assert.Equal(ErrorCode.None, Hand.Cluster.Produce(Hand.Leader, Hand.Info, batch, isTransactional: true).Code);
+            Assert.Equal(
+                ErrorCode.None, Hand.Cluster.Produce(Hand.Leader, Hand.Info, batch, isTransactional: true).Code);
             if (commits is not null)
             {
                 Send(new ParticipantCommand(new(_producer, 0), 1, commits));
@@ -142,7 +146,10 @@ public sealed class RecordCountTests : IDisposable
 
     private void Send(ParticipantCommand command)
     {
-        var work = new TransactionWork<ParticipantCommand>(Hand.Info.Group, command) { DeadlineMilliseconds = long.MaxValue };
+        var work = new TransactionWork<ParticipantCommand>(Hand.Info.Group, command)
+        {
+            DeadlineMilliseconds = long.MaxValue,
+        };
         Hand.Cluster[Hand.Leader].Post(Hand.Info.Group, work);
         Hand.Cluster.TickUntil(() => work.IsAnswered);
     }

@@ -29,7 +29,9 @@ public sealed class SubscriptionRecordsTests
     [Theory]
     [InlineData("subscription seek mails", "--to")]
     [InlineData("subscription seek mails --to latest", "--to latest needs --skip-earlier")]
-    [InlineData("subscription peek mails --state gone", "--state must be one of ready, delayed, in-flight, retrying, parked; found 'gone'.")]
+    [InlineData(
+        "subscription peek mails --state gone",
+        "--state must be one of ready, delayed, in-flight, retrying, parked; found 'gone'.")]
     [InlineData("subscription trace mails 0 -1", "OFFSET")]
     [InlineData("subscription trace mails 0 x", "OFFSET must be a whole number, 0 or more; found 'x'.")]
     public async Task Command_ThatMakesNoSense_SaysWhatIsWrong(string line, string expected)

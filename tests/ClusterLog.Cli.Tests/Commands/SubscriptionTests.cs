@@ -98,8 +98,10 @@ public sealed class SubscriptionTests
         using var runner = NewRunner();
         Assert.Equal(0, await runner.RunAsync("subscription", "list"));
         Assert.Equal(
-            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  RETRYING  DEAD-LETTERING  PARKED      OLDEST  DEAD LETTERS\n"
-            + "mails         orders   1003       20         10         5               1       2  3 min 05 s            17\n",
+            "SUBSCRIPTION  TOPIC   READY  DELAYED  IN FLIGHT  RETRYING  DEAD-LETTERING  PARKED"
+            + "      OLDEST  DEAD LETTERS\n"
+            + "mails         orders   1003       20         10         5               1       2"
+            + "  3 min 05 s            17\n",
             runner.Output);
     }
 

@@ -58,13 +58,18 @@ internal sealed partial class MemoryCluster
 
     public List<RedriveJob> Redrives { get; } = [];
 
-    public Task<RedriveJob> StartRedriveAsync(string subscription, RedriveOptions options, CancellationToken cancellationToken)
+    public Task<RedriveJob> StartRedriveAsync(
+        string subscription, RedriveOptions options, CancellationToken cancellationToken)
     {
-        Redrives.Add(new(subscription, Redrives.Count + 1, RedriveState.Queued, DeadLetters.Count, 0, 0) { Rate = options.Rate });
+        Redrives.Add(new(subscription, Redrives.Count + 1, RedriveState.Queued, DeadLetters.Count, 0, 0)
+        {
+            Rate = options.Rate,
+        });
         return Task.FromResult(Redrives[^1]);
     }
 
-    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(string? subscription, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<RedriveJob>> ListRedrivesAsync(
+        string? subscription, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<RedriveJob>>([.. Redrives]);
 
     public Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken) =>

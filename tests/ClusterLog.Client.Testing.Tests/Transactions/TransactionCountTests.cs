@@ -18,7 +18,8 @@ public sealed class TransactionCountTests : TransactionTestBase
         Assert.Equal(1, (await DescribeGroupAtAsync(1)).Lag);
         Assert.Equal(2, (await Client.Admin.Queues.CountAsync("queue", Token)).Ready);
 
-        await Client.Admin.SeekSubscriptionAsync("queue", StartPosition.AtOffset(5), new() { SkipEarlier = true }, Token);
+        await Client.Admin.SeekSubscriptionAsync(
+            "queue", StartPosition.AtOffset(5), new() { SkipEarlier = true }, Token);
         Assert.True(await DescribeQueueAsync() is { Ready: 0, TimeLag.Ticks: 0, OldestTimestamp: null });
         Assert.True(await DescribeGroupAtAsync(5) is { Lag: 0, TimeLag.Ticks: 0, OldestTimestamp: null });
     }

@@ -109,8 +109,10 @@ public sealed class WorkTests : QueueTest
         await ProduceAsync(3, partitions: 1);
         var goOn = new TaskCompletionSource();
         var working = WorkUntilAsync((record, _) => Value(record) == 0 ? goOn.Task : Task.CompletedTask, () => AckedCount == 3);
-        await Cluster.WaitUntilAsync(() => Subscription.Queue().Outstanding.Count(static one => one.Value is { IsReady: true, Deliveries: 0 }) == 2
-            && Settled.Any(static one => one.Item is { Offset: 0, Verb: SettleVerb.Extend }));
+        await Cluster.WaitUntilAsync(
+            () => Subscription.Queue().Outstanding
+                    .Count(static one => one.Value is { IsReady: true, Deliveries: 0 }) == 2
+                && Settled.Any(static one => one.Item is { Offset: 0, Verb: SettleVerb.Extend }));
         Assert.False(Subscription.Queue().Outstanding[0].IsReady);
         goOn.SetResult();
         await working;

@@ -66,7 +66,8 @@ public class RedriveRightsTests(SecureCluster secure)
             await worker.RejectAsync(received, "no", Cancellation);
         }
 
-        await UntilAsync(async () => (await client.Admin.DescribeSubscriptionAsync(name, Cancellation)).DeadLetters == 2);
+        await UntilAsync(
+            async () => (await client.Admin.DescribeSubscriptionAsync(name, Cancellation)).DeadLetters == 2);
         return client;
     }
 }

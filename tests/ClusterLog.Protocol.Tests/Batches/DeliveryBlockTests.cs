@@ -201,7 +201,8 @@ public class DeliveryBlockTests
             }
 
             accepted++;
-            var expected = Enumerable.Range(0, header.RecordCount).Aggregate(1u, (all, at) => all | (1u << block[at].Priority));
+            var expected = Enumerable.Range(0, header.RecordCount)
+                .Aggregate(1u, (all, at) => all | (1u << block[at].Priority));
             Assert.True(expected == (priorities | 1), $"seed {seed}, batch {i}");
             Assert.All(Enumerable.Range(0, header.RecordCount), record =>
             {

@@ -145,7 +145,9 @@ internal enum Invariant
     /// <summary>No expired record is delivered, none is dead-lettered early or twice, and none leaves its queue without a delivery or a letter.</summary>
     ExpiryIsExact,
 
-    /// <summary>A redrive removes a dead letter only if a worker then gets its record, as the original or as a copy.</summary>
+    /// <summary>
+    /// A redrive removes a dead letter only if a worker then gets its record, as the original or as a copy.
+    /// </summary>
     NoLetterIsLost,
 
     /// <summary>Catalog updates apply once and whole, entries have their owners, and an exclusive consumer is alone.</summary>

@@ -222,7 +222,8 @@ internal sealed class TransactionWorkload : IWorkload
                 && partition.StartOffset <= first && partition.StableOffset >= end)
             {
                 var counted = partition.Records.Count(first, end);
-                var problem = $"{topic} has {read} records from offset {first} to {end}, and a replica counts {counted}";
+                var problem = $"{topic} has {read} records from offset {first} to {end}, "
+                    + $"and a replica counts {counted}";
                 TransactionHistory.Require(counted == read, Invariant.ReadCommitted, problem);
             }
         }

@@ -24,7 +24,13 @@ public sealed class RouteTests(SecureCluster secure)
         var failures = await Task.WhenAll(paths.SelectMany(path => path.Value!.AsObject().Select(operation => Record.ExceptionAsync(async () =>
         {
             var id = $"{operation.Value!["operationId"]}";
-            var target = path.Key.Split('/').Select(static part => part switch { "{partition}" or "{offset}" => "0", "{broker}" or "{job}" => "1", ['{', ..] => "vault", _ => part });
+            var target = path.Key.Split('/').Select(static part => part switch
+            {
+                "{partition}" or "{offset}" => "0",
+                "{broker}" or "{job}" => "1",
+                ['{', ..] => "vault",
+                _ => part,
+            });
             var request = $"{operation.Key.ToUpperInvariant()} {string.Join('/', target)}{(id == "getByKey" ? "?key=k" : "")}";
             Assert.NotEmpty((await anonymous.SendAsync(request, BodyOf(id))).IsProblem(401, "AuthenticationRequired").Headers.WwwAuthenticate);
             var reply = await nobody.SendAsync(request, BodyOf(id));

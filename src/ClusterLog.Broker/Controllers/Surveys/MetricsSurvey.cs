@@ -8,7 +8,9 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// Looks for what metrics show and nobody counts all the time: sizes of topics, partitions without a leader, lags of consumer
 /// groups, what subscriptions have left to do. It does so when somebody reads the metrics, and never else. Thread safe.
 /// </summary>
-internal sealed class MetricsSurvey(ShardSet shards, GroupLagSurvey groups, QueueSurvey queues, LetterSurvey deadLetters, TimeProvider time, ILogger logger)
+internal sealed class MetricsSurvey(
+    ShardSet shards, GroupLagSurvey groups, QueueSurvey queues, LetterSurvey deadLetters,
+    TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
     /// <summary>How old its figures may be: several who scrape share one look.</summary>

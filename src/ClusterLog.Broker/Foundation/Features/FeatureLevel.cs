@@ -112,7 +112,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state that keeps a cluster running when a resource runs out.</summary>
     public const int Resilience = 21;
 
-    /// <summary>Enables the replicated state for dispatch, settlement, redrive and routes that all protocols share.</summary>
+    /// <summary>
+    /// Enables the replicated state for dispatch, settlement, redrive and routes that all protocols share.
+    /// </summary>
     public const int QueueModel = 22;
 
     /// <summary>What this program speaks.</summary>

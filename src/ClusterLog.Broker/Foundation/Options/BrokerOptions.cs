@@ -136,7 +136,9 @@ internal sealed class BrokerOptions
     /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }
 
-    /// <summary>Runs a redrive job with the client library. Without it, clients redrive themselves. Not a setting.</summary>
+    /// <summary>
+    /// Runs a redrive job with the client library. Without it, clients redrive themselves. Not a setting.
+    /// </summary>
     internal Func<RedriveRun, Task>? RunRedrive { get; set; }
 
     /// <summary>

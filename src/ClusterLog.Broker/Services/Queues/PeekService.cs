@@ -21,7 +21,8 @@ internal sealed class PeekService(ClientServices services)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"A peek asks for 1 record or more, in a state of 1 to {(int)WorkState.Retrying}; found {maxRecords} and "
+                $"A peek asks for 1 record or more, in a state of 1 to {(int)WorkState.Retrying}; "
+                + $"found {maxRecords} and "
                 + $"{(int)state}.");
         }
 

@@ -10,7 +10,8 @@ namespace ClusterLog.Broker.Services.Queues;
 /// <param name="LeaseMs">-1 means the subscription's setting.</param>
 /// <param name="Isolates">Whether the worker runs suspected poison records alone.</param>
 internal sealed record ReceiveArguments(
-    string Subscription, IReadOnlyList<TopicPartitions> Partitions, int LeaseMs, int MaxWaitMs, int MaxRecords, int MaxBytes, bool Isolates, long PollId = 0)
+    string Subscription, IReadOnlyList<TopicPartitions> Partitions, int LeaseMs, int MaxWaitMs,
+    int MaxRecords, int MaxBytes, bool Isolates, long PollId = 0)
 {
     /// <summary>The most records of one answer; who asks for more gets these.</summary>
     private const int RecordsMax = 10_000;

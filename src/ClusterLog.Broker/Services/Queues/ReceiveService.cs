@@ -164,7 +164,8 @@ internal sealed class ReceiveService(ClientServices services)
             : (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
     }
 
-    private (ReceiveResult? Result, TimeSpan Pause) AnswerEmpty(ReceiveArguments body, bool isBeingSorted, TimeSpan overdue)
+    private (ReceiveResult? Result, TimeSpan Pause) AnswerEmpty(
+        ReceiveArguments body, bool isBeingSorted, TimeSpan overdue)
     {
         if (isBeingSorted && !services.IsStopping && overdue < SortingMax)
         {

@@ -79,7 +79,8 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         from entry in Source.Catalog.List(StoredRedrive.Kind)
         where StoredRedrive.Of(entry) is { IsActive: true }
             && plan.Subscriptions.Any(one => one.Name == entry.OwnerSubscription)
-        select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. Its remaining dead letters stay.";
+        select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. "
+            + "Its remaining dead letters stay.";
 
     private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
         .Where(topic => !plan.Names.Contains(topic.Name) && !IsTemporary(topic.Name))

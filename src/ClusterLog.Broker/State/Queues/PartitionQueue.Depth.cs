@@ -57,7 +57,8 @@ internal sealed partial class PartitionQueue
         var before = Runs.Records + Aside.Count;
         Runs.Remove(first, end);
         Aside.Remove(first, end);
-        _counts += new QueueCounts(Trimmed: before - Runs.Records - Aside.Count + CountRecords(Math.Max(first, Next), end));
+        var trimmed = before - Runs.Records - Aside.Count + CountRecords(Math.Max(first, Next), end);
+        _counts += new QueueCounts(Trimmed: trimmed);
     }
 
     /// <summary>Gives up the oldest of them, as far as they are committed.</summary>

@@ -160,7 +160,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             Give(run, grant);
             if (run is { Key: not 0, IsSuspect: false } && change.Rules.HasFlag(LeaseRules.KeyBatches))
             {
-                count += LeaseRestOfKey(run.Key, Math.Min(room - count, change.Limits.RoomForWaiting(Runs)), now, grant);
+                count += LeaseRestOfKey(
+                    run.Key, Math.Min(room - count, change.Limits.RoomForWaiting(Runs)), now, grant);
             }
         }
 

@@ -10,7 +10,9 @@ namespace ClusterLog.Broker.State.Queues;
 /// </content>
 internal sealed partial class PartitionQueues
 {
-    /// <summary>How soon a receive that waits for more urgent records looks again, should none of them wake it.</summary>
+    /// <summary>
+    /// How soon a receive that waits for more urgent records looks again, should none of them wake it.
+    /// </summary>
     private const int HeldBackMs = 100;
 
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];

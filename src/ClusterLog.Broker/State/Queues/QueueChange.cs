@@ -87,7 +87,9 @@ internal sealed record SettleChange(
     /// <summary>Of Release and Fail: whether the token stays valid until the records are leased again.</summary>
     public bool KeepsToken { get; init; }
 
-    /// <summary>Of Redeliver: the priority that the records come with; null to have them go before all others.</summary>
+    /// <summary>
+    /// Of Redeliver: the priority that the records come with; null to have them go before all others.
+    /// </summary>
     public byte? Priority { get; init; }
 }
 

@@ -14,7 +14,11 @@ internal static partial class QueueCommandCodec
     {
         var optional = settle.Priority is not null ? 6
             : settle.KeepsToken ? 5
-            : settle.KeepsReason ? 4 : settle.Reason.Length > 0 ? 3 : settle.FailuresMax != 0 ? 2 : settle.At != 0 ? 1 : 0;
+            : settle.KeepsReason ? 4
+            : settle.Reason.Length > 0 ? 3
+            : settle.FailuresMax != 0 ? 2
+            : settle.At != 0 ? 1
+            : 0;
         WriteHeader(ref writer, Settle, settle, SettleFieldCountMin + optional);
         writer.Write(settle.First);
         writer.Write(settle.Count);

@@ -25,7 +25,9 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
     /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
     public bool HasUndelivered { get; init; }
 
-    /// <summary>Set if nothing was leased because more urgent records may come: the partition's high watermark.</summary>
+    /// <summary>
+    /// Set if nothing was leased because more urgent records may come: the partition's high watermark.
+    /// </summary>
     public long? AwaitedEnd { get; init; }
 
     /// <summary>Who leads the partition, where another replica does and that is known.</summary>

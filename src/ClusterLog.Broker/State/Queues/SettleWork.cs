@@ -42,7 +42,9 @@ internal sealed class SettleWork(
     /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
     public bool KeepsReasons { get; init; } = true;
 
-    /// <summary>The priorities of the records that are to be delivered again, by offset, as far as they were read.</summary>
+    /// <summary>
+    /// The priorities of the records that are to be delivered again, by offset, as far as they were read.
+    /// </summary>
     public IReadOnlyDictionary<long, byte>? Priorities { get; init; }
 
     /// <inheritdoc/>

@@ -53,7 +53,8 @@ public sealed class DispatchTests(DefaultBroker broker) : IClassFixture<DefaultB
             Assert.Equal([$"{expected}"], (await NextAsync()).Values());
         }
 
-        Task<ReceiveResponse> NextAsync() => client.ReceiveAsync(RawWorker.Receive("ranks", "ranks", partitions: [0, 1, 2]));
+        Task<ReceiveResponse> NextAsync() =>
+            client.ReceiveAsync(RawWorker.Receive("ranks", "ranks", partitions: [0, 1, 2]));
     }
 
     [Fact]

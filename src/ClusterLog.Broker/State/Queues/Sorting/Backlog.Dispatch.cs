@@ -3,7 +3,9 @@ using ClusterLog.Broker.State.Queues.Dispatch;
 
 namespace ClusterLog.Broker.State.Queues.Sorting;
 
-/// <content>How many records a lease may pick, without taking other consumers' or overtaking more urgent ones.</content>
+/// <content>
+/// How many records a lease may pick, without taking other consumers' or overtaking more urgent ones.
+/// </content>
 internal sealed partial class Backlog
 {
     /// <summary>The most records whose keys are compared for one count; each further one counts as a key.</summary>

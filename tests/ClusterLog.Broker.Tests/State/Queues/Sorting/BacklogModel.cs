@@ -220,7 +220,8 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
                 var ofKey = Queue.Runs.InOrder.Where(run => run.Key == record.Key).ToList();
                 var leased = ofKey.Where(static run => run.State == RunState.Leased).ToList();
                 Assert.Equal(ofKey.Take(leased.Count), leased);
-                Assert.All(leased, run => Assert.Contains(all, one => (one.First, one.Token) == (run.First, run.Token)));
+                Assert.All(
+                    leased, run => Assert.Contains(all, one => (one.First, one.Token) == (run.First, run.Token)));
                 Assert.True(change.Rules == LeaseRules.KeyBatches || leased is [{ Count: 1 }]);
                 Assert.True(KeyBatches || ofKey.Count == 1);
                 Batched += offset > leased[0].First ? 1 : 0;
