@@ -151,6 +151,40 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    public async Task WatcherNamedLikeThePlainTopic_NeitherRemovesNorHoldsLetters()
+    {
+        var dead = Stored("dead");
+        await CreateSourceOfPlainTopicAsync(dead);
+        await Admin.CreateSubscriptionAsync(dead, dead, new() { From = StartPosition.Earliest });
+        await Cluster.SyncAsync();
+        await RejectAsync("q", "a");
+        await RejectAsync("q", "b");
+        await UntilAsync("dead", 2);
+
+        // The watcher acknowledges one letter, and redrives while it holds the other.
+        Assert.Equal("a", Text((await Two.BasicGetAsync("dead", true))!.Body));
+        var held = (await Two.BasicGetAsync("dead", false))!;
+        await UntilLettersAsync("q", "ab");
+        Assert.Equal(2, (await Admin.RedriveAsync(Stored("q"))).Redriven);
+        await Two.BasicAckAsync(held.DeliveryTag, multiple: false);
+        await UntilAsync("q", 2);
+        Assert.Equal("ab", await Two.DrainAsync("q"));
+    }
+
+    [Fact]
+    public async Task QueueDeclaredOnAPlainTopic_RemovesTheLettersThatItDelivers()
+    {
+        await CreateSourceOfPlainTopicAsync(Stored("dead"));
+        await One.DeclareAsync("dead");
+        await Cluster.SyncAsync();
+        await RejectAsync("q", "a");
+        await UntilLettersAsync("q", "a");
+
+        Assert.Equal("a", await Two.DrainAsync("dead"));
+        await UntilLettersAsync("q", "");
+    }
+
+    [Fact]
     public async Task DeletedQueue_TakesItsEmptyBufferAlong()
     {
         await One.DeclareAsync("q", ("x-delivery-limit", 0));
@@ -161,6 +195,13 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     private string Stored(string queue) => QueueNames.Of(queue, Host);
+
+    private async Task CreateSourceOfPlainTopicAsync(string topic)
+    {
+        await Admin.CreateTopicAsync(topic, 1, 3);
+        var settings = new Dictionary<string, string> { ["dead.letter.topic"] = topic };
+        await Admin.Queues.CreateAsync(Stored("q"), new() { Settings = settings });
+    }
 
     private async Task DeclareBoundAsync(string queue, params (string, object?)[] arguments)
     {

@@ -1,12 +1,15 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Finds where a subscription's dead letters wait. Every view of dead letters starts here. Pure.</summary>
 internal static class LetterQueues
 {
+    private static readonly string[] QueueKinds = [QueueRules.OwnershipKind, "amqp.queue", "sqs.queue"];
+
     /// <summary>
     /// The queues behind its dead-letter exchange by topic, if it has one, and then its dead-letter topic. Empty if it
     /// has no such topic, or that was deleted.
@@ -14,7 +17,7 @@ internal static class LetterQueues
     public static IReadOnlyList<LetterQueue> Of(MetadataSnapshot snapshot, SubscriptionInfo source)
     {
         var topic = source.Settings.DeadLetterTopic;
-        if (Find(snapshot, source, topic, queue: topic) is not { } own)
+        if (Find(snapshot, source, topic, IsQueue(snapshot, topic) ? topic : null) is not { } own)
         {
             return [];
         }
@@ -41,7 +44,16 @@ internal static class LetterQueues
         subscription.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)
         && snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;
 
-    private static LetterQueue? Find(MetadataSnapshot snapshot, SubscriptionInfo source, string topic, string queue)
+    /// <summary>
+    /// Whether the subscription that is named like a topic was made as its queue: together with it, by a gateway, or on
+    /// a topic that deletes acknowledged records. Any other only watches the letters.
+    /// </summary>
+    private static bool IsQueue(MetadataSnapshot snapshot, string topic) =>
+        snapshot.FindPartition(topic, 0)?.Config.DeletesAcked == true
+        || Array.Exists(
+            QueueKinds, kind => snapshot.Catalog.Find(new(kind, AclResourceType.Subscription, topic)) is not null);
+
+    private static LetterQueue? Find(MetadataSnapshot snapshot, SubscriptionInfo source, string topic, string? queue)
     {
         if (snapshot.FindPartition(topic, 0) is not { } partition)
         {
@@ -49,7 +61,8 @@ internal static class LetterQueues
         }
 
         // A subscription that skips records is done with letters that nobody has consumed.
-        var consumed = partition.FindServed(queue) is { Filter: null } all && all.StartOf(partition) == 0 ? all : null;
+        var reader = queue is null ? null : partition.FindServed(queue);
+        var consumed = reader is { Filter: null } && reader.StartOf(partition) == 0 ? reader : null;
         return new(partition, consumed, partition.FindServed(RedriveSubscription.NameOf(source.Name)));
     }
 
