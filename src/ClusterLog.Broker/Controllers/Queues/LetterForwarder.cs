@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
@@ -7,7 +6,6 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -16,12 +14,12 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// <summary>
 /// Empties the buffers that this broker leads into their dead-letter exchanges, at least once: a letter leaves its
 /// buffer after all its copies are committed. It waits for <see cref="FeatureLevel.QueueModel"/>, because older
-/// gateways forward letters themselves and cannot translate a <see cref="LetterTrail"/>. Thread safe.
+/// gateways cannot translate a <see cref="LetterTrail"/>. Until then gateways forward letters, so it leaves leased
+/// ones alone. Thread safe.
 /// </summary>
 internal sealed class LetterForwarder : IAsyncDisposable
 {
     private const int PageBytes = 64 << 10;
-    private const long WarningIntervalMs = 60_000;
 
     private readonly ConcurrentDictionary<LogIndex, Buffer> _buffers = [];
     private readonly QueueLoops _loops;
@@ -93,7 +91,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
             return QueueStep.None;
         }
 
-        var buffer = _buffers.GetOrAdd(id, _ => new Buffer(partition, subscription, NewForwarding()));
+        var buffer = _buffers.GetOrAdd(id, _ => new(partition, subscription, NewForwarding(), new(Time, Logger)));
         string? problem;
         try
         {
@@ -107,13 +105,9 @@ internal sealed class LetterForwarder : IAsyncDisposable
         }
 
         // One failure is usually an election.
-        if (problem is not null && isRetry && !(Time.GetMilliseconds() - buffer.WarnedAt < WarningIntervalMs))
+        if (problem is not null && isRetry)
         {
-            buffer.WarnedAt = Time.GetMilliseconds();
-            Logger.LettersNotForwarded(
-                PrintableText.Escape(route.Queue),
-                PrintableText.Escape(route.VirtualHost),
-                PrintableText.Escape(problem));
+            buffer.Warning.Report(route, problem);
         }
 
         return problem is null ? QueueStep.Done : QueueStep.Failed;
@@ -166,8 +160,6 @@ internal sealed class LetterForwarder : IAsyncDisposable
         return buffer.Forwarding.Refusal ?? (isHeld ? $"A consumer holds letters of '{entry.Key.Resource}'." : null);
     }
 
-    private sealed record Buffer(PartitionInfo Partition, SubscriptionInfo Subscription, LetterForwarding Forwarding)
-    {
-        public long? WarnedAt { get; set; }
-    }
+    private sealed record Buffer(
+        PartitionInfo Partition, SubscriptionInfo Subscription, LetterForwarding Forwarding, LetterWarning Warning);
 }
