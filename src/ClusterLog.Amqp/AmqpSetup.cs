@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Amqp.Connections;
+using ClusterLog.Amqp.Consuming;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Jobs;
 using Microsoft.AspNetCore.Connections;
@@ -16,6 +17,7 @@ internal static class AmqpSetup
         .AddSingleton<MemoryBudget>()
         .AddSingleton<TopologyCache>()
         .AddSingleton<AmqpGateway>()
+        .AddSingleton<IBackgroundJob, LegacyLetterForwarder>()
         .AddSingleton<IBackgroundJob, ExchangeSweeper>();
 
     /// <summary>Serves connections. TLS and the connection limit are already applied.</summary>

@@ -18,7 +18,7 @@ internal static class Deaths
     public static void Apply(Message message, LetterTrail trail)
     {
         var headers = message.Headers ??= [];
-        var history = headers.Find(Header).Items().Select(static item => item.Table).OfType<FieldTable>().ToList();
+        var history = Read(message).ToList();
         foreach (var death in Enumerable.Reverse(trail.Deaths))
         {
             var entry = history.Find(
@@ -50,6 +50,14 @@ internal static class Deaths
             headers.Remove("CC");
         }
     }
+
+    /// <summary><see cref="LetterTrail.IsCycle"/> for a message whose history is in <c>x-death</c>.</summary>
+    public static bool IsCycle(Message message, string queue) => Read(message)
+        .TakeWhile(static death => death.Find("reason").Text != Rejected)
+        .Any(death => death.Find("queue").Text == queue);
+
+    private static IEnumerable<FieldTable> Read(Message message) =>
+        (message.Headers?.Find(Header).Items() ?? []).Select(static item => item.Table).OfType<FieldTable>();
 
     private static FieldTable Describe(LetterDeath death) => new()
     {

@@ -41,7 +41,7 @@ internal static class MoveTask
             call.Lease.Caller, call.Request.Action, AclResourceType.Subscription, source.Topic, AclOperation.Alter);
         try
         {
-            var handle = call.Broker.RunsRedrives
+            var handle = call.Broker.HasQueueModel
                 ? HandleOf(source, await call.Admin.Redrives.StartAsync(source.Topic, options, call.Aborted))
                 : await LegacyMoveTask.StartAsync(call, source, options.Rate);
             return new() { ["TaskHandle"] = handle };

@@ -22,8 +22,8 @@ internal interface ILocalBroker
     /// <summary>Whether the cluster was ever recovered from a lost majority, which can reuse offsets.</summary>
     bool WasRecovered { get; }
 
-    /// <summary>Whether the cluster's feature level allows redrive jobs.</summary>
-    bool RunsRedrives { get; }
+    /// <summary>Whether the feature level lets brokers run redrive jobs and forward AMQP dead letters.</summary>
+    bool HasQueueModel { get; }
 
     CatalogSnapshot Catalog { get; }
 

@@ -41,6 +41,15 @@ internal sealed record LetterTrail(string Exchange, string[] RoutingKeys, Letter
         }
     }
 
+    /// <summary>RabbitMQ's word for a letter's <c>clusterlog.failed.reason</c>.</summary>
+    public static string ReasonOf(string? failure) => failure switch
+    {
+        "expired" => "expired",
+        "overflow" => "maxlen",
+        Rejected => Rejected,
+        _ => "delivery_limit",
+    };
+
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
     /// <summary>The trail after one more death, in a queue that this trail led to.</summary>

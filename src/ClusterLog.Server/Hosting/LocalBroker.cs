@@ -29,7 +29,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool WasRecovered => !Services.Metadata.Snapshot.Recoveries.IsEmpty;
 
-    public bool RunsRedrives => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueModel;
+    public bool HasQueueModel => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueModel;
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 

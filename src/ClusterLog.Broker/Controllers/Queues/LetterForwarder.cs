@@ -85,7 +85,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
             || partition.FindSubscription(id) is not { } subscription
             || snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription.Name)) is not { } entry
             || DeadLetterRoute.Of(entry) is not { } route
-            || await Letters.TryListAsync(partition, subscription) is not { Count: > 0 } waiting)
+            || await Letters.TryListAsync(partition, subscription, skipsLeased: true) is not { Count: > 0 } waiting)
         {
             _buffers.TryRemove(id, out _);
             return QueueStep.None;

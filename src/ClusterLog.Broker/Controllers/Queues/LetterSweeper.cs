@@ -113,7 +113,7 @@ internal sealed class LetterSweeper(
             && (end > 0 || _deletableAt[id] <= time.GetMilliseconds())
             && await forwarder.SyncMetadata()
             && !metadata.Snapshot.Subscriptions.Values.Any(one => one.Settings.DeadLetterTopic == name)
-            && await forwarder.Letters.TryListAsync(buffer.Partition, buffer.Subscription) is [])
+            && await forwarder.Letters.TryListAsync(buffer.Partition, buffer.Subscription, skipsLeased: false) is [])
         {
             await service.ProposeAsync(new DeleteQueueCommand(name, id, IfIdle: false), cancellationToken);
         }

@@ -21,13 +21,7 @@ internal sealed class RoutedLetter : IRouteHeaders
     public RoutedLetter(BatchRecord record, DeadLetterRoute route)
     {
         _record = record;
-        var reason = DeadLetter.ReasonOf(record) switch
-        {
-            "expired" => "expired",
-            "overflow" => "maxlen",
-            LetterTrail.Rejected => LetterTrail.Rejected,
-            _ => "delivery_limit",
-        };
+        var reason = LetterTrail.ReasonOf(DeadLetter.ReasonOf(record));
         var before = LetterTrail.Parse(Find(LetterTrail.Header)) ?? AsPublished(route.Queue);
         Trail = before.Add(route.Queue, reason, record.Timestamp, route.Exchange ?? string.Empty, route.RoutingKey);
     }

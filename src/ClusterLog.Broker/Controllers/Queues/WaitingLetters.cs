@@ -68,8 +68,8 @@ internal sealed class WaitingLetters(
     /// All unfinished records of a subscription, whoever's letters they are; null if another broker leads.
     /// </summary>
     public async Task<List<(long First, long End)>?> TryListAsync(
-        PartitionInfo partition, SubscriptionInfo subscription) =>
-        (await TryLookAsync(new LetterQueue(partition, subscription, null), skipsLeased: false))?.Waiting.ToList();
+        PartitionInfo partition, SubscriptionInfo subscription, bool skipsLeased) =>
+        (await TryLookAsync(new LetterQueue(partition, subscription, null), skipsLeased))?.Waiting.ToList();
 
     /// <summary>Removes the source's letters among ascending ranges, except those that a consumer holds.</summary>
     /// <returns>How many were removed.</returns>
