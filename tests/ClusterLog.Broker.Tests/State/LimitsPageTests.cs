@@ -42,6 +42,7 @@ public sealed class LimitsPageTests
         ["Sorted records waiting per subscription and partition"] = PartitionQueue.AsideMax,
         ["Dead letters over the life of a subscription, per partition"] = PartitionQueue.LettersMax,
         ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,
+        ["Ranges of markers and aborted records that counts leave out, per partition"] = EmptyOffsets.RangesMax,
         ["Ranges of delayed records per partition"] = DelayedRanges.RangesMax,
         ["Append time marks per partition"] = AppendTimes.MarksMax,
         ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,
