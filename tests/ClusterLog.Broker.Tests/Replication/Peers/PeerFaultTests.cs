@@ -298,10 +298,11 @@ public sealed class PeerFaultTests : IAsyncLifetime
     [Fact]
     public async Task Follow_OfMembersWithoutAPeerThatStays_TellsItWhyOnceAndClosesAtLast()
     {
+        // The mesh aborts the connection this long after it queued the refusal, whether or not that was sent.
         var node = await StartSecondOfThreeAsync(change: static options => options with
         {
-            FarewellTime = TimeSpan.FromMilliseconds(20),
-            PingInterval = TimeSpan.FromMilliseconds(5),
+            FarewellTime = TimeSpan.FromSeconds(1),
+            PingInterval = TimeSpan.FromMilliseconds(50),
         });
         using var peer = await GreetAsync(node);
         var membership = node.Mesh.Membership;
