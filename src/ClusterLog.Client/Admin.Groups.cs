@@ -137,20 +137,21 @@ public sealed partial class Admin
         bool dryRun,
         CancellationToken cancellationToken)
     {
+        var from = before.Offsets.ToDictionary(
+            static one => new TopicPartition(one.Topic, one.Partition), static one => (Offset?)new Offset(one.Offset));
+        GroupOffsetChange[] changes =
+        [
+            .. offsets.Select(static one => (Id: new TopicPartition(one.Topic, one.Partition), one.Offset))
+                .Select(one => new GroupOffsetChange(one.Id, from.GetValueOrDefault(one.Id), new Offset(one.Offset))),
+        ];
+        var uncounted = await OffsetRanges.FindUncountedAsync(_access, changes, cancellationToken)
+            .ConfigureAwait(false);
         foreach (var chunk in dryRun ? [] : offsets.Chunk(OffsetsPerCommit))
         {
             await CommitAsync(coordinator, chunk, cancellationToken).ConfigureAwait(false);
         }
 
-        var from = before.Offsets.ToDictionary(
-            static one => new TopicPartition(one.Topic, one.Partition), static one => (Offset?)new Offset(one.Offset));
-        return new GroupOffsetChanges(
-            [
-                .. offsets.Select(static one => (Id: new TopicPartition(one.Topic, one.Partition), one.Offset))
-                    .Select(one => new GroupOffsetChange(one.Id, from.GetValueOrDefault(one.Id), new Offset(one.Offset))),
-            ],
-            before.Members.Count,
-            !dryRun);
+        return new GroupOffsetChanges(changes, before.Members.Count, !dryRun) { Uncounted = uncounted };
     }
 
     private async Task CommitAsync(CoordinatorLookup coordinator, OffsetToCommit[] offsets, CancellationToken cancellationToken)

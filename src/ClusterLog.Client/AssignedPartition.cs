@@ -22,12 +22,20 @@ public sealed record AssignedPartition(TopicPartition Partition, long Epoch)
     /// <summary>Whether it is paused, see <see cref="GroupConsumer.Pause"/>.</summary>
     public bool IsPaused { get; init; }
 
-    /// <summary>Records that are there and not yet handed out; null until that is known.</summary>
-    public long? Lag => HighWatermark is { } end && Position is { } next ? Math.Max(0, end - next) : null;
+    /// <summary>
+    /// Records that can be read and are not yet handed out; null until that is known. It ends at an open transaction.
+    /// Transaction markers and aborted records count only until they are fetched, so it is 0 once all is read.
+    /// </summary>
+    public long? Lag => HighWatermark is { } end && Position is { } next
+        ? Math.Max(0, end - next - Uncounted)
+        : null;
 
     /// <summary>The <see cref="TopicDescription.Id"/> that its offsets and epoch belong to. Empty if brokers are too old to send ids.</summary>
     public Guid TopicId { get; init; }
 
     /// <summary>The cluster's unique id, which a recovery from a lost majority changes; 0 if unknown.</summary>
     internal long ClusterId { get; init; }
+
+    /// <summary>How many offsets from the position to the high watermark are no lag.</summary>
+    internal long Uncounted { get; init; }
 }

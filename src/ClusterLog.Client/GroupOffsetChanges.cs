@@ -1,3 +1,5 @@
+using ClusterLog.Protocol;
+
 namespace ClusterLog.Client;
 
 /// <summary>What setting offsets of a consumer group has changed, or would change.</summary>
@@ -7,4 +9,20 @@ namespace ClusterLog.Client;
 /// wait until they have stopped.
 /// </param>
 /// <param name="IsDone">Whether the offsets are set; false where they were only computed.</param>
-public sealed record GroupOffsetChanges(IReadOnlyList<GroupOffsetChange> Changes, int MemberCount, bool IsDone);
+public sealed record GroupOffsetChanges(IReadOnlyList<GroupOffsetChange> Changes, int MemberCount, bool IsDone)
+{
+    /// <summary>By partition: how many transaction markers and aborted records its change passes.</summary>
+    internal IReadOnlyDictionary<TopicPartition, long>? Uncounted { get; init; }
+
+    /// <summary>How many records a change skips, or replays if negative; null if the group had no offset.</summary>
+    internal long? CountRecords(GroupOffsetChange change)
+    {
+        if (change.From is not { } from)
+        {
+            return null;
+        }
+
+        var (offsets, uncounted) = (change.To - from, Uncounted?.GetValueOrDefault(change.Partition) ?? 0);
+        return Math.Sign(offsets) * Math.Max(0, Math.Abs(offsets) - uncounted);
+    }
+}

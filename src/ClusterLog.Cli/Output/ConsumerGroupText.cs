@@ -82,7 +82,7 @@ internal static class ConsumerGroupText
                 TopicText.Number(change.Partition.Partition),
                 change.From is { } before ? TopicText.Number(before.Value) : None,
                 TopicText.Number(change.To.Value),
-                change.From is { } from ? (change.To - from).ToString("+0;-0;0", CultureInfo.InvariantCulture) : None);
+                Shift(change.To.Value - change.From?.Value, changes.CountRecords(change)));
         }
 
         var text = new StringBuilder();
@@ -98,6 +98,15 @@ internal static class ConsumerGroupText
         }
 
         return text.ToString();
+    }
+
+    /// <summary>The change in offsets, and in records where transaction markers make that differ.</summary>
+    private static string Shift(long? offsets, long? records)
+    {
+        var text = offsets?.ToString("+0;-0;0", CultureInfo.InvariantCulture) ?? None;
+        return records is { } count && count != offsets
+            ? $"{text} ({HumanFormat.Count(Math.Abs(count), "record")})"
+            : text;
     }
 
     private static Cell StateCell(GroupState state) => new(State(state), state switch

@@ -109,6 +109,7 @@ internal sealed partial class FetchLoop
             else
             {
                 cursor.ChecksStart = false;
+                cursor.Uncounted?.SetOpenFrom(fetched.OpenFrom);
                 TakeBatches(cursor, question.Leader, fetched.Batches, frame);
             }
         }
@@ -160,6 +161,10 @@ internal sealed partial class FetchLoop
                 if (hasRecords)
                 {
                     frame.Add();
+                }
+                else
+                {
+                    cursor.Uncounted?.AddEmpty(cursor.NextOffset, header.NextOffset);
                 }
 
                 cursor.Advance(header.NextOffset);

@@ -44,6 +44,9 @@ internal sealed class PartitionCursor
     /// <summary>The topic that its offsets belong to; empty while brokers send no ids.</summary>
     public Guid TopicId { get; set; }
 
+    /// <summary>Collects what is no lag; null if nobody asks for the lag.</summary>
+    public UncountedOffsets? Uncounted { get; init; }
+
     /// <summary>Who leads it.</summary>
     public PartitionRoute Route { get; }
 

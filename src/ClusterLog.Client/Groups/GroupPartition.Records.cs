@@ -157,6 +157,7 @@ internal sealed partial class GroupPartition
             if (_cursor == cursor && (_position != NoOffset || _start.Kind != StartPositionKind.Earliest))
             {
                 _position = next;
+                _uncounted.RemoveBelow(next);
             }
         }
     }

@@ -27,6 +27,7 @@ internal sealed partial class GroupPartition
     private long _highWatermark = NoOffset;
     private long _endsAt = long.MaxValue;
     private PartitionCursor? _cursor;
+    private UncountedOffsets _uncounted = new();
     private bool _isStarted;
     private bool _isPaused;
 
@@ -95,11 +96,13 @@ internal sealed partial class GroupPartition
     public void Seek(StartPosition position) => Change(() =>
     {
         (_records, _start, _firstUncommitted) = (new OpenRecords(), position, long.MaxValue);
+        _uncounted = new();
         _position = position.Kind == StartPositionKind.Offset ? position.Value : NoOffset;
     });
 
     /// <summary>Reads from the first offset on that is not processed: for another reader, after the one before has ended.</summary>
-    public void Rewind() => Change(() => (_records, _position) = (new OpenRecords(), _records.First ?? _position));
+    public void Rewind() => Change(() =>
+        (_records, _position, _uncounted) = (new OpenRecords(), _records.First ?? _position, new UncountedOffsets()));
 
     /// <summary>It is to be let go: nothing more is handed out.</summary>
     public void End(long endsAt)
@@ -132,6 +135,7 @@ internal sealed partial class GroupPartition
                 Position = position < 0 ? null : new Offset(position),
                 CommittedOffset = Committed < 0 ? null : new Offset(Committed),
                 HighWatermark = end < 0 ? null : new Offset(end),
+                Uncounted = position < 0 || end < 0 ? 0 : _uncounted.Count(position, end),
                 IsPaused = _isPaused,
                 TopicId = TopicId,
             };
@@ -159,7 +163,11 @@ internal sealed partial class GroupPartition
             change();
             _cursor = !_isStarted || _isPaused || IsEnding || _session.IsOver
                 ? null
-                : new PartitionCursor(Id, _position == NoOffset ? _start : StartPosition.AtOffset(_position)) { TopicId = TopicId };
+                : new PartitionCursor(Id, _position == NoOffset ? _start : StartPosition.AtOffset(_position))
+                {
+                    TopicId = TopicId,
+                    Uncounted = _uncounted,
+                };
             if (_cursor is not null)
             {
                 _fetching.Add(_cursor);

@@ -60,6 +60,35 @@ internal static class OffsetRanges
         return ranges;
     }
 
+    /// <summary>
+    /// How many offsets between the ends of each change hold no record. Partitions whose leader does not count are
+    /// missing. Leaders count up to their latest offset, so a transaction that ends meanwhile can shift the result.
+    /// </summary>
+    public static async Task<Dictionary<TopicPartition, long>> FindUncountedAsync(
+        ClusterAccess access, IEnumerable<GroupOffsetChange> changes, CancellationToken cancellationToken)
+    {
+        var moved = changes.Where(static one => one.From is { } from && from != one.To)
+            .ToDictionary(static one => one.Partition);
+        var ends = await Task.WhenAll(
+            FindKnownAsync(access, moved.Keys, id => moved[id].From!.Value.Value, cancellationToken),
+            FindKnownAsync(access, moved.Keys, id => moved[id].To.Value, cancellationToken)).ConfigureAwait(false);
+        Dictionary<TopicPartition, long> uncounted = [];
+        foreach (var (id, change) in moved)
+        {
+            if ((CountAfter(ends[0], id, change.From!.Value) - CountAfter(ends[1], id, change.To)) is { } count)
+            {
+                uncounted[id] = Math.Abs(count);
+            }
+        }
+
+        return uncounted;
+
+        static long? CountAfter(Dictionary<TopicPartition, OffsetRange> ranges, TopicPartition id, Offset first) =>
+            ranges.TryGetValue(id, out var range)
+                ? Math.Max(0, range.Latest - Math.Max(first.Value, range.Earliest)) - range.Records
+                : null;
+    }
+
     /// <summary>Those of the partitions that exist, in order: groups remember topics that were deleted.</summary>
     public static async Task<TopicPartition[]> FindExistingAsync(
         ClusterAccess access, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellationToken)

@@ -17,6 +17,7 @@ namespace ClusterLog.Protocol.Messages;
 /// logStart       i64           the first offset that can be read; -1 likewise
 /// batches        array of bin  record batches as they were stored, ordered by offset
 /// follower       int           appended
+/// openFrom       i64           appended; the first offset of the oldest open transaction, if there is one
 /// </code>
 /// </remarks>
 internal readonly record struct FetchedPartition(
@@ -37,8 +38,11 @@ internal readonly record struct FetchedPartition(
     /// <summary>The broker in the request's rack to fetch from instead; 0 for none.</summary>
     public int Follower { get; init; }
 
+    /// <summary>Where the oldest open transaction starts; null if there is none, or the broker is too old.</summary>
+    public long? OpenFrom { get; init; }
+
     /// <inheritdoc/>
-    public int AppendedFieldCount => Follower == 0 ? 0 : 1;
+    public int AppendedFieldCount => OpenFrom is not null ? 2 : Follower == 0 ? 0 : 1;
 
     /// <inheritdoc/>
     public static FetchedPartition Read(ref WireReader reader) => new(
@@ -58,7 +62,14 @@ internal readonly record struct FetchedPartition(
         }
 
         left--;
-        return fields with { Follower = reader.ReadInt32() };
+        fields = fields with { Follower = reader.ReadInt32() };
+        if (left < 1)
+        {
+            return fields;
+        }
+
+        left--;
+        return fields with { OpenFrom = reader.ReadInt64() };
     }
 
     /// <inheritdoc/>
@@ -70,9 +81,14 @@ internal readonly record struct FetchedPartition(
         writer.Write(HighWatermark);
         writer.Write(LogStart);
         WireList.WriteBulks(ref writer, frame, Batches);
-        if (Follower != 0)
+        if (AppendedFieldCount > 0)
         {
             writer.Write(Follower);
+        }
+
+        if (OpenFrom is { } offset)
+        {
+            writer.Write(offset);
         }
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Transactions;
@@ -115,6 +116,38 @@ public sealed class RecordCountTests : IDisposable
         _topic.Pass(2 * TimedTopic.Hour);
 
         AssertStates(ready: 2, retrying: 0, inFlight: 0);
+    }
+
+    [Theory]
+    [InlineData("filtered")]
+    [InlineData("trimmed")]
+    [InlineData("expired")]
+    [InlineData("shed")]
+    [InlineData("shed below")]
+    public void Counters_QueuePassesThreeRecordsAndFiveOtherOffsets_CountThree(string how)
+    {
+        Write(true, false, true, true);
+        var queue = new PartitionQueue(new LogIndex(99), 0) { Records = Partition.Queues.Table.Records };
+        var end = Partition.HighWatermark;
+        Assert.Equal(8, end);
+
+        Action pass = how switch
+        {
+            "filtered" => () => queue.Sort(new SortChange(queue.Subscription, 0, end, []), end),
+            "trimmed" => () => queue.TrimTo(end),
+            "expired" => () => queue.Expire(0, end),
+            "shed" => () => queue.Shed(0, end),
+            _ => () => queue.Shed(new ShedChange(queue.Subscription, end, WaitingMax: 0), end),
+        };
+        pass();
+
+        var expected = how switch
+        {
+            "filtered" => new QueueCounts(Filtered: 3),
+            "trimmed" or "expired" => new QueueCounts(Trimmed: 3),
+            _ => new QueueCounts(Shed: 3),
+        };
+        Assert.Equal(expected, queue.TakeCounts());
     }
 
     private void AssertStates(long ready, long retrying, long inFlight)

@@ -36,6 +36,29 @@ public sealed class TransactionCountTests : TransactionTestBase
         Assert.Equal(new QueueDepth(1, 1, 0, 0, 0), await Client.Admin.Queues.CountAsync("queue", Token));
     }
 
+    [Fact]
+    public async Task ConsumerLag_BeforeMarkersAndAnOpenTransaction_IsZeroAtTheLastRecord()
+    {
+        await CommitAsync(Record("a"));
+        await AbortAsync(Record("aborted"));
+        await CommitAsync(Record("b"));
+        await AbortAsync(Record("aborted"));
+        Assert.Equal("a b", await ReadAsync());
+        await using var open = await OpenAsync(Record("open"));
+        await using var consumer = Client.JoinGroup(new() { Group = "group", Topics = ["out"] });
+        await using var records = consumer.ConsumeAsync(Token).GetAsyncEnumerator(Token);
+
+        foreach (var lag in new[] { 1, 0 })
+        {
+            Assert.True(await records.MoveNextAsync());
+            await UntilAsync(() => Task.FromResult(
+                consumer.Assignment is [{ HighWatermark.Value: 9 } partition] && partition.Lag == lag));
+        }
+
+        Assert.True(consumer.Pause(new("out", 0)));
+        Assert.Equal(0, consumer.Assignment[0].Lag);
+    }
+
     private async Task<SubscriptionProgress> DescribeQueueAsync() =>
         (await Client.Admin.DescribeSubscriptionAsync("queue", Token)).Partitions[0];
 

@@ -52,6 +52,7 @@ public partial class RoundTripTests
         Hold(Longs.Select(time => new HandshakeResponse(1, "cluster", "1.0", 2, 3, []) { TimeMs = time, LargeBatches = (int)(time % 3) }));
         Hold(Texts.Select(rack => new FetchRequest(1, 2, 3, []) { Rack = rack }));
         Hold(Ints.Select(broker => new FetchResponse([new("t", 0, ErrorCode.None, 1, 0, []) { Follower = broker }])));
+        Hold(Ints.Select(first => new FetchResponse([new("t", 0, ErrorCode.None, 1, 0, []) { OpenFrom = first }])));
         var partitions = Zip(Zip(Ints, Ints), Ulongs, ListOf(Ints)).Select(
             all => new MetadataPartition(all.Item1.Item1, all.Item1.Item2, all.Item2, all.Item3));
         var topics = Zip(Zip(Texts, Ints), Errors, ListOf(partitions)).Select(

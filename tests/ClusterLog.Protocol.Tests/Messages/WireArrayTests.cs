@@ -18,7 +18,10 @@ public class WireArrayTests
         Hold(new MetadataPartition(0, 1, 2, [3, 4]));
         Hold(new DescribedPartition(0, 1, 2, [3, 4], 5, 6));
         HoldAppended(new FetchPartition("t", 1, 2, 3), plain => plain with { TopicId = id });
-        HoldAppended(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]), plain => plain with { Follower = 2 });
+        HoldAppended(
+            new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]),
+            plain => plain with { Follower = 2, OpenFrom = 1 });
+        HoldAppended(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, []), plain => plain with { OpenFrom = 0 });
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id, CountFrom = 0 });
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { CountFrom = 3 });
         HoldAppended(new ListedOffset("t", 1, ErrorCode.None, 2, 3), plain => plain with { Records = 0 });

@@ -152,6 +152,9 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         {
             StableOffset = _read.StableOffset,
             Follower = _read.Follower,
+            OpenFrom = _read.Code == ErrorCode.None && _read.StableOffset < _read.HighWatermark
+                ? _read.StableOffset
+                : null,
         };
     }
 
