@@ -10,6 +10,9 @@ internal sealed record CliHost
     /// <summary>The three standard streams.</summary>
     public required CliConsole Console { get; init; }
 
+    /// <summary>The connection, if this run has resolved it already. A password file may be a pipe.</summary>
+    public ClusterLogClientOptions? ClientOptions { get; set; }
+
     /// <summary>Reads an environment variable.</summary>
     public Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
 

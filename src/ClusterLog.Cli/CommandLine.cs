@@ -126,6 +126,7 @@ internal sealed class CommandLine
 
     private async Task<int> InvokeAsync(ParseResult parse, CancellationToken cancellationToken)
     {
+        await GivenNameCheck.RunAsync(_host, parse, cancellationToken);
         var output = new StringWriter();
         var configuration = new InvocationConfiguration
         {

@@ -18,6 +18,7 @@ internal sealed class BackupFlags
         {
             Description = "Restore only this topic",
             HelpName = "TOPIC",
+            MustExist = false,
         };
     }
 

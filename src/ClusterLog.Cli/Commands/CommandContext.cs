@@ -26,23 +26,7 @@ internal sealed class CommandContext
     {
         _host = host;
         Format = parse.GetValue(GlobalOptions.Output);
-        var variable = new ProfileStore(host.Variable).Select(parse);
-        var defaults = new ClusterLogClientOptions();
-        var timeout = parse.GetValue(GlobalOptions.Timeout) ?? defaults.RequestTimeout;
-        _clientOptions = new ClusterLogClientOptions
-        {
-            Bootstrap = GlobalOptions.BootstrapOf(parse, variable),
-            Tls = TlsFlags.Read(parse, variable),
-            Credentials = LoginFlags.Read(parse, variable),
-            ClientName = "clusterlog-cli",
-            RequestTimeout = timeout,
-            ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,
-            FirstContactTimeout = timeout < FirstContactMax ? timeout : FirstContactMax,
-            TimeProvider = host.Time,
-            LoggerFactory = parse.GetValue(GlobalOptions.Verbose)
-                ? new VerboseLoggerFactory(host.Console.Error, host.Time)
-                : new OutageLoggerFactory(host.Console.Error),
-        };
+        _clientOptions = host.ClientOptions ?? ReadClientOptions(host, parse);
         (Names.IsVerbatim, Names.IsJson) = (false, Format == OutputFormat.Json);
         Names.Recorded = new(() => Task.Run(ListNamesAsync).GetAwaiter().GetResult());
     }
@@ -74,6 +58,27 @@ internal sealed class CommandContext
 
     /// <summary>A client for libraries that need the real one. The caller disposes it.</summary>
     public ClusterLogClient CreateClient() => new(_clientOptions);
+
+    private static ClusterLogClientOptions ReadClientOptions(CliHost host, ParseResult parse)
+    {
+        var variable = new ProfileStore(host.Variable).Select(parse);
+        var defaults = new ClusterLogClientOptions();
+        var timeout = parse.GetValue(GlobalOptions.Timeout) ?? defaults.RequestTimeout;
+        return new ClusterLogClientOptions
+        {
+            Bootstrap = GlobalOptions.BootstrapOf(parse, variable),
+            Tls = TlsFlags.Read(parse, variable),
+            Credentials = LoginFlags.Read(parse, variable),
+            ClientName = "clusterlog-cli",
+            RequestTimeout = timeout,
+            ConnectTimeout = timeout < defaults.ConnectTimeout ? timeout : defaults.ConnectTimeout,
+            FirstContactTimeout = timeout < FirstContactMax ? timeout : FirstContactMax,
+            TimeProvider = host.Time,
+            LoggerFactory = parse.GetValue(GlobalOptions.Verbose)
+                ? new VerboseLoggerFactory(host.Console.Error, host.Time)
+                : new OutageLoggerFactory(host.Console.Error),
+        };
+    }
 
     private async Task<IReadOnlyDictionary<string, QueueName>> ListNamesAsync()
     {

@@ -20,7 +20,10 @@ internal static class QueueCommand
 
     private static Command New(CliHost host)
     {
-        var name = new VirtualHostOption.NameArgument(host, "SUBSCRIPTION", "Queue name: any text of up to 255 bytes");
+        var name = new VirtualHostOption.NameArgument(host, "SUBSCRIPTION", "Queue name: any text of up to 255 bytes")
+        {
+            MustExist = false,
+        };
         var (config, ifNotExists) = (SubscriptionConfigOption.ForExistingTopic(host), Existence.IfNotExists("queue"));
         var partitions = Options.Integer("--partitions", "Partitions of a new topic. Default: 1", 1);
         var command = new CliCommand(

@@ -56,6 +56,9 @@ internal static class VirtualHostOption
                 ? Resolve(host, result, (names, virtualHost) => names.Resolve(token.Value, virtualHost))
                 : null;
         }
+
+        /// <summary>Whether <see cref="GivenNameCheck"/> looks the name up.</summary>
+        public bool MustExist { get; init; } = true;
     }
 
     /// <summary>The same as an option.</summary>
@@ -68,5 +71,8 @@ internal static class VirtualHostOption
                 ? names.ResolveTopics(result.Tokens[0].Value, virtualHost)
                 : names.Resolve(result.Tokens[0].Value, virtualHost));
         }
+
+        /// <inheritdoc cref="NameArgument.MustExist"/>
+        public bool MustExist { get; init; } = true;
     }
 }

@@ -58,6 +58,27 @@ public sealed class QueueNameTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Commands_IllegalNameOfNoQueue_AreUsageErrors()
+    {
+        string[] lines =
+        [
+            "topic describe a:b", "topic delete a:b --yes --if-exists", "produce a:b", "consume a:b",
+            "subscription describe ..", "subscription create s --topic a:b", "queue count a:b", "dlq list a:b",
+        ];
+        foreach (var line in lines)
+        {
+            Assert.Contains("There is no queue '", await RunAsync(line, ExitCode.Usage), StringComparison.Ordinal);
+        }
+
+        await RunAsync("topic describe missing", ExitCode.Failed);
+        await RunAsync("queue delete a:b --vhost / --yes --if-exists");
+        await RunAsync("queue create a:b");
+        await RunAsync("queue count a:b");
+        await RunAsync("subscription create s --topic a:b");
+        await RunAsync("subscription create p --topic orders.*");
+    }
+
+    [Fact]
     public async Task RouteCommands_CreateListAndDelete()
     {
         const string Binding = "NAME .. --vhost eu --routing-key a.# --argument x=1";
