@@ -48,13 +48,23 @@ internal static class Settling
     private static async Task<List<Task<Reply>>> SendAsync(AwsCall call, Queue queue, List<SettleCall> settles)
     {
         await call.FollowAsync(queue.Topic);
+        var client = call.Lease.Client;
+        IEnumerable<Exception?> errors;
+        if (IsDelete(call))
+        {
+            var results = await DeleteRetry.RunAsync(
+                [.. settles.SelectMany(static one => one.Records)],
+                deletes => client.SettleAsync(queue.Topic, [deletes]),
+                client.Options.TimeProvider);
+            errors = results.Select(result => DeleteErrorOf(call, queue, result.Call, result.Index));
+        }
+        else
+        {
+            await client.SettleAsync(queue.Topic, settles);
+            errors = settles.Select(ChangeErrorOf);
+        }
 
-        // Separate calls could be split over two commits.
-        var joint = IsDelete(call) ? new SettleCall([.. settles.SelectMany(static one => one.Records)], SettleVerb.Ack) : null;
-        await call.Lease.Client.SettleAsync(queue.Topic, joint is null ? settles : [joint]);
-
-        return [.. settles
-            .Select((one, i) => joint is null ? ChangeErrorOf(one) : DeleteErrorOf(call, queue, joint, i))
+        return [.. errors
             .Select(static error => error is null ? Task.FromResult(new Reply()) : Task.FromException<Reply>(error))];
     }
 

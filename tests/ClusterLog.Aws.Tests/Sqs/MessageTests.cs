@@ -1,7 +1,9 @@
 using Amazon.SQS.Model;
+using ClusterLog.Aws.Sqs;
 using ClusterLog.Aws.Tests.Clusters;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
 
@@ -73,6 +75,46 @@ public sealed class MessageTests(AwsCluster aws)
         receiver.Settle(await receiver.ReceiveAsync(1, Timeout.InfiniteTimeSpan, Token), SettleVerb.Return);
 
         Assert.Equal("1", (await aws.ReceiveAsync(url, 1))[0].Attributes["ApproximateReceiveCount"]);
+    }
+
+    [Fact]
+    public async Task Delete_WhileLaterLeasesAreOut_RemovesOnlyTheMessageThatIsReturnedUnseen()
+    {
+        const string Name = "delete-retried";
+        var url = await aws.CreateAsync(Name);
+        await aws.Sqs[0].SendMessageBatchAsync(url, [new("a", "delivered"), new("b", "unseen")], Token);
+        var earlier = await ReceiveBothAsync();
+        await aws.Native.SettleAsync(Name, [new(earlier, SettleVerb.Release)]);
+        var later = await ReceiveBothAsync();
+        SettleCall? first = null;
+
+        var results = await DeleteRetry.RunAsync(earlier, SendAsync, TimeProvider.System);
+
+        Assert.True(first!.IsOutdated(1));
+        Assert.Equal([ErrorCode.LeaseLost, ErrorCode.None], results.Select(static one => one.Call.Errors[one.Index]));
+        Assert.True(await aws.Native.Admin.Queues.CountAsync(Name, Token) is { Ready: 0, InFlight: 1 });
+
+        async Task SendAsync(SettleCall deletes)
+        {
+            await aws.Native.SettleAsync(Name, [deletes]);
+            if (first is null)
+            {
+                first = deletes;
+                await aws.Native.SettleAsync(Name, [new([later[1]], SettleVerb.Return)]);
+            }
+        }
+
+        async Task<LeasedRecord[]> ReceiveBothAsync()
+        {
+            var (hour, records) = (TimeSpan.FromHours(1), new List<LeasedRecord>());
+            while (records.Count < 2)
+            {
+                var received = await aws.Native.ReceiveOnceAsync(Name, new() { Lease = hour }, 1, hour, Token);
+                records.AddRange(received.Select(static one => one.Leased));
+            }
+
+            return [.. records.OrderBy(static one => (one.Record.Partition.Partition, one.Record.Offset.Value))];
+        }
     }
 
     [Fact]
