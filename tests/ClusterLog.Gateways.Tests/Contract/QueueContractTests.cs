@@ -1,3 +1,4 @@
+using System.Text;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Client;
@@ -95,6 +96,37 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
 
         Assert.True(await second.TryAckAsync(latest));
         await AwaitCountsAsync([second, _user.Open("native")], ready: 0, inFlight: 0);
+    }
+
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public async Task KeyOrder_RecordInFlight_HoldsBackItsKeyOnly(string protocol)
+    {
+        // SQS orders only its own FIFO queues, and the other protocols can use them too.
+        var (queue, driver) = ($"{Queue}.fifo", _user.Open(protocol));
+        await _user.Open("sqs").CreateAsync(queue);
+        await secure.Cluster.SyncAsync();
+        await using var producer = secure.Cluster.Client.CreateProducer();
+        await SendAsync("a1");
+        var first = Assert.Single(await driver.ReceiveAsync(queue, 1));
+        await SendAsync("a2");
+        await SendAsync("b1");
+
+        Assert.Equal("b1", Assert.Single(await driver.ReceiveAsync(queue, ReceiveMax)).Body);
+
+        await driver.ReleaseAsync(first);
+        foreach (var body in new[] { "a1", "a2" })
+        {
+            var message = Assert.Single(await driver.ReceiveAsync(queue, 1));
+            Assert.Equal(body, message.Body);
+            Assert.True(await driver.TryAckAsync(message));
+        }
+
+        async Task SendAsync(string body)
+        {
+            var bytes = Encoding.UTF8.GetBytes(body);
+            await producer.ProduceAsync(new ProducerRecord(queue, bytes) { Key = bytes[..1] }, _user.Token);
+        }
     }
 
     [Theory]

@@ -19,7 +19,8 @@ internal sealed class SqsDriver(ContractUser user) : IQueueDriver
 
     public Task CreateAsync(string queue, string? deadLetterQueue = null)
     {
-        Dictionary<string, string> attributes = [];
+        Dictionary<string, string> attributes =
+            queue.EndsWith(".fifo", StringComparison.Ordinal) ? new() { ["FifoQueue"] = "true" } : [];
         if (deadLetterQueue is not null)
         {
             var target = ArnOf(deadLetterQueue);
