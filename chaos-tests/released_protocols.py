@@ -11,6 +11,7 @@ import pika
 from cluster import wait_for
 
 if TYPE_CHECKING:
+    from pika.adapters.blocking_connection import BlockingChannel
     from secure_upgrade import UpgradedCluster
 
 
@@ -90,7 +91,7 @@ class Gateways:
         self.queue = self.topic = ""
 
     def store(self) -> None:
-        with self.connect() as connection:
+        with connect(self.cluster) as connection:
             channel = connection.channel()
             channel.exchange_declare("shop", "topic", durable=True)
             channel.queue_declare("paid", durable=True)
@@ -103,7 +104,7 @@ class Gateways:
 
     def check(self) -> None:
         self.publish("after")
-        with self.connect() as connection:
+        with connect(self.cluster) as connection:
             channel = connection.channel()
             bodies = [channel.basic_get("paid", auto_ack=True)[2] for _ in range(3)]
         assert bodies == [b"before", b"after", None], f"the AMQP queue delivered {bodies}"
@@ -118,14 +119,59 @@ class Gateways:
         assert sorted(received) == ["after", "before"], f"the SQS queue delivered {received}"
 
     def publish(self, body: str) -> None:
-        with self.connect() as connection:
+        with connect(self.cluster) as connection:
             channel = connection.channel()
             channel.confirm_delivery()
             channel.basic_publish("shop", "order.7.paid", body, mandatory=True)
         self.sns.publish(TopicArn=self.topic, Message=body)
 
-    def connect(self) -> pika.BlockingConnection:
-        return pika.BlockingConnection(pika.ConnectionParameters(
-            "127.0.0.1", self.cluster.port(1) + 4,
-            credentials=pika.PlainCredentials("admin", self.cluster.password_file("admin").read_text()),
-            ssl_options=pika.SSLOptions(ssl.create_default_context(cafile=self.cluster.ca))))
+
+class RetryLoops:
+    """AMQP queues whose rejected message returns through a queue with a TTL.
+
+    There are several, because a hash decides which broker forwards the dead letters of a queue.
+    """
+
+    QUEUES = ("retried-a", "retried-b", "retried-c")
+
+    def __init__(self, cluster: UpgradedCluster) -> None:
+        self.cluster = cluster
+        self.rounds = 0
+
+    def store(self) -> None:
+        def leading_to(queue: str) -> dict[str, str]:
+            return {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue}
+
+        with connect(self.cluster) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            for queue in self.QUEUES:
+                channel.queue_declare(queue, durable=True, arguments=leading_to(f"{queue}-wait"))
+                channel.queue_declare(f"{queue}-wait", durable=True, arguments=leading_to(queue) | {"x-message-ttl": 1})
+                channel.basic_publish("", queue, "retry me", mandatory=True)
+
+    def check(self, broker: int) -> None:
+        """Sends each message around once more through this broker's gateway, and leaves it in its queue."""
+        with connect(self.cluster, broker) as connection:
+            channel = connection.channel()
+            for queue in self.QUEUES:
+                channel.basic_reject(self.get(channel, queue), requeue=False)
+            self.rounds += 1
+            for queue in self.QUEUES:
+                channel.basic_reject(self.get(channel, queue), requeue=True)
+
+    def get(self, channel: BlockingChannel, queue: str) -> int:
+        """Waits for the message, checks its history, and returns its delivery tag."""
+        method, properties, _ = wait_for(
+            f"round {self.rounds} of {queue}", lambda: (got := channel.basic_get(queue))[0] and got, 90)
+        deaths = [(one["queue"], one["reason"], one["count"]) for one in (properties.headers or {}).get("x-death", [])]
+        expected = [(f"{queue}-wait", "expired", self.rounds), (queue, "rejected", self.rounds)] if self.rounds else []
+        assert deaths == expected, f"x-death is {deaths}, not {expected}"
+        return int(method.delivery_tag)
+
+
+def connect(cluster: UpgradedCluster, broker: int = 1) -> pika.BlockingConnection:
+    return pika.BlockingConnection(pika.ConnectionParameters(
+        "127.0.0.1", cluster.port(broker) + 4,
+        credentials=pika.PlainCredentials("admin", cluster.password_file("admin").read_text()),
+        ssl_options=pika.SSLOptions(ssl.create_default_context(cafile=cluster.ca))))

@@ -1,6 +1,7 @@
 """The upgrade of a secure, encrypted cluster that uses what release 0.2.0 added. rolling_upgrade.py runs it."""
 import signal
 import subprocess
+from collections.abc import Callable
 
 import cluster as harness
 import versions
@@ -46,25 +47,28 @@ def applies_to(commit: str) -> bool:
 
 def run(release: versions.Release) -> None:
     # Imported late, so that an upgrade from 0.1.0 needs none of these clients.
-    from released_protocols import Gateways, Transactions
+    from released_protocols import Gateways, RetryLoops, Transactions
 
     with UpgradedCluster(release) as cluster, Transactions(cluster) as transactions:
         say("a secure cluster of the release")
         gateways = Gateways(cluster)
+        loops = RetryLoops(cluster)
         accounts = store_accounts(cluster)
         store_tiered(cluster)
         transactions.store()
         gateways.store()
+        loops.store()
         backups = f"{cluster.folder}/backups --key-file {cluster.folder}/master.key"
         cluster.run(f"backup create --to {backups}", user="admin")
         fill_spool(cluster)
 
-        upgrade(cluster)
+        upgrade(cluster, loops.check)
         assert list_accounts(cluster) == accounts, "users, roles, ACLs or quotas changed"
         assert "AccessDenied" in cluster.attempt("topic create not-mine").stderr, "ACLs are not enforced"
         assert cluster.run("consume app.events") == EVENTS, "tiered records changed"
         transactions.check()
         gateways.check()
+        loops.check(1)
 
         cluster.program = harness.CLI
         cluster.run(f"produce app.spooled --spool {cluster.folder}/spool")
@@ -108,9 +112,15 @@ def fill_spool(cluster: UpgradedCluster) -> None:
     cluster.wait_ready()
 
 
-def upgrade(cluster: UpgradedCluster) -> None:
+def upgrade(cluster: UpgradedCluster, check_mixed: Callable[[int], None]) -> None:
+    """Pauses before the last broker, and runs the check through each broker of the mixed cluster."""
     cluster.server = harness.SERVER
-    for broker in cluster.ids():
+    brokers = list(cluster.ids())
+    for broker in brokers:
+        if broker == brokers[-1]:
+            for gateway in brokers:
+                check_mixed(gateway)
+            say("AMQP dead letters flow in the mixed cluster")
         cluster.kill(broker, signal.SIGTERM)
         cluster.start(broker)
         cluster.wait_ready()
