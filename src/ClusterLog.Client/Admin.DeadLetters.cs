@@ -86,10 +86,14 @@ public sealed partial class Admin
         var counts = new List<DeadLetterSummary>();
         foreach (var subscription in await SubscriptionCollector.CollectAsync(_access, [], cancellationToken).ConfigureAwait(false))
         {
-            if (subscription.LetterTopics is [var topic, ..])
+            if (subscription.LetterTopics is [var topic, ..] topics)
             {
                 counts.Add(new DeadLetterSummary(subscription.Name, topic, subscription.DeadLetters
-                    ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"No leader tells of the dead letters in '{topic}' now.")));
+                    ?? throw new ClusterLogException(
+                        ErrorCode.LeaderNotAvailable, $"No leader tells of the dead letters in '{topic}' now."))
+                {
+                    OtherTopics = topics.Count > 1 ? [.. topics.Skip(1)] : null,
+                });
             }
         }
 

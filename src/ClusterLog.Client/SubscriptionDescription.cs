@@ -30,9 +30,14 @@ public sealed record SubscriptionDescription(
     /// <summary>Where they wait, with the leaders' counts. Empty below feature level 22.</summary>
     internal IReadOnlyList<LetterPlace> LetterPlaces { get; init; } = [];
 
-    /// <summary>The topics in which they can wait, without a buffer unless there is no other.</summary>
+    /// <summary>
+    /// The topics that hold them, by name. Without letters, the first that can; a buffer only if there is no other.
+    /// </summary>
     internal IReadOnlyList<string> LetterTopics =>
-        LetterPlaces.Any(static place => !place.IsBuffer)
-            ? [.. LetterPlaces.Where(static place => !place.IsBuffer).Select(static place => place.Topic)]
-            : DeadLetterTopic is { } topic ? [topic] : [];
+        FindLetterTopics(static place => place.Count > 0) is [_, ..] holding ? holding
+        : FindLetterTopics(static place => !place.IsBuffer) is [var first, ..] ? [first]
+        : DeadLetterTopic is { } topic ? [topic] : [];
+
+    private string[] FindLetterTopics(Func<LetterPlace, bool> where) =>
+        [.. LetterPlaces.Where(where).Select(static place => place.Topic).Order(StringComparer.Ordinal)];
 }

@@ -19,7 +19,8 @@ internal static class DeadLetterText
         var table = new TextTable("SUBSCRIPTION", "TOPIC", ">DEAD LETTERS");
         foreach (var summary in summaries)
         {
-            table.Add(summary.Subscription, summary.Topic, TopicText.Number(summary.Count));
+            var topics = string.Join(',', (summary.OtherTopics ?? []).Prepend(summary.Topic));
+            table.Add(summary.Subscription, topics, TopicText.Number(summary.Count));
         }
 
         var text = new StringBuilder();

@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed class DeadLetterService(ClientServices services)
 {
     /// <summary>
-    /// Beyond this many queues behind an exchange, a list names only those with letters. A thousand sources that share
-    /// an exchange with a thousand queues would not fit into a frame.
+    /// Beyond this many queues behind an exchange, a list names only the first and those with letters. A thousand
+    /// sources that share an exchange with a thousand queues would not fit into a frame.
     /// </summary>
     private const int ListedPlacesMax = 16;
 
@@ -39,7 +39,7 @@ internal sealed class DeadLetterService(ClientServices services)
             foreach (var queue in queues)
             {
                 var count = await countAsync(source, queue);
-                var isOptional = isList && queues.Count > ListedPlacesMax && !queue.IsBuffer;
+                var isOptional = isList && queues.Count > ListedPlacesMax && !queue.IsBuffer && queue != queues[0];
                 if (!isOptional || count > 0 || (count is null && !IsLedElsewhere(queue.Partition)))
                 {
                     places.Add(new(queue.Partition.Topic, queue.Queue is not null, queue.IsBuffer, count ?? -1));
