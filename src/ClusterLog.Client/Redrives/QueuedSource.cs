@@ -11,9 +11,6 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
     private const int BatchBytesMax = 8 << 20;
 
     private readonly Queue<(LetterTopic Topic, long End)> _unread = [];
-
-    // An exchange can route one letter to several queues. It is redriven once and removed from all.
-    private readonly Dictionary<string, List<(LetterTopic Topic, long Offset)>> _duplicates = [];
     private long _next;
 
     public static async Task<ILetterSource> OpenAsync(
@@ -23,11 +20,10 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
         CancellationToken cancellationToken)
     {
         var source = new QueuedSource(waiting, options);
-
-        // The brokers are still forwarding the letters of a buffer.
         foreach (var topic in topics.Where(static topic => !topic.IsBuffer))
         {
-            await source.AddAsync(topic, cancellationToken).ConfigureAwait(false);
+            var (_, end) = await waiting.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            source._unread.Enqueue((topic, end));
         }
 
         return source;
@@ -69,38 +65,9 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
     public Task<IReadOnlyList<LeasedRecord>> ConfirmAsync(
         IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken) => Task.FromResult(letters);
 
-    public async Task RemoveAsync(IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
-    {
-        // Duplicates go first. If the rest fails, the next run finds the letter again before any of them.
-        var current = _unread.Peek().Topic;
-        var places = letters
-            .SelectMany(letter => _duplicates.GetValueOrDefault(letter.Record.GetHeader(LetterHeaders.Id) ?? "") ?? [])
-            .Concat(letters.Select(letter => (Topic: current, Offset: letter.Record.Offset.Value)));
-        foreach (var topic in places.Distinct().GroupBy(static place => place.Topic, static place => place.Offset))
-        {
-            await waiting.RemoveAsync(topic.Key, topic, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task RemoveAsync(IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken) =>
+        waiting.RemoveAsync(
+            _unread.Peek().Topic, letters.Select(static letter => letter.Record.Offset.Value), cancellationToken);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-    private async Task AddAsync(LetterTopic topic, CancellationToken cancellationToken)
-    {
-        var (_, end) = await waiting.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
-        _unread.Enqueue((topic, end));
-        if (_unread.Count == 1)
-        {
-            return;
-        }
-
-        var letters = waiting.ReadAsync(topic.Topic, 0, end, skipsLeased: false, cancellationToken);
-        await foreach (var letter in letters.ConfigureAwait(false))
-        {
-            if (letter.GetHeader(LetterHeaders.Id) is { Length: > 0 } id)
-            {
-                _duplicates.TryAdd(id, []);
-                _duplicates[id].Add((topic, letter.Offset.Value));
-            }
-        }
-    }
 }

@@ -16,6 +16,9 @@ internal sealed record LetterTrail(string Exchange, string[] RoutingKeys, Letter
     /// <summary>The reason of a letter that a consumer rejected.</summary>
     public const string Rejected = "rejected";
 
+    /// <summary>The reason of a letter whose time to live ended.</summary>
+    public const string Expired = "expired";
+
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         RespectNullableAnnotations = true,
@@ -44,7 +47,7 @@ internal sealed record LetterTrail(string Exchange, string[] RoutingKeys, Letter
     /// <summary>RabbitMQ's word for a letter's <c>clusterlog.failed.reason</c>.</summary>
     public static string ReasonOf(string? failure) => failure switch
     {
-        "expired" => "expired",
+        Expired => Expired,
         "overflow" => "maxlen",
         Rejected => Rejected,
         _ => "delivery_limit",

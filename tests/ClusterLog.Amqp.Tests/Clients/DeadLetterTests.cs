@@ -65,6 +65,95 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    public async Task DelayQueue_MakesNoLetters_InItsTargetOrOnTheWay()
+    {
+        await One.DeclareAsync("work", ("x-max-length", 1), ("x-overflow", "reject-publish"));
+        await One.DeclareAsync("wait", ("x-message-ttl", 1), (Exchange, ""), (Key, "work"));
+        await One.SendAsync("wait", "a");
+        await UntilAsync("work", 1);
+        await One.SendAsync("wait", "b");
+        var buffer = (await Admin.DescribeSubscriptionAsync(Stored("wait"))).DeadLetterTopic!;
+        await GatewayCluster.UntilAsync(() => Cluster.Client
+            .ConsumeAsync(new() { Topic = buffer, From = StartPosition.Earliest, UntilEnd = true })
+            .AnyAsync(static one => Text(one.Value!.Value) == "b").AsTask());
+
+        await AssertNoLettersAsync("wait");
+
+        var inbox = await Two.ListenAsync("work", autoAck: true);
+        Assert.Equal("ab", (await inbox.NextAsync()).Body + (await inbox.NextAsync()).Body);
+    }
+
+    [Fact]
+    public async Task RetryQueueBehindTheExchange_MakesNoCopyALetter()
+    {
+        await DeclareBoundAsync("audit");
+        await DeclareBoundAsync("retry", ("x-message-ttl", 600_000), (Exchange, ""), (Key, "q"));
+        await One.DeclareAsync("q", (Exchange, "amq.fanout"));
+        await RejectAsync("q", "a");
+        await UntilAsync("audit", 1);
+        await UntilAsync("retry", 1);
+
+        await AssertNoLettersAsync("q");
+
+        Assert.Equal(("a", "a"), (await Two.DrainAsync("audit"), await Two.DrainAsync("retry")));
+    }
+
+    [Fact]
+    public async Task ExchangeBackToTheSource_MakesNoLetter()
+    {
+        await One.DeclareAsync("q", (Exchange, ""));
+        await RejectAsync("q", "a");
+        await UntilAsync("q", 1);
+
+        await AssertNoLettersAsync("q");
+
+        Assert.Equal("a", await Two.DrainAsync("q"));
+    }
+
+    [Fact]
+    public async Task Fanout_MakesOneLetterInTheFirstLastingQueue_AndLeavesTheOtherCopies()
+    {
+        await DeclareBoundAsync("c");
+        await DeclareBoundAsync("b");
+        await DeclareBoundAsync("a", ("x-message-ttl", 600_000));
+        await One.DeclareAsync("q", (Exchange, "amq.fanout"));
+        await RejectAsync("q", "x");
+        await UntilAsync("a", 1);
+        await UntilAsync("c", 1);
+        await UntilLettersAsync("q", "x");
+        var summary = Assert.Single(await Admin.ListDeadLettersAsync(), one => one.Subscription == Stored("q"));
+        Assert.Equal(new DeadLetterSummary(Stored("q"), Stored("b"), 1), summary);
+
+        Assert.Equal(1, (await Admin.RedriveAsync(Stored("q"))).Redriven);
+
+        await AssertNoLettersAsync("q");
+        Assert.Equal(("x", ""), (await Two.DrainAsync("a"), await Two.DrainAsync("b")));
+        var headers = (await Two.BasicGetAsync("c", true))!.BasicProperties.Headers!;
+        var death = (IDictionary<string, object>)Assert.Single((List<object>)headers["x-death"]!);
+        Assert.Equal(("q", "rejected", 1L), (Text(death["queue"]), Text(death["reason"]), (long)death["count"]));
+    }
+
+    [Fact]
+    public async Task NewBinding_WhileATargetIsFull_GetsNoSecondLetter_AndEachHolderIsListed()
+    {
+        await DeclareBoundAsync("b");
+        await DeclareBoundAsync("full", ("x-max-length", 1), ("x-overflow", "reject-publish"));
+        await One.SendAsync("full", "-");
+        await One.DeclareAsync("q", (Exchange, "amq.fanout"));
+        await RejectAsync("q", "x");
+        await UntilLettersAsync("q", "x");
+
+        await DeclareBoundAsync("a");
+        await RejectAsync("q", "y");
+        await UntilAsync("a", 2);
+
+        await UntilLettersAsync("q", "yx");
+        var summary = Assert.Single(await Admin.ListDeadLettersAsync(), one => one.Subscription == Stored("q"));
+        Assert.Equal([Stored("a"), Stored("b")], summary.OtherTopics!.Prepend(summary.Topic));
+        await One.QueueDeleteAsync("full");
+    }
+
+    [Fact]
     public async Task RetryLoop_CountsDeathsPerQueue_AndShowsNoNativeHeaders()
     {
         await One.DeclareAsync("wait", ("x-message-ttl", 1), (Exchange, ""), (Key, "q"));
@@ -116,7 +205,7 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
         await RejectAsync("q", "b");
         await UntilAsync("open", 2);
         Assert.Equal("ab", await Two.DrainAsync("open"));
-        await UntilLettersAsync("q", "ab");
+        Assert.Equal(0, await Admin.PurgeDeadLettersAsync(Stored("q")));
 
         var inbox = await Two.ListenAsync("full", autoAck: true);
         Assert.Equal(
@@ -213,6 +302,13 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
     {
         await One.SendAsync(queue, body);
         await One.BasicRejectAsync((await One.BasicGetAsync(queue, false))!.DeliveryTag, requeue: false);
+    }
+
+    private async Task AssertNoLettersAsync(string queue)
+    {
+        await UntilLettersAsync(queue, "");
+        Assert.Equal(0, (await Admin.RedriveAsync(Stored(queue))).Redriven);
+        Assert.Equal(0, await Admin.PurgeDeadLettersAsync(Stored(queue)));
     }
 
     private Task UntilAsync(string queue, int messages) =>

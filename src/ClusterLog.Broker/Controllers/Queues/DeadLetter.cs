@@ -19,6 +19,9 @@ internal static class DeadLetter
     /// <summary>Marks a letter that is not a copy of its record; see <see cref="Substitute"/>.</summary>
     public const string ContentHeader = Prefix + "content";
 
+    /// <summary>Names the source. A record without it is no subscription's letter.</summary>
+    public const string SourceHeader = Prefix + "subscription";
+
     private const string Prefix = "clusterlog.failed.";
 
     /// <summary>Whether a record carries the headers of a dead letter.</summary>

@@ -25,6 +25,9 @@ internal sealed class LetterForwarding(
     private readonly Dictionary<string, OffsetSet> _stored = [];
     private readonly Dictionary<string, string> _refusals = [];
 
+    /// <summary>Those of them whose letter is stored, so that a new binding does not get a second one.</summary>
+    private readonly OffsetSet _held = new();
+
     /// <summary>Why letters of this pass stay in the buffer; null if none do.</summary>
     public string? Refusal => _refusals.Values.FirstOrDefault();
 
@@ -33,6 +36,7 @@ internal sealed class LetterForwarding(
         if (_refusals.Count == 0)
         {
             _stored.Clear();
+            _held.Remove(0, long.MaxValue);
         }
 
         _refusals.Clear();
@@ -46,11 +50,15 @@ internal sealed class LetterForwarding(
         CancellationToken cancellationToken)
     {
         SortedSet<long> kept = [];
-        List<(LetterTarget Target, long Offset, RoutedLetter Letter)> copies = [];
+        List<Copy> copies = [];
         foreach (var record in records)
         {
             var letter = new RoutedLetter(record, route);
-            foreach (var (target, refusal) in router.Route(route, letter))
+            var routed = router.Route(route, letter);
+            var holder = _held.Contains(record.Offset)
+                ? null
+                : letter.ChooseHolder(routed.ConvertAll(static one => one.Target));
+            foreach (var (target, refusal) in routed)
             {
                 if (_stored.GetValueOrDefault(target.Queue)?.Contains(record.Offset) == true)
                 {
@@ -64,14 +72,13 @@ internal sealed class LetterForwarding(
                 }
                 else
                 {
-                    copies.Add((target, record.Offset, letter));
+                    copies.Add(new(target, record.Offset, letter, IsLetter: target == holder));
                 }
             }
         }
 
         var batches = copies.GroupBy(static copy => copy.Target).ToArray();
-        var errors = await Task.WhenAll(
-            batches.Select(batch => SendAsync(batch.Key, batch.Select(static copy => copy.Letter), cancellationToken)));
+        var errors = await Task.WhenAll(batches.Select(batch => SendAsync(batch.Key, batch, cancellationToken)));
         foreach (var (batch, error) in batches.Zip(errors).Where(static pair => pair.Second is not null))
         {
             _refusals[batch.Key.Queue] = error!;
@@ -79,10 +86,14 @@ internal sealed class LetterForwarding(
         }
 
         var stored = batches.Where((_, i) => errors[i] is null).SelectMany(static batch => batch);
-        foreach (var (target, offset, _) in stored.Where(copy => kept.Contains(copy.Offset)))
+        foreach (var (target, offset, _, isLetter) in stored.Where(copy => kept.Contains(copy.Offset)))
         {
             _stored.TryAdd(target.Queue, new OffsetSet());
             _stored[target.Queue].Add(offset, offset + 1);
+            if (isLetter)
+            {
+                _held.Add(offset, offset + 1);
+            }
         }
 
         return kept;
@@ -90,11 +101,11 @@ internal sealed class LetterForwarding(
 
     /// <returns>Why the letters may not be stored; null if they are.</returns>
     private async Task<string?> SendAsync(
-        LetterTarget target, IEnumerable<RoutedLetter> letters, CancellationToken cancellationToken)
+        LetterTarget target, IEnumerable<Copy> copies, CancellationToken cancellationToken)
     {
         try
         {
-            var (error, message) = await append(target.Partition.Group, Build(target, letters), cancellationToken);
+            var (error, message) = await append(target.Partition.Group, Build(target, copies), cancellationToken);
             return error == ErrorCode.None ? null : message;
         }
         catch (Exception error) when (error is BrokerException or Replication.Peers.PeerUnavailableException)
@@ -103,16 +114,18 @@ internal sealed class LetterForwarding(
         }
     }
 
-    private byte[] Build(LetterTarget target, IEnumerable<RoutedLetter> letters)
+    private byte[] Build(LetterTarget target, IEnumerable<Copy> copies)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         using var batch = new RecordBatchBuilder();
-        foreach (var letter in letters)
+        foreach (var copy in copies)
         {
-            letter.AppendTo(batch, target, now);
+            copy.Message.AppendTo(batch, target, copy.IsLetter, now);
         }
 
         batch.Compress(batch.SizeBytes > batchBytesMax ? CompressionType.Gzip : CompressionType.None);
         return batch.Build().ToArray();
     }
+
+    private readonly record struct Copy(LetterTarget Target, long Offset, RoutedLetter Message, bool IsLetter);
 }

@@ -58,7 +58,7 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
         {
             _targets[queue] = target = snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
                 && snapshot.FindPartition(subscription.Topic, 0) is { } partition
-                    ? LetterTarget.Of(queue, partition, snapshot.Catalog)
+                    ? LetterTarget.Of(subscription, partition, snapshot.Catalog)
                     : null;
         }
 
@@ -80,21 +80,36 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
 /// </summary>
 internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long MaxPriority, long? MessageTtl)
 {
-    public static LetterTarget Of(string queue, PartitionInfo partition, CatalogSnapshot catalog)
+    /// <summary>Whether its messages expire and are then dead-lettered, as in a retry queue.</summary>
+    public bool PassesOn { get; init; }
+
+    /// <summary>Whether it is deleted when its consumers leave.</summary>
+    public bool IsTemporary { get; init; }
+
+    public static LetterTarget Of(SubscriptionInfo queue, PartitionInfo partition, CatalogSnapshot catalog)
+    {
+        var declared = FindArguments(queue.Name, catalog);
+        return new(queue.Name, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl)
+        {
+            PassesOn = queue.Settings.Policy is { TtlMs: > 0, DeadLettersDiscards: true },
+            IsTemporary = declared is { Exclusive: true } or { AutoDelete: true },
+        };
+    }
+
+    private static Arguments? FindArguments(string queue, CatalogSnapshot catalog)
     {
         try
         {
-            var declared = catalog.Find(new("amqp.queue", AclResourceType.Subscription, queue)) is { } entry
+            return catalog.Find(new("amqp.queue", AclResourceType.Subscription, queue)) is { } entry
                 ? JsonSerializer.Deserialize<Arguments>(entry.Value.Span, JsonSerializerOptions.Web)
                 : null;
-            return new(queue, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl);
         }
         catch (JsonException)
         {
             // The gateway, too, treats a queue with a malformed definition as one without arguments.
-            return new(queue, partition, 0, null);
+            return null;
         }
     }
 
-    internal sealed record Arguments(long MaxPriority, long? MessageTtl);
+    internal sealed record Arguments(long MaxPriority, long? MessageTtl, bool Exclusive, bool AutoDelete);
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
@@ -17,10 +18,11 @@ internal sealed class RoutedLetter : IRouteHeaders
     private const string IntegerTypes = "bBsuIilLT";
 
     private readonly BatchRecord _record;
+    private readonly string _source;
 
     public RoutedLetter(BatchRecord record, DeadLetterRoute route)
     {
-        _record = record;
+        (_record, _source) = (record, QueueNames.Of(route.Queue, route.VirtualHost));
         var reason = LetterTrail.ReasonOf(DeadLetter.ReasonOf(record));
         var before = LetterTrail.Parse(Find(LetterTrail.Header)) ?? AsPublished(route.Queue);
         Trail = before.Add(route.Queue, reason, record.Timestamp, route.Exchange ?? string.Empty, route.RoutingKey);
@@ -29,8 +31,19 @@ internal sealed class RoutedLetter : IRouteHeaders
     /// <summary>Includes this death.</summary>
     public LetterTrail Trail { get; }
 
-    /// <summary>Adds the copy for one queue.</summary>
-    public void AppendTo(RecordBatchBuilder batch, LetterTarget target, long unixNow)
+    /// <summary>
+    /// The one target whose copy counts as the source's dead letter. Null if the message is still alive: applications
+    /// delay and retry by letting it expire, by sending it through a queue where it will, or back to its own.
+    /// </summary>
+    public LetterTarget? ChooseHolder(IReadOnlyList<LetterTarget> targets) =>
+        Trail.Deaths[0].Reason == LetterTrail.Expired || targets.Any(one => one.PassesOn || one.Queue == _source)
+            ? null
+            : targets.OrderBy(static one => one.IsTemporary || one.MessageTtl is not null)
+                .ThenBy(static one => one.Partition.Topic, StringComparer.Ordinal)
+                .FirstOrDefault();
+
+    /// <summary>Adds the copy for one queue. Unless it is the letter, it does not name its source.</summary>
+    public void AppendTo(RecordBatchBuilder batch, LetterTarget target, bool isLetter, long unixNow)
     {
         var header = Find(Prefix + "priority").GetValueOrDefault();
         var priority = byte.TryParse(header.Span, CultureInfo.InvariantCulture, out var published)
@@ -43,7 +56,8 @@ internal sealed class RoutedLetter : IRouteHeaders
                 ? unixNow + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - unixNow)
                 : 0,
         };
-        var kept = _record.Headers.Where(static one => one.Key != LetterTrail.Header);
+        var kept = _record.Headers.Where(
+            one => one.Key != LetterTrail.Header && (isLetter || one.Key != DeadLetter.SourceHeader));
         batch.Append(unixNow, _record.Key, _record.Value, [.. kept, new(LetterTrail.Header, Trail.Encode())], delivery);
     }
 

@@ -168,7 +168,8 @@ internal sealed class WaitingLetters(
     private async Task<Ranges> FindOwnAsync(
         SubscriptionInfo source, PartitionInfo partition, long start, Ranges ranges, long startedAt)
     {
-        if (!ranges.Any())
+        // A buffer also holds delayed and retried messages. Which are letters is decided when they are forwarded.
+        if (LetterQueues.IsBuffer(metadata(), partition.Topic) || !ranges.Any())
         {
             return [];
         }

@@ -97,6 +97,6 @@ internal static class LetterQueues
 /// <param name="Progress">The source's <see cref="RedriveSubscription"/>, if it has one here.</param>
 internal sealed record LetterQueue(PartitionInfo Partition, SubscriptionInfo? Queue, SubscriptionInfo? Progress)
 {
-    /// <summary>Whether brokers forward its letters to an exchange.</summary>
+    /// <summary>Whether brokers forward its records to an exchange. None of them counts as a letter.</summary>
     public bool IsBuffer { get; init; }
 }
