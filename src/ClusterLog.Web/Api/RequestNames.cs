@@ -75,14 +75,27 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
         json.TypeInfoResolver = json.TypeInfoResolver!.WithAddedModifier(type => AddGivenNames(type, requests));
 
     [return: NotNullIfNotNull(nameof(name))]
-    public string? Resolve(string? name) => name is null ? null : Translator.Resolve(name, VirtualHost);
+    public string? Resolve(string? name) => name is null ? null : ResolveOrKeep(name, Translator.Resolve);
 
-    public string ResolveTopics(string topics) => Translator.ResolveTopics(topics, VirtualHost);
+    public string ResolveTopics(string topics) => ResolveOrKeep(topics, Translator.ResolveTopics);
 
     public Dictionary<string, string> Resolve(Dictionary<string, string> settings) =>
         Translator.Resolve(settings, VirtualHost);
 
     public AclEntry[] Resolve(AclEntry[] acls) => Array.ConvertAll(acls, acl => Translator.Resolve(acl, VirtualHost));
+
+    private string ResolveOrKeep(string name, Func<string, string?, string> resolve)
+    {
+        try
+        {
+            return resolve(name, VirtualHost);
+        }
+        catch (ArgumentException) when (VirtualHost is null)
+        {
+            // No queue can have this name. It gets the same status as any other name that does not exist.
+            return name;
+        }
+    }
 
     private static void AddGivenNames(JsonTypeInfo type, IHttpContextAccessor requests)
     {

@@ -53,6 +53,18 @@ public sealed class QueueNameTests(SecureCluster secure)
     public async Task Request_MisplacedName_Gets400(string request, string cause) =>
         Assert.Contains(cause, (await secure.Admin.SendAsync(request)).IsProblem(400, "InvalidArgument")["detail"]);
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(300)]
+    public async Task Request_IllegalNameOfNoQueue_Gets404(int length)
+    {
+        var (admin, name) = (secure.Admin, new string('!', length));
+        (await admin.SendAsync($"GET topics/{name}")).IsProblem(404, "UnknownTopic");
+        (await admin.SendAsync($"DELETE subscriptions/{name}")).IsProblem(404, "UnknownSubscription");
+        (await admin.SendAsync("POST subscriptions", $"{{'name':'s','topic':'{name}'}}"))
+            .IsProblem(404, "UnknownTopic");
+    }
+
     [Fact]
     public async Task ConsoleAddress_GivenName_RedirectsToTheStoredName()
     {
