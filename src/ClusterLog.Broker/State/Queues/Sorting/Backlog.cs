@@ -90,43 +90,16 @@ internal sealed partial class Backlog
         int keysMax = int.MaxValue)
     {
         PassDue(now);
-        _countedKeys.Clear();
-        for (; recordsMax > 0 && Choose(now, queue) is { } window && window.TryTake(out var record); recordsMax--)
+        if (keyBatches && Order == QueueOrder.Key)
         {
-            if (keyBatches && (record.Key == 0 || _countedKeys.Add(record.Key)) && --keysMax < 0)
-            {
-                window.Add(record);
-                break;
-            }
-
-            _picked.Add(record.Offset, record);
-            if (keyBatches)
-            {
-                // The key stays free until the end, so its next record comes as if this one were done.
-                Free(record.Key, queue);
-            }
-            else if (record.Key != 0)
-            {
-                _busy.OnPicked(record.Key);
-            }
-
-            var pick = new QueuePick(record.Offset, 1, record.Key, PriorityOf(record));
-            if (picks.Count > 0 && picks[^1] is var last && pick.Continues(last))
-            {
-                picks[^1] = last with { Count = last.Count + 1 };
-            }
-            else
-            {
-                picks.Add(pick);
-            }
+            TakeKeyBatches(recordsMax, keysMax, now, queue, picks);
+            return;
         }
 
-        for (var i = 0; keyBatches && i < picks.Count; i++)
+        for (; recordsMax > 0 && Choose(now, queue) is { } window && window.TryTake(out var record); recordsMax--)
         {
-            if (picks[i].Key != 0)
-            {
-                _busy.OnPicked(picks[i].Key);
-            }
+            _picked.Add(record.Offset, record);
+            AddPick(record, picks);
         }
     }
 
@@ -154,6 +127,24 @@ internal sealed partial class Backlog
         if (key != 0 && _busy.TryTake(key, queue.Runs, out var record))
         {
             WindowOf(record).Add(record);
+        }
+    }
+
+    private void AddPick(in SortedRecord record, List<QueuePick> picks)
+    {
+        if (record.Key != 0)
+        {
+            _busy.OnPicked(record.Key);
+        }
+
+        var pick = new QueuePick(record.Offset, 1, record.Key, PriorityOf(record));
+        if (picks.Count > 0 && picks[^1] is var last && pick.Continues(last))
+        {
+            picks[^1] = last with { Count = last.Count + 1 };
+        }
+        else
+        {
+            picks.Add(pick);
         }
     }
 
