@@ -41,6 +41,9 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
     /// <summary>Whether the client understands basic.cancel from the server.</summary>
     public bool WantsCancels { get; set; }
 
+    /// <summary>Whether basic.qos limits the channel even without <c>global</c>, as in the specification.</summary>
+    public bool SharesPrefetch { get; set; }
+
     /// <summary>Started after the latest socket read, so it covers all of that read's messages. For the reader only.</summary>
     public Task<bool>? MetadataSync { get; set; }
 

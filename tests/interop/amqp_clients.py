@@ -22,6 +22,7 @@ URL = f"amqp://localhost:{PORT}" if PORT else "amqp://localhost"
 TIMEOUT_SECONDS = 60
 
 app = celery.Celery(broker=URL, backend="rpc://")
+PREFETCH: int = app.conf.worker_prefetch_multiplier
 
 
 @app.task(bind=True, name="add", acks_late=True)
@@ -71,8 +72,13 @@ def check_pika():
 
 
 def check_celery():
-    with running(" ready.", sys.executable, "-m", "celery", "-A", "amqp_clients", "worker", "--pool=solo", "--loglevel=info", "-n", "w@localhost"):
+    options = ["--pool=solo", "-c1", "--loglevel=info", "-n", "w@localhost"]
+    with running(" ready.", sys.executable, "-m", "celery", "-A", "amqp_clients", "worker", *options):
         expect("a Celery task retries and returns its result", add.delay(2, 3).get(TIMEOUT_SECONDS), {"sum": 5, "retries": 2})
+        # More waiting tasks than the worker's initial prefetch count, which it raises for each of them.
+        for _ in range(PREFETCH + 1):
+            add.apply_async((0, 0), countdown=10 * TIMEOUT_SECONDS)
+        expect("countdown tasks do not block a Celery worker", add.delay(1, 1).get(TIMEOUT_SECONDS)["sum"], 2)
         expect("Celery's remote control answers", app.control.ping(timeout=TIMEOUT_SECONDS, limit=1), [{"w@localhost": {"ok": "pong"}}])
 
 

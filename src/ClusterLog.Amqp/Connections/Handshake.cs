@@ -47,7 +47,7 @@ internal sealed class Handshake(ConnectionState connection, AmqpGateway gateway,
         switch (method == _expected ? method : throw new AmqpException(ReplyCode.CommandInvalid, $"expected {_expected} on channel 0, got {method}"))
         {
             case Method.ConnectionStartOk:
-                connection.WantsCancels = reader.Table().Find("capabilities").Table?.Find("consumer_cancel_notify").Boolean == true;
+                ReadClientProperties(reader.Table());
                 (_user, var secret) = ReadCredentials(reader.Text(), reader.LongBytes());
                 _caller = await LogInAsync(secret);
                 connection.User = _caller.Session.User == SecurityNames.Anonymous ? _user ?? "" : _caller.Session.User;
@@ -88,6 +88,14 @@ internal sealed class Handshake(ConnectionState connection, AmqpGateway gateway,
 
     private static int Negotiate(string name, int value, int min, int max) => value == 0 ? max
         : value >= min && value <= max ? value : throw new AmqpException(ReplyCode.NotAllowed, $"negotiated {name} = {(uint)value} is not from {min} to {max}");
+
+    private void ReadClientProperties(FieldTable properties)
+    {
+        connection.WantsCancels = properties.Find("capabilities").Table?.Find("consumer_cancel_notify").Boolean == true;
+
+        // Celery and kombu expect the specification's basic.qos from every server that is not named RabbitMQ.
+        connection.SharesPrefetch = properties.Find("product").Text == "py-amqp";
+    }
 
     private async Task<GatewayCaller> LogInAsync(string? secret)
     {

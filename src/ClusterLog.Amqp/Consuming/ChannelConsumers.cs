@@ -36,9 +36,11 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
             throw new AmqpException(ReplyCode.NotImplemented, $"prefetch_size!=0 ({(uint)bytes})");
         }
 
+        isShared |= connection.SharesPrefetch;
         lock (connection.Gate)
         {
             (_prefetch, Deliveries.Shared.Limit) = isShared ? (_prefetch, count) : (count, Deliveries.Shared.Limit);
+            Deliveries.Turns.PauseIfOutOfCredit();
             Deliveries.WakeConsumers();
         }
     }
@@ -107,6 +109,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
             else
             {
                 Deliveries.Send(source, records[0], noAck ? null : new(0), consumerTag: null, left);
+                Deliveries.Turns.PauseIfOutOfCredit();
             }
         }
     }

@@ -18,7 +18,11 @@ internal sealed class Consumer(
     /// <summary>How often a consumer without credit checks for free memory and for its queue's deletion.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long a queue that does not answer holds up the channel's other consumers.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
+
     private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, attachment.Lost);
+    private CancellationTokenSource? _receiving;
     private IReadOnlyList<LeasedRecord> _batch = [];
     private int _sent;
     private long _batchBytes;
@@ -29,9 +33,12 @@ internal sealed class Consumer(
     /// <summary>Once true, the consumer sends no more frames.</summary>
     public bool HasEnded { get; private set; }
 
-    private int Allowed => credit is null ? int.MaxValue : Math.Min(Math.Min(credit.Left, deliveries.Shared.Left), deliveries.Room);
+    private int Allowed => credit is null ? int.MaxValue : Math.Min(credit.Left, deliveries.Left);
 
     public void Start() => _run = Task.Run(RunAsync);
+
+    /// <summary>Ends the polls, because the channel has no credit. The caller holds the connection's gate.</summary>
+    public void InterruptReceive() => _receiving?.Cancel();
 
     /// <summary>Stops receiving, and releases the messages that were not sent.</summary>
     public async Task StopAsync()
@@ -48,6 +55,7 @@ internal sealed class Consumer(
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        _receiving?.Dispose();
         _stopping.Dispose();
         await attachment.DisposeAsync();
     }
@@ -74,42 +82,56 @@ internal sealed class Consumer(
             connection.Close(error is ClusterLogException known ? AmqpException.From(known) : new(ReplyCode.InternalError, error.Message));
         }
 
+        lock (connection.Gate)
+        {
+            deliveries.Turns.Remove(this);
+        }
+
         await source.StopAsync();
-        source.Receiver.Settle([.. _batch.Skip(_sent)], SettleVerb.Return);
-        SetBatch([]);
+        ReturnUnsent();
     }
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        await WaitUntilActiveAsync(cancellationToken);
+        if (credit is not null)
         {
-            await (source.Queue.Definition.SingleActiveConsumer
-                ? host.UntilAsync(IsActive, cancellationToken)
-                : Task.CompletedTask);
-            var wanted = await WaitForCreditAsync(cancellationToken);
-            if (_batch.Count == 0)
-            {
-                SetBatch(await source.Receiver.ReceiveAsync(wanted, Timeout.InfiniteTimeSpan, cancellationToken));
-            }
-
             lock (connection.Gate)
             {
-                while (_sent < _batch.Count && Allowed > 0 && !HasEnded && connection.CloseReason is null && connection.Outbox.Length < connection.Options.DeliveryBytesMax)
+                deliveries.Turns.Add(this);
+            }
+        }
+
+        while (true)
+        {
+            var (wanted, hasTurn, interrupted) = await WaitForCreditAsync(cancellationToken);
+            try
+            {
+                if (_batch.Count == 0)
                 {
-                    deliveries.Send(source, _batch[_sent++], credit, tag);
+                    SetBatch(await (hasTurn
+                        ? ReceiveInTurnAsync(wanted, interrupted)
+                        : source.Receiver.ReceiveAsync(wanted, Timeout.InfiniteTimeSpan, interrupted)));
                 }
 
-                deliveries.Flush();
+                SendBatch(hasTurn);
+            }
+            catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
+            {
+                // The receiver gives back what its polls have leased. After a stop, the next wait throws.
             }
 
-            if (_sent == _batch.Count)
-            {
-                SetBatch([]);
-            }
+            await WaitUntilActiveAsync(cancellationToken);
         }
     }
 
-    private async ValueTask<int> WaitForCreditAsync(CancellationToken cancellationToken)
+    private Task WaitUntilActiveAsync(CancellationToken cancellationToken) =>
+        source.Queue.Definition.SingleActiveConsumer
+            ? host.UntilAsync(IsActive, cancellationToken)
+            : Task.CompletedTask;
+
+    private async ValueTask<(int Wanted, bool HasTurn, CancellationToken Interrupted)> WaitForCreditAsync(
+        CancellationToken cancellationToken)
     {
         while (host.Exists(source.Queue))
         {
@@ -118,10 +140,25 @@ internal sealed class Consumer(
             Task credited;
             lock (connection.Gate)
             {
-                var affordable = _batch.Count > 0 || !connection.Budget.IsTight ? BatchRecordsMax : connection.Budget.IsFull || credit?.Used > 0 ? 0 : 1;
-                if (Math.Min(Allowed, affordable) is > 0 and var wanted && !HasEnded)
+                var affordable = !connection.Budget.IsTight ? BatchRecordsMax
+                    : connection.Budget.IsFull || credit?.Used > 0 ? 0 : 1;
+                var wanted = Math.Min(Allowed, affordable);
+                var turn = credit is null ? null : deliveries.Turns.Current;
+                if (!HasEnded && (_batch.Count > 0 || (wanted > 0 && (turn is null || turn == this))))
                 {
-                    return wanted;
+                    if (_receiving is not { IsCancellationRequested: false })
+                    {
+                        _receiving?.Dispose();
+                        _receiving = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                    }
+
+                    return (wanted, turn == this, _receiving.Token);
+                }
+
+                if (deliveries.Left > 0)
+                {
+                    // This consumer cannot use the channel's credit, but the next one may.
+                    deliveries.Turns.End(this);
                 }
 
                 credited = deliveries.Credited;
@@ -131,6 +168,72 @@ internal sealed class Consumer(
         }
 
         throw new ClusterLogException(ErrorCode.UnknownSubscription, "The queue was deleted.");
+    }
+
+    /// <summary>Takes only the records that are ready, because the channel's other consumers are waiting.</summary>
+    private async Task<IReadOnlyList<LeasedRecord>> ReceiveInTurnAsync(int wanted, CancellationToken cancellationToken)
+    {
+        var receiving = source.Receiver.ReceiveAsync(wanted, TimeSpan.Zero, cancellationToken);
+        await ((Task)receiving).WaitAsync(TurnMax, connection.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!receiving.IsCompleted)
+        {
+            lock (connection.Gate)
+            {
+                deliveries.Turns.End(this);
+            }
+        }
+
+        try
+        {
+            return await receiving;
+        }
+        catch (ClusterLogException error) when (error.IsTransient || IsUnknown(error.Code))
+        {
+            // The long poll that follows retries without limit, and notices a deletion.
+            return [];
+        }
+    }
+
+    /// <summary>A leader may not have heard of a new queue yet.</summary>
+    private static bool IsUnknown(ErrorCode code) =>
+        code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic or ErrorCode.UnknownPartition;
+
+    /// <summary>Keeps records only while the socket is behind. Those without credit go back to the queue.</summary>
+    private void SendBatch(bool hasTurn)
+    {
+        lock (connection.Gate)
+        {
+            while (_sent < _batch.Count && Allowed > 0 && !HasEnded && connection.CloseReason is null
+                && connection.Outbox.Length < connection.Options.DeliveryBytesMax)
+            {
+                deliveries.Send(source, _batch[_sent++], credit, tag);
+            }
+
+            deliveries.Flush();
+            if (hasTurn)
+            {
+                deliveries.Turns.End(this);
+            }
+
+            deliveries.Turns.PauseIfOutOfCredit();
+            if (_sent < _batch.Count && Allowed > 0)
+            {
+                return;
+            }
+        }
+
+        ReturnUnsent();
+    }
+
+    private void ReturnUnsent()
+    {
+        if (_sent < _batch.Count)
+        {
+            source.Receiver.Settle([.. _batch.Skip(_sent)], SettleVerb.Return);
+        }
+
+        SetBatch([]);
     }
 
     /// <summary>The single active consumer is the one that attached first.</summary>

@@ -17,6 +17,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     private readonly Dictionary<(QueueSource, SettleVerb), List<LeasedRecord>> _unsent = [];
     private readonly List<Entry> _decided = [];
     private TaskCompletionSource? _credited;
+    private ConsumerTurns? _turns;
     private long _lastTag;
 
     /// <summary>The prefetch limit that the channel's consumers share.</summary>
@@ -28,6 +29,11 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     public int Channel => channel;
 
     public int Room => connection.Options.UnackedMax - _unacked.Count - _decided.Count;
+
+    /// <summary>How many more messages the channel's consumers may get together.</summary>
+    public int Left => Math.Min(Shared.Left, Room);
+
+    public ConsumerTurns Turns => _turns ??= new(this);
 
     /// <summary>Completes when consumers may have more credit.</summary>
     public Task Credited => (_credited ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;

@@ -28,9 +28,14 @@ public abstract class AmqpTest(SharedCluster shared) : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    protected async Task<IConnection> ConnectAsync(int broker = 3, string? host = null)
+    protected async Task<IConnection> ConnectAsync(int broker = 3, string? host = null, string? product = null)
     {
         var factory = new ConnectionFactory { HostName = GatewayCluster.Host, Port = Cluster.AmqpPort(broker), VirtualHost = host ?? Host, AutomaticRecoveryEnabled = false };
+        if (product is not null)
+        {
+            factory.ClientProperties["product"] = product;
+        }
+
         _connections.Add(await factory.CreateConnectionAsync());
         return _connections[^1];
     }
