@@ -30,11 +30,11 @@ public sealed class QueueNameTests(SecureCluster secure)
     [Fact]
     public async Task Acl_GivenName_GrantsThatQueueOnly()
     {
-        var user = await secure.CreateUserAsync("named");
+        var user = await secure.CreateUserAsync("lea");
         await using var client = secure.ConnectAdmin();
         await client.Admin.Queues.CreateAsync(new QueueName("a b", "acl"), null, WebCluster.Cancellation);
         await client.Admin.Queues.CreateAsync(new QueueName("a:b", "acl"), null, WebCluster.Cancellation);
-        const string Rule = "{'acls':[{'principal':'User:named','resourceType':'subscription',"
+        const string Rule = "{'acls':[{'principal':'User:lea','resourceType':'subscription',"
             + "'resourceName':'a b','operation':'read'}]}";
 
         await secure.Admin.OkAsync("POST acls?vhost=acl", Rule);
