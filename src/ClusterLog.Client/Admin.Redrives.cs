@@ -1,3 +1,4 @@
+using ClusterLog.Client.Queues;
 using ClusterLog.Client.Redrives;
 
 namespace ClusterLog.Client;
@@ -35,5 +36,13 @@ public sealed partial class Admin
                 .ConfigureAwait(false);
         return result
             ?? await new Redriver(_access, subscription, options).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Counts the letters that a purge leaves because consumers of a dead-letter queue hold them.</summary>
+    internal async Task<long> CountHeldLettersAsync(string subscription, CancellationToken cancellationToken)
+    {
+        var waiting = new WaitingLetters(_access, subscription);
+        var topics = await waiting.FindAsync(cancellationToken).ConfigureAwait(false);
+        return await waiting.CountHeldAsync(topics ?? [], cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Client;
 
@@ -55,7 +56,7 @@ public readonly record struct ConsumedRecord(
     /// <summary>What it is known by, or null; see <see cref="ProducerRecord.MessageId"/>.</summary>
     public string? MessageId
     {
-        get => Delivery.ToMessageId();
+        get => RedriveMessageId.Hide(Delivery.MessageId);
         init => Delivery = Delivery.WithMessageId(value);
     }
 

@@ -62,30 +62,38 @@ public sealed class RedriveAdmin
     }
 
     /// <summary>Lists active and recently ended jobs, by subscription and then newest first.</summary>
-    /// <param name="subscription">Default: all that the caller may describe.</param>
+    /// <param name="subscription">
+    /// Lists its jobs and the move tasks of its dead-letter queues. Default: all that the caller may describe.
+    /// </param>
     /// <param name="cancellationToken">Ends the call.</param>
     public async Task<IReadOnlyList<RedriveJob>> ListAsync(
         string? subscription = null, CancellationToken cancellationToken = default)
     {
-        var entries = await ReadAsync(subscription, cancellationToken).ConfigureAwait(false);
-        if (subscription is not null && entries.Count == 0)
+        var entries = await ReadAsync(null, cancellationToken).ConfigureAwait(false);
+        var jobs = entries.Select(RedriveJob.Of).OfType<RedriveJob>().ToList();
+        if (subscription is null)
         {
-            // Tells an unknown or forbidden subscription from one without jobs.
-            await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+            return jobs;
         }
 
-        return [.. entries.Select(RedriveJob.Of).OfType<RedriveJob>()];
+        var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken)
+            .ConfigureAwait(false);
+        var queues = found.Letters.Where(static one => one.IsQueue).Select(static one => one.Topic).ToHashSet();
+        jobs.RemoveAll(job => job.Subscription != subscription && !(job.IsMove && queues.Contains(job.Subscription)));
+        return jobs.TrueForAll(job => job.Subscription == subscription)
+            ? jobs
+            : [.. jobs.OrderByDescending(static job => job.StartedAt)];
     }
 
-    /// <summary>Reads a job's progress.</summary>
+    /// <summary>Reads a job's progress. A number that no job has may name a listed move task.</summary>
     /// <exception cref="ClusterLogException"><see cref="ErrorCode.InvalidArgument"/>: there is no such job.</exception>
     public async Task<RedriveJob> GetAsync(string subscription, long id, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         for (var attempt = 1; attempt <= AttemptsMax; attempt++)
         {
-            var jobs = await ListAsync(subscription, cancellationToken).ConfigureAwait(false);
-            if (jobs.FirstOrDefault(job => job.Id == id) is { } found)
+            var entries = await ReadAsync(subscription, cancellationToken).ConfigureAwait(false);
+            if (entries.Select(RedriveJob.Of).FirstOrDefault(job => job?.Id == id) is { } found)
             {
                 return found;
             }
@@ -94,7 +102,8 @@ public sealed class RedriveAdmin
             await PauseAsync(PollMsMin * attempt, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new ClusterLogException(
+        var listed = await ListAsync(subscription, cancellationToken).ConfigureAwait(false);
+        return listed.FirstOrDefault(job => job.Id == id) ?? throw new ClusterLogException(
             ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no redrive job {id}.");
     }
 
@@ -119,8 +128,29 @@ public sealed class RedriveAdmin
         string subscription, long id, CancellationToken cancellationToken = default)
     {
         var known = await GetAsync(subscription, id, cancellationToken).ConfigureAwait(false);
-        var key = StoredRedrive.KeyOf(subscription, id);
-        return await UpdateAsync(subscription, Cancel, cancellationToken).ConfigureAwait(false);
+        return await CancelListedAsync(subscription, known, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Cancels a job from a subscription's list, unless it also moves the letters of other sources.</summary>
+    internal async Task<RedriveJob> CancelListedAsync(
+        string subscription, RedriveJob known, CancellationToken cancellationToken)
+    {
+        if (known.Subscription != subscription && known.IsActive)
+        {
+            var others = await new LetterSources(_access).FindAsync(known.Subscription, cancellationToken)
+                .ConfigureAwait(false);
+            others.Remove(subscription);
+            if (others.Count > 0)
+            {
+                throw new ClusterLogException(
+                    ErrorCode.InvalidArgument,
+                    $"Move task {known.Id} keeps running, because it also moves the dead letters of "
+                    + $"{LetterSources.Quote(others)}. To stop it for all, cancel it on '{known.Subscription}'.");
+            }
+        }
+
+        var key = StoredRedrive.KeyOf(known.Subscription, known.Id);
+        return await UpdateAsync(known.Subscription, Cancel, cancellationToken).ConfigureAwait(false);
 
         (RedriveJob, CatalogChange[]) Cancel(List<CatalogEntry> entries)
         {
@@ -164,8 +194,7 @@ public sealed class RedriveAdmin
         if (found.Letters.Count == 0)
         {
             throw DeadLetterQueue.TopicOf(found.Settings) is null
-                ? new ClusterLogException(
-                    ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no topic for dead letters.")
+                ? await new LetterSources(_access).ExplainNoTopicAsync(found, cancellationToken).ConfigureAwait(false)
                 : new ClusterLogException(ErrorCode.FeatureLevelTooLow, "Redrive jobs need feature level 22.");
         }
 

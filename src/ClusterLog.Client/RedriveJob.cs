@@ -5,7 +5,7 @@ using ClusterLog.Protocol.Redrives;
 namespace ClusterLog.Client;
 
 /// <summary>A redrive that runs, or ran, in the brokers. Its counts lag by up to a second while it runs.</summary>
-/// <param name="Subscription">The subscription whose dead letters it redrives.</param>
+/// <param name="Subscription">The subscription whose dead letters it redrives; for a move task, its queue.</param>
 /// <param name="Id">Its number among the jobs of that subscription.</param>
 /// <param name="State">Its state.</param>
 /// <param name="Total">The dead letters at its start, up to its limit, whether or not its headers select them.</param>
@@ -13,6 +13,9 @@ namespace ClusterLog.Client;
 /// <param name="Gone">As <see cref="RedriveResult.Gone"/>.</param>
 public sealed record RedriveJob(string Subscription, long Id, RedriveState State, long Total, long Redriven, long Gone)
 {
+    /// <summary>As <see cref="RedriveResult.Held"/>; 0 until it is completed.</summary>
+    public long Held { get; init; }
+
     /// <summary>The user who started it, or who cancelled it.</summary>
     public string User { get; init; } = string.Empty;
 
@@ -41,6 +44,7 @@ public sealed record RedriveJob(string Subscription, long Id, RedriveState State
     internal static RedriveJob? Of(CatalogEntry entry) => StoredRedrive.Of(entry) is { } job
         ? new(entry.Key.Resource, StoredRedrive.IdOf(entry.Key), job.State, job.Total, job.Redriven, job.Gone)
         {
+            Held = job.Held,
             User = entry.Writer,
             StartedAt = DateTimeOffset.FromUnixTimeMilliseconds(job.StartedMs),
             Rate = job.Rate > 0 ? job.Rate : null,

@@ -39,6 +39,12 @@ public sealed record RedriveOptions
     /// <summary>Whether an interrupted run may still hold leases, which have to end first.</summary>
     internal bool IsResumed { get; init; }
 
+    /// <summary>The last positions that an interrupted run gave to <see cref="SaveBatchAsync"/>.</summary>
+    internal IReadOnlyList<long> Counted { get; init; } = [];
+
+    /// <summary>Stores the run's count, and the positions of counted letters, before those are removed.</summary>
+    internal Func<long, IReadOnlyList<long>, Task>? SaveBatchAsync { get; init; }
+
     /// <summary>Whether cancelling <see cref="Admin.RedriveAsync"/> leaves its job running.</summary>
     internal bool OutlivesCaller { get; init; }
 
@@ -63,6 +69,9 @@ public sealed record RedriveOptions
         ArgumentNullException.ThrowIfNull(Where);
         ArgumentNullException.ThrowIfNull(Headers);
         ArgumentOutOfRangeException.ThrowIfLessThan(RecordsMax, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Rate ?? 1, 0);
+        if (Rate is { } rate)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(rate, 0, nameof(Rate));
+        }
     }
 }

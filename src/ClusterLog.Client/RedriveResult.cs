@@ -7,4 +7,10 @@ namespace ClusterLog.Client;
 /// <see cref="RedriveOptions.Copies"/>. Also those whose topic is deleted or no longer read by the subscription, and
 /// those whose copy the subscription would filter out.
 /// </param>
-public sealed record RedriveResult(long Redriven, long Gone);
+public sealed record RedriveResult(long Redriven, long Gone)
+{
+    /// <summary>
+    /// How many letters stay because a consumer of the dead-letter queue holds them, whether selected or not.
+    /// </summary>
+    public long Held { get; init; }
+}

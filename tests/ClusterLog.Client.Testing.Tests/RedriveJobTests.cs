@@ -126,6 +126,7 @@ public sealed class RedriveJobTests : IAsyncLifetime
         await _client.Admin.AlterSubscriptionAsync(Name, Parse("depth.records=2 overflow=drop-oldest"), Token);
         var job = await Jobs.StartAsync(Name, cancellationToken: Token);
         await UntilAsync(async () => (await Jobs.GetAsync(Name, job.Id, Token)).Redriven > 0);
+        await UntilAsync(async () => await LettersAsync() != "a b c d e");
         Assert.Equal("c d e", await LettersAsync());
 
         List<string> received = [];

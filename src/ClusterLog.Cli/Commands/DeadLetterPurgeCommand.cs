@@ -43,6 +43,11 @@ internal static class DeadLetterPurgeCommand
             ? CliJson.Write(new DeadLettersPurgedJson(name, count))
             : $"Purged {HumanFormat.Count(count, "dead letter")} of {name}.\n";
         await context.Console.WriteAsync(text, cancellationToken);
+        if (await cluster.CountHeldLettersAsync(name, cancellationToken) is > 0 and var held)
+        {
+            context.Warn(HeldLetters.Describe(held));
+        }
+
         return ExitCode.Success;
     }
 }

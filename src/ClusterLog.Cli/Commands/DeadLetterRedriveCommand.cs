@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -72,6 +73,10 @@ internal static class DeadLetterRedriveCommand
             text = isJson
                 ? CliJson.Write(new DeadLettersRedrivenJson(name, result.Redriven, result.Gone))
                 : DeadLetterText.Redriven(name, result, options.Copies);
+            if (result.Held > 0)
+            {
+                context.Warn(HeldLetters.Describe(result.Held));
+            }
         }
 
         await context.Console.WriteAsync(text, cancellationToken);

@@ -20,7 +20,7 @@ internal static class RedriveJobCommands
             subscription,
         };
         command.Details = "Shows active jobs and the last ten that have ended, newest first. SQS move tasks are listed "
-            + "under their dead-letter queue.";
+            + "for their dead-letter queue and its sources.";
         command.SetAction(async (parse, cancellationToken) =>
         {
             var context = new CommandContext(host, parse);
@@ -44,7 +44,8 @@ internal static class RedriveJobCommands
         {
             subscription, id,
         };
-        command.Details = "A job stops after its current batch. The remaining dead letters stay.";
+        command.Details = "A job stops after its current batch. The remaining dead letters stay. An SQS move task "
+            + "on a shared dead-letter queue is cancelled only by that queue's name.";
         command.SetAction((parse, cancellationToken) => CancelAsync(
             new CommandContext(host, parse),
             parse.GetRequiredValue(subscription),
@@ -57,16 +58,20 @@ internal static class RedriveJobCommands
         CommandContext context, string name, long? id, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-
-        // Newest first, so that no queued job starts when the one before it ends.
-        IEnumerable<long> ids = id is { } one
-            ? [one]
-            : (await cluster.ListRedrivesAsync(name, cancellationToken))
-                .Where(static job => job.IsActive).Select(static job => job.Id);
         List<RedriveJob> jobs = [];
-        foreach (var next in ids)
+        if (id is { } one)
         {
-            jobs.Add(await cluster.CancelRedriveAsync(name, next, cancellationToken));
+            jobs.Add(await cluster.CancelRedriveAsync(name, one, cancellationToken));
+        }
+        else
+        {
+            // Newest first, so that no queued job starts when the one before it ends. Move tasks, which may be
+            // refused, come last.
+            var listed = await cluster.ListRedrivesAsync(name, cancellationToken);
+            foreach (var job in listed.Where(static job => job.IsActive).OrderBy(job => job.Subscription != name))
+            {
+                jobs.Add(await cluster.CancelRedriveAsync(name, job, cancellationToken));
+            }
         }
 
         var text = jobs.Count == 0 ? "No active redrive jobs.\n" : RedriveJobText.List(jobs, context.Console.Palette);

@@ -177,6 +177,15 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.Redrives.CancelAsync(subscription, id, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<RedriveJob> CancelRedriveAsync(
+        string subscription, RedriveJob job, CancellationToken cancellationToken) =>
+        _client.Admin.Redrives.CancelListedAsync(subscription, job, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<long> CountHeldLettersAsync(string subscription, CancellationToken cancellationToken) =>
+        _client.Admin.CountHeldLettersAsync(subscription, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         _client.Admin.PurgeDeadLettersAsync(subscription, cancellationToken);
 

@@ -131,6 +131,12 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Asks a redrive job to stop.</summary>
     Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken);
 
+    /// <summary>Asks a job from a subscription's list to stop.</summary>
+    Task<RedriveJob> CancelRedriveAsync(string subscription, RedriveJob job, CancellationToken cancellationToken);
+
+    /// <summary>How many dead letters the consumers of a dead-letter queue hold.</summary>
+    Task<long> CountHeldLettersAsync(string subscription, CancellationToken cancellationToken);
+
     /// <summary>Gives up the dead letters that are left; tells how many.</summary>
     Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken);
 

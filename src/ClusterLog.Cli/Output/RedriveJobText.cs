@@ -13,7 +13,7 @@ internal static class RedriveJobText
         $"Started redrive job {job.Id} for up to {HumanFormat.Count(job.Total, "dead letter")}. "
         + "Follow it with 'clusterlog dlq jobs'.\n";
 
-    /// <summary>A table, followed by the reasons of the failed jobs.</summary>
+    /// <summary>A table, followed by the reasons of failed jobs and of skipped letters.</summary>
     public static string List(IReadOnlyList<RedriveJob> jobs, Palette palette)
     {
         if (jobs.Count == 0)
@@ -40,6 +40,12 @@ internal static class RedriveJobText
         foreach (var job in jobs.Where(static job => job.Failure is not null))
         {
             text.Append(PrintableText.Escape($"Job {job.Id} of {job.Subscription} failed: {job.Failure}")).Append('\n');
+        }
+
+        foreach (var job in jobs.Where(static job => job.Held > 0))
+        {
+            var line = $"Job {job.Id} of {job.Subscription}: {HeldLetters.Describe(job.Held)}";
+            text.Append(PrintableText.Escape(line)).Append('\n');
         }
 
         return text.ToString();

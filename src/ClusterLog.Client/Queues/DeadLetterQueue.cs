@@ -157,7 +157,11 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
     /// <summary>Several subscriptions may have one topic for their letters.</summary>
     private bool IsOurs(ConsumedRecord letter) => letter.GetHeader(LetterHeaders.Subscription) == subscription;
 
-    private async Task<string> FindTopicAsync(CancellationToken cancellationToken) =>
-        TopicOf((await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false)).Settings)
-            ?? throw new ClusterLogException(ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no topic for dead letters.");
+    private async Task<string> FindTopicAsync(CancellationToken cancellationToken)
+    {
+        var found = await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+        return TopicOf(found.Settings)
+            ?? throw await new LetterSources(access).ExplainNoTopicAsync(found, cancellationToken)
+                .ConfigureAwait(false);
+    }
 }

@@ -33,6 +33,21 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         return (answer.Count, answer.End);
     }
 
+    /// <summary>How many letters are leased to consumers, in the dead-letter queue that has the most.</summary>
+    public async Task<long> CountHeldAsync(IEnumerable<LetterTopic> topics, CancellationToken cancellationToken)
+    {
+        var held = 0L;
+        foreach (var topic in topics.Where(static topic => topic is { IsQueue: true, IsBuffer: false }))
+        {
+            var (all, _) = await CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            var free = await AskAsync(new(subscription, topic.Topic, 0, true, []), cancellationToken)
+                .ConfigureAwait(false);
+            held = Math.Max(held, all - free.Count);
+        }
+
+        return held;
+    }
+
     /// <summary>Reads the letters between two offsets, in order. Letters that arrive meanwhile are left out.</summary>
     public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
         string topic, long from, long end, bool skipsLeased,

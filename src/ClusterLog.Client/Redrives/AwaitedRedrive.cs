@@ -32,7 +32,7 @@ internal sealed class AwaitedRedrive(ClusterAccess access, RedriveAdmin jobs)
 
         return job switch
         {
-            { State: RedriveState.Completed } => new(job.Redriven, job.Gone),
+            { State: RedriveState.Completed } => new(job.Redriven, job.Gone) { Held = job.Held },
             { Redriven: 0, Error: { } code } when MayWorkHere(code) => null,
             _ => throw new ClusterLogException(
                 job.Error ?? ErrorCode.InvalidArgument,

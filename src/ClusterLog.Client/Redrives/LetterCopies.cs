@@ -9,8 +9,6 @@ namespace ClusterLog.Client.Redrives;
 /// <summary>Produces the copies of dead letters that their subscription will deliver. One call at a time.</summary>
 internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
 {
-    private const string IdPrefix = "redrive-";
-
     private readonly Admin _admin = new(access);
     private IReadOnlyList<SubscriptionDescription>? _subscriptions;
 
@@ -58,7 +56,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         var place = $"{letter.TopicId}/{letter.Partition}/{letter.Offset}/{letter.Timestamp.ToUnixTimeMilliseconds()}";
         hash.AppendData(Encoding.UTF8.GetBytes(letter.GetHeader(LetterHeaders.Id) ?? place));
         hash.AppendData(copy.Value.GetValueOrDefault().Span);
-        return IdPrefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
+        return RedriveMessageId.Prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
     }
 
     private string? TopicOf(LeasedRecord letter) => redrive.IsMove
@@ -139,7 +137,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             // The topic may have been created again with fewer.
             Partition = partition < target.Partitions ? partition : null,
             Delivery = record.Delivery.OfCopy(),
-            MessageId = id?.StartsWith(IdPrefix, StringComparison.Ordinal) == false ? id : null,
+            MessageId = RedriveMessageId.Hide(id),
             Headers = [.. LetterHeaders.OfOriginal(record)],
         };
         return redrive.EditCopy?.Invoke(copy) ?? copy;

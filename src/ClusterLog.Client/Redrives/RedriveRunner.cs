@@ -50,8 +50,8 @@ internal sealed class RedriveRunner
             var before = _job.Redriven;
             try
             {
-                await RedriveAsync(access, isResumed).ConfigureAwait(false);
-                Report(_job with { State = RedriveState.Completed });
+                var result = await RedriveAsync(access, isResumed).ConfigureAwait(false);
+                Report(_job with { State = RedriveState.Completed, Held = result.Held });
                 return;
             }
             catch (Exception) when (_run.Stopping.IsCancellationRequested)
@@ -84,11 +84,26 @@ internal sealed class RedriveRunner
             IsMove = _job.IsMove,
             Destination = _job.Destination.Length > 0 ? _job.Destination : null,
             IsResumed = isResumed,
+            Counted = _job.LastBatch,
+            SaveBatchAsync = (redriven, batch) =>
+                SaveAsync(_job with { Redriven = before + redriven, LastBatch = batch }),
 
             // A resumed run examines the letters that stayed again, so it counts them anew.
-            OnProgress = done => Report(_job with { Redriven = before + done.Redriven, Gone = done.Gone }),
+            OnProgress = done => Report(_job with { Gone = done.Gone }),
         };
         return new Redriver(access, _run.Subscription, options).RunAsync(_run.Stopping);
+    }
+
+    private async Task SaveAsync(StoredRedrive job)
+    {
+        Report(job);
+        if (!await _run.TrySaveAsync().ConfigureAwait(false))
+        {
+            throw new ClusterLogException(ErrorCode.RequestTimedOut, "The job's progress could not be saved.")
+            {
+                IsTransient = true,
+            };
+        }
     }
 
     private void Report(StoredRedrive job) => _run.Report(_job = job);

@@ -16,6 +16,10 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     private readonly LetterOriginals _originals = new(access, subscription);
     private readonly LetterCopies _copies = new(access, subscription, options);
+
+    // An interrupted run counted these letters, and may not have removed them.
+    private readonly HashSet<long> _counted = [.. options.Counted];
+    private IReadOnlyList<LetterTopic> _topics = [];
     private long _redriven;
     private long _gone;
 
@@ -29,7 +33,9 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     {
         try
         {
-            return await ProcessAsync(cancellationToken).ConfigureAwait(false);
+            var result = await ProcessAsync(cancellationToken).ConfigureAwait(false);
+            var held = new WaitingLetters(access, subscription).CountHeldAsync(_topics, cancellationToken);
+            return result with { Held = await held.ConfigureAwait(false) };
         }
         catch (ClusterLogException error) when (_redriven > 0 || _copies.HasCopied)
         {
@@ -44,13 +50,14 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         var due = access.Time.GetTimestamp();
 
         // A move stops at its first refusal: it would hide the rest of a live queue from its consumers.
-        while (_redriven < options.RecordsMax && !(options.IsMove && _copies.Refusal is not null))
+        while ((_redriven < options.RecordsMax || _counted.Count > 0)
+            && !(options.IsMove && _copies.Refusal is not null))
         {
             var ahead = access.Time.GetElapsedTime(access.Time.GetTimestamp(), due);
             await Task.Delay(ahead > TimeSpan.Zero ? ahead : TimeSpan.Zero, access.Time, cancellationToken)
                 .ConfigureAwait(false);
             var (before, start) = (_redriven, access.Time.GetTimestamp());
-            if (await source.TakeAsync(BatchMax, cancellationToken).ConfigureAwait(false) is not [_, ..] letters)
+            if (await TakeAsync(source, cancellationToken).ConfigureAwait(false) is not [_, ..] letters)
             {
                 break;
             }
@@ -72,11 +79,32 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     {
         var waiting = new WaitingLetters(access, subscription);
         var topics = options.IsMove ? null : await waiting.FindAsync(cancellationToken).ConfigureAwait(false);
+        _topics = topics ?? [];
         var opening = topics is null or [{ IsQueue: false, IsBuffer: false }]
             ? LeasingSource.OpenAsync(access, subscription, options, cancellationToken)
             : QueuedSource.OpenAsync(waiting, topics, options, cancellationToken);
         return await opening.ConfigureAwait(false);
     }
+
+    /// <summary>At the limit, takes only letters that are already counted.</summary>
+    private async Task<IReadOnlyList<LeasedRecord>> TakeAsync(ILetterSource source, CancellationToken cancellationToken)
+    {
+        var isAtLimit = _redriven >= options.RecordsMax;
+        var lettersMax = isAtLimit ? Math.Min(_counted.Count, DeadLetterQueue.BatchMax) : BatchMax;
+        var letters = await source.TakeAsync(lettersMax, cancellationToken).ConfigureAwait(false);
+        var counted = letters.Where(letter => _counted.Contains(PositionOf(letter))).ToList();
+        if (counted.Count == 0)
+        {
+            // They would have come first, so they were removed.
+            _counted.Clear();
+        }
+
+        return isAtLimit ? counted : letters;
+    }
+
+    /// <summary>A letter's partition and offset in one number.</summary>
+    private static long PositionOf(LeasedRecord letter) =>
+        ((long)letter.Record.Partition.Partition << 48) ^ letter.Record.Offset.Value;
 
     /// <summary>Redrives a batch as its queue has room, and fails if it has none for a request timeout.</summary>
     private async Task RedriveAllAsync(
@@ -134,9 +162,17 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     private async Task FinishAsync(
         ILetterSource source, IReadOnlyList<LeasedRecord> done, int gone, CancellationToken cancellationToken)
     {
-        (_redriven, _gone) = (_redriven + done.Count, _gone + gone);
+        var positions = done.Select(PositionOf).ToList();
+        _redriven += positions.Count(position => !_counted.Contains(position));
+        _counted.ExceptWith(positions);
+        _gone += gone;
         if (done.Count > 0)
         {
+            if (options.SaveBatchAsync is { } saveAsync)
+            {
+                await saveAsync(_redriven, [.. positions, .. _counted]).ConfigureAwait(false);
+            }
+
             await source.RemoveAsync(done, cancellationToken).ConfigureAwait(false);
         }
 

@@ -27,6 +27,9 @@ internal sealed record RedriveRun(string Subscription, StoredRedrive Job)
     /// <summary>Receives the job after each batch, and last with its result.</summary>
     public required Action<StoredRedrive> Report { get; init; }
 
+    /// <summary>Stores the last report durably; false if that failed.</summary>
+    public required Func<Task<bool>> TrySaveAsync { get; init; }
+
     /// <summary>Ends the run after its current batch.</summary>
     public required CancellationToken Stopping { get; init; }
 

@@ -11,7 +11,7 @@ namespace ClusterLog.Protocol.Redrives;
 /// A redrive job as a catalog entry, owned by its subscription and named by its number.
 /// <code>
 /// [state, startedMs, limit, rate, copies, isMove, destination, {header: value},
-///  runs, total, redriven, gone, error, failure]
+///  runs, total, redriven, gone, error, failure, held, [lastBatch]]
 /// </code>
 /// </summary>
 internal sealed record StoredRedrive
@@ -21,7 +21,7 @@ internal sealed record StoredRedrive
     /// <summary>How the failure of a move ends if a record is no dead letter and there is no destination.</summary>
     public const string NoSourceFailure = "it names no source queue.";
 
-    private const int FieldCount = 14;
+    private const int FieldCount = 16;
 
     public RedriveState State { get; init; }
 
@@ -51,6 +51,11 @@ internal sealed record StoredRedrive
     public long Redriven { get; init; }
 
     public long Gone { get; init; }
+
+    public long Held { get; init; }
+
+    /// <summary>The positions of letters that <see cref="Redriven"/> counts, but that may not be removed yet.</summary>
+    public IReadOnlyList<long> LastBatch { get; init; } = [];
 
     public ErrorCode Error { get; init; }
 
@@ -92,6 +97,8 @@ internal sealed record StoredRedrive
             Gone = reader.ReadInt64(),
             Error = (ErrorCode)reader.ReadInt32(),
             Failure = reader.ReadString(),
+            Held = reader.ReadInt64(),
+            LastBatch = ReadPositions(ref reader),
         };
         return reader.Ok && job.IsValid() ? job : null;
     }
@@ -117,11 +124,29 @@ internal sealed record StoredRedrive
         writer.Write(Gone);
         writer.Write((long)Error);
         writer.Write(Failure);
+        writer.Write(Held);
+        writer.WriteArrayHeader(LastBatch.Count);
+        foreach (var position in LastBatch)
+        {
+            writer.Write(position);
+        }
+
         writer.Flush();
         return output.WrittenMemory;
     }
 
-    private bool IsValid() => Enum.IsDefined(State)
+    private static List<long> ReadPositions(ref WireReader reader)
+    {
+        List<long> positions = [];
+        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
+        {
+            positions.Add(reader.ReadInt64());
+        }
+
+        return positions;
+    }
+
+    private bool IsValid() => Enum.IsDefined(State) && Held >= 0
         && this is { Limit: >= 0, Rate: >= 0, Runs: >= 0 and < int.MaxValue, Total: >= 0, Redriven: >= 0, Gone: >= 0 }
         && StartedMs >= 0 && StartedMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
         && (IsMove || Destination.Length == 0)

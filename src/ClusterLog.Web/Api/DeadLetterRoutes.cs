@@ -16,7 +16,7 @@ internal static class DeadLetterRoutes
         var letters = all.MapGroup("/subscriptions/{subscription}/dead-letters");
         letters.MapGet("", ListAsync).Named("listDeadLetters", "Read dead letters");
         RedriveRoutes.Map(letters);
-        letters.MapDelete("", static async (ApiCall call, string subscription) => new PurgeResult(await call.Admin.PurgeDeadLettersAsync(subscription, call.Aborted)))
+        letters.MapDelete("", PurgeAsync)
             .Named("purgeDeadLetters", "Discard all dead letters");
     }
 
@@ -36,6 +36,10 @@ internal static class DeadLetterRoutes
         return new(records, hasMore ? next : null);
     }
 
+    private static async Task<PurgeResult> PurgeAsync(ApiCall call, string subscription) => new(
+        await call.Admin.PurgeDeadLettersAsync(subscription, call.Aborted),
+        await call.Admin.CountHeldLettersAsync(subscription, call.Aborted));
+
     private static (string? Topic, long Offset) ParseCursor(string cursor)
     {
         var colon = cursor.LastIndexOf(':');
@@ -44,5 +48,6 @@ internal static class DeadLetterRoutes
             : throw new ArgumentException("'cursor' must be the 'next' of an earlier page.");
     }
 
-    internal sealed record PurgeResult(long Purged);
+    /// <param name="Held">How many letters stay because a consumer of the dead-letter queue holds them.</param>
+    internal sealed record PurgeResult(long Purged, long Held);
 }

@@ -78,9 +78,11 @@ internal static class RedriveRoutes
         public RedriveOptions ToOptions() => new()
         {
             Headers = Reason is null ? [] : new Dictionary<string, string> { [LetterHeaders.Reason] = Reason },
-            RecordsMax = Limit ?? long.MaxValue,
+            RecordsMax = Limit is < 1
+                ? throw new ArgumentException($"limit must be at least 1; found {Limit}.")
+                : Limit ?? long.MaxValue,
             Copies = Copies,
-            Rate = Rate,
+            Rate = Rate is <= 0 ? throw new ArgumentException($"rate must be greater than 0; found {Rate}.") : Rate,
         };
     }
 }

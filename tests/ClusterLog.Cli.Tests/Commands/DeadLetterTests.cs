@@ -80,6 +80,20 @@ public sealed class DeadLetterTests : IAsyncDisposable
         Assert.Equal("{\n  \"name\": \"mails\",\n  \"purged\": 0\n}\n", await RunAsync("dlq", "purge", "mails", "--yes", "-o", "json"));
     }
 
+    [Theory]
+    [InlineData("dlq redrive mails")]
+    [InlineData("dlq purge mails --yes -o json")]
+    public async Task RedriveAndPurge_ConsumerHoldsLetters_WarnAndSucceed(string command)
+    {
+        _cluster.HeldLetters = 3;
+        using var runner = new CommandRunner { Cluster = _cluster };
+
+        Assert.Equal(ExitCode.Success, await runner.RunAsync(command.Split(' ')));
+
+        Assert.Contains("warning: Skipped 3 dead letters held by a consumer", runner.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("held", runner.Output, StringComparison.Ordinal);
+    }
+
     private static ConsumedRecord Letter(long offset, string tenant, string reason) => new(
         new TopicPartition("mails.dead", 0),
         new Offset(offset),

@@ -53,7 +53,7 @@ internal sealed partial class MemoryCluster
     {
         RedriveOptions = options;
         var count = DeadLetters.RemoveAll(options.Selects);
-        return Task.FromResult(new RedriveResult(count, options.Copies ? 0 : DeadLetters.Count));
+        return Task.FromResult(new RedriveResult(count, options.Copies ? 0 : DeadLetters.Count) { Held = HeldLetters });
     }
 
     public List<RedriveJob> Redrives { get; } = [];
@@ -74,6 +74,15 @@ internal sealed partial class MemoryCluster
 
     public Task<RedriveJob> CancelRedriveAsync(string subscription, long id, CancellationToken cancellationToken) =>
         Task.FromResult(Redrives[(int)id - 1] = Redrives[(int)id - 1] with { State = RedriveState.Cancelled });
+
+    public Task<RedriveJob> CancelRedriveAsync(
+        string subscription, RedriveJob job, CancellationToken cancellationToken) =>
+        CancelRedriveAsync(subscription, job.Id, cancellationToken);
+
+    public long HeldLetters { get; set; }
+
+    public Task<long> CountHeldLettersAsync(string subscription, CancellationToken cancellationToken) =>
+        Task.FromResult(HeldLetters);
 
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         Task.FromResult((long)DeadLetters.RemoveAll(static _ => true));

@@ -40,6 +40,8 @@ public class RedriveRightsTests(SecureCluster secure)
         await using var client = await CreateLettersAsync(Name);
         var job = await client.Admin.Redrives.StartAsync(Name, new() { Rate = 0.0001 }, Cancellation);
         await UntilAsync(async () => (await secure.Admin.Redrives.GetAsync(Name, job.Id, Cancellation)).Redriven == 1);
+        await UntilAsync(
+            async () => await secure.Admin.ReadDeadLettersAsync(Name, Cancellation).CountAsync(Cancellation) == 1);
 
         await secure.Admin.Security.DeleteUserAsync(Name, Cancellation);
 

@@ -19,6 +19,8 @@ public sealed class StoredRedriveTests
         Total = 8,
         Redriven = 5,
         Gone = 1,
+        Held = 2,
+        LastBatch = [4, 1L << 48],
         Error = ErrorCode.QueueFull,
         Failure = "full",
     };
@@ -30,7 +32,8 @@ public sealed class StoredRedriveTests
     {
         var read = StoredRedrive.Of(Entry)!;
         Assert.Equal(Job.Headers, read.Headers);
-        Assert.Equal(Job, read with { Headers = Job.Headers });
+        Assert.Equal(Job.LastBatch, read.LastBatch);
+        Assert.Equal(Job, read with { Headers = Job.Headers, LastBatch = Job.LastBatch });
     }
 
     [Theory]

@@ -23,6 +23,8 @@ public sealed class RedriveTests(SecureCluster secure)
 
         await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Queue}"))["deadLetters"] == "2");
         (await admin.SendAsync($"POST {Jobs}", "{'rate':0}")).IsProblem(400, "InvalidArgument");
+        (await admin.SendAsync($"POST {Jobs}", "{'rate':-1}")).Has("detail", "rate must be greater than 0; found -1.");
+        (await admin.SendAsync($"POST {Jobs}", "{'limit':0}")).Has("detail", "limit must be at least 1; found 0.");
 
         (await admin.OkAsync($"POST {Jobs}", "{'rate':0.0001}")).Has("id", "1").Has("total", "2");
         await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Jobs}/1"))["redriven"] == "1");
@@ -30,5 +32,6 @@ public sealed class RedriveTests(SecureCluster secure)
 
         await WebCluster.UntilAsync(async () => (await admin.OkAsync($"GET {Jobs}"))["items/state"] == "cancelled");
         (await admin.OkAsync($"GET {Queue}")).Has("deadLetters", "1");
+        (await admin.OkAsync($"DELETE {Queue}/dead-letters")).Has("purged", "1").Has("held", "0");
     }
 }

@@ -114,6 +114,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
                 FrameBytesMax = options.Limits.FrameBytesMax,
                 Clock = Services.Clock,
                 Report = progress => _progress = progress,
+                TrySaveAsync = () => TrySaveAsync(aborted),
                 Stopping = stopping,
                 Aborted = aborted,
             });
@@ -135,6 +136,20 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
     private long? FindCredentialVersion(CatalogEntry written) =>
         Services.Metadata.Snapshot.Security.Users.GetValueOrDefault(written.Writer) is { } account
         && account.CreatedVersion <= written.Version ? account.CredentialVersion : null;
+
+    private async Task<bool> TrySaveAsync(CancellationToken aborted)
+    {
+        try
+        {
+            await SaveAsync(aborted);
+            return true;
+        }
+        catch (BrokerException error)
+        {
+            logger.RedriveNotSaved(entry.Key.Name, entry.Key.Resource, error.Message);
+            return false;
+        }
+    }
 
     private async Task SaveAsync(CancellationToken aborted)
     {
@@ -160,7 +175,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
             }
             catch (BrokerException error) when (error.Code == ErrorCode.CatalogConflict && attempt < SaveAttemptsMax)
             {
-                // A cancellation came in between.
+                // A cancellation or another save came in between.
             }
         }
     }
@@ -173,7 +188,11 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
 
     private async Task WriteAsync(CatalogEntry current, StoredRedrive next, CancellationToken aborted)
     {
-        next = next with { Failure = ShortText.Cut(next.Failure, FailureBytesMax) };
+        next = next with
+        {
+            Failure = ShortText.Cut(next.Failure, FailureBytesMax),
+            LastBatch = next.IsActive ? next.LastBatch : [],
+        };
         var change = CatalogChange.Put(current with { Value = next.Encode() }, current.Version);
         await Services.MetadataService.CommitAsync(
             new AlterCatalogCommand(SecurityChange.NewId(), [change]), Services.AdminTimeout(0), aborted);
