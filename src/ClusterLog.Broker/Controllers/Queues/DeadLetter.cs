@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
@@ -92,7 +93,9 @@ internal static class DeadLetter
 
             // Letter numbers repeat in a re-created subscription and after a restore or recovery; failure times do not.
             Text("id", $"{subscription.Name}/{subscription.NumberOf(from)}/{letter}/{dead.FailedSince}"),
-            .. record.Delivery.MessageId is { Length: > 0 } id ? [Text("message.id", id)] : Array.Empty<RecordHeader>(),
+            .. RedriveMessageId.Hide(record.Delivery.MessageId) is { } id
+                ? [Text("message.id", id)]
+                : Array.Empty<RecordHeader>(),
         ];
         var kept = record.Headers.Where(header => !added.Any(known => known.Key == header.Key));
         using var builder = new RecordBatchBuilder();
