@@ -198,12 +198,11 @@ public sealed class RedriveAdmin
                 : new ClusterLogException(ErrorCode.FeatureLevelTooLow, "Redrive jobs need feature level 22.");
         }
 
-        // Several topics are the queues behind one exchange, which hold the same letters.
         var (letters, count) = (new WaitingLetters(_access, subscription), 0L);
         foreach (var topic in found.Letters.Where(static topic => !topic.IsBuffer))
         {
             var (waiting, _) = await letters.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
-            count = Math.Max(count, waiting);
+            count += waiting;
         }
 
         return count;

@@ -33,7 +33,7 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         return (answer.Count, answer.End);
     }
 
-    /// <summary>How many letters are leased to consumers, in the dead-letter queue that has the most.</summary>
+    /// <summary>How many letters are leased to the consumers of dead-letter queues.</summary>
     public async Task<long> CountHeldAsync(IEnumerable<LetterTopic> topics, CancellationToken cancellationToken)
     {
         var held = 0L;
@@ -42,7 +42,7 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
             var (all, _) = await CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
             var free = await AskAsync(new(subscription, topic.Topic, 0, true, []), cancellationToken)
                 .ConfigureAwait(false);
-            held = Math.Max(held, all - free.Count);
+            held += Math.Max(0, all - free.Count);
         }
 
         return held;
