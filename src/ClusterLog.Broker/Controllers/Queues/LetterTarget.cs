@@ -1,0 +1,45 @@
+using System.Text.Json;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>
+/// A queue behind a dead-letter exchange, with the declared arguments that apply to each of its records.
+/// </summary>
+internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long MaxPriority, long? MessageTtl)
+{
+    /// <summary>Whether its messages expire and are then dead-lettered, as in a retry queue.</summary>
+    public bool PassesOn { get; init; }
+
+    /// <summary>Whether it is deleted when its consumers leave.</summary>
+    public bool IsTemporary { get; init; }
+
+    public static LetterTarget Of(SubscriptionInfo queue, PartitionInfo partition, CatalogSnapshot catalog)
+    {
+        var declared = FindArguments(queue.Name, catalog);
+        return new(queue.Name, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl)
+        {
+            PassesOn = queue.Settings.Policy is { TtlMs: > 0, DeadLettersDiscards: true },
+            IsTemporary = declared is { Exclusive: true } or { AutoDelete: true },
+        };
+    }
+
+    private static Arguments? FindArguments(string queue, CatalogSnapshot catalog)
+    {
+        try
+        {
+            return catalog.Find(new("amqp.queue", AclResourceType.Subscription, queue)) is { } entry
+                ? JsonSerializer.Deserialize<Arguments>(entry.Value.Span, JsonSerializerOptions.Web)
+                : null;
+        }
+        catch (JsonException)
+        {
+            // The gateway, too, treats a queue with a malformed definition as one without arguments.
+            return null;
+        }
+    }
+
+    internal sealed record Arguments(long MaxPriority, long? MessageTtl, bool Exclusive, bool AutoDelete);
+}
