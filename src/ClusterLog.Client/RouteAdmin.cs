@@ -29,7 +29,13 @@ public sealed class RouteAdmin
     public async Task<IReadOnlyList<RouteDefinition>> ListAsync(CancellationToken cancellationToken = default)
     {
         var catalog = await ReadAsync([.. AmqpKinds, .. SnsKinds], cancellationToken).ConfigureAwait(false);
-        return [.. catalog.Entries.Select(entry => Find(catalog, entry.Key)).OfType<RouteDefinition>()];
+        return
+        [
+            .. from entry in catalog.Entries
+               let route = Find(catalog, entry.Key)
+               where route is not null
+               select route with { NeedsRepair = entry.CheckedTargets == CatalogEntry.NoAccess },
+        ];
     }
 
     /// <summary>
@@ -45,7 +51,7 @@ public sealed class RouteAdmin
     public async Task CreateAsync(RouteDefinition route, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(route);
-        route = route with { StoredKey = null };
+        route = route with { StoredKey = null, NeedsRepair = false };
         Validate(route);
         await UpdateAsync(route, catalog => ApplyAsync(Creation(catalog, route), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
@@ -139,7 +145,7 @@ public sealed class RouteAdmin
                     ?? throw Missing($"SNS topic '{subscription.Topic}'");
                 return [[CatalogChange.Check(topic.Key, topic.Version), put]];
             default:
-                return existing is null or ExchangeDefinition { AlternateExchange: not null } ? [[put]] : [];
+                return existing is null or ExchangeDefinition { AlternateExchange.Length: > 0 } ? [[put]] : [];
         }
     }
 
@@ -155,15 +161,13 @@ public sealed class RouteAdmin
     };
 
     /// <summary>
-    /// Whether text from a listing names this route. Its key can differ: a listing shows typed arguments as text, and
-    /// the stored name of an exchange whose given name is not recorded.
+    /// Whether text from a listing names this route. Its key can differ: a listing shows the stored name of an exchange
+    /// whose given name is not recorded.
     /// </summary>
     private static bool IsListedAs(RouteDefinition typed, RouteDefinition? listed) => (typed, listed) switch
     {
         (ExchangeDefinition a, ExchangeDefinition b) => (a.VirtualHost, a.Name) == (b.VirtualHost, b.Name),
-        (BindingDefinition a, BindingDefinition b) =>
-            a with { ArgumentTable = b.ArgumentTable, StoredKey = b.StoredKey } == b
-            && a.Arguments.ToHashSet().SetEquals(b.Arguments),
+        (BindingDefinition a, BindingDefinition b) => a with { StoredKey = b.StoredKey, NeedsRepair = false } == b,
         _ => false,
     };
 

@@ -42,6 +42,7 @@ internal sealed class DroppedCopies(ClientServices services)
         DropReason.Missing => ("missing", "the queue does not exist"),
         DropReason.Full => ("full", "the queue is full"),
         DropReason.TooLarge => ("too_large", "they exceed the queue's size limit"),
+        DropReason.Restoring => ("restoring", "the queue is being restored"),
         DropReason.Rejected => ("rejected", "the queue's policy or settings reject them"),
         DropReason.Invalid => ("invalid", "the subscription or its queue has an invalid definition"),
         DropReason.Unauthorized => (

@@ -23,7 +23,8 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.TopicAlreadyExists => "See `clusterlog topic describe NAME`.",
         ErrorCode.UnknownGroup => "See `clusterlog group list`.",
         ErrorCode.GroupNotEmpty => "Stop its consumers first: `clusterlog group describe NAME` shows them.",
-        ErrorCode.UnknownSubscription => "See `clusterlog subscription list`.",
+        ErrorCode.UnknownSubscription =>
+            "See `clusterlog subscription list` or `clusterlog queue list`. A queue in a virtual host needs --vhost.",
         ErrorCode.SubscriptionAlreadyExists => "See `clusterlog subscription describe NAME`.",
         ErrorCode.InvalidReplicaCount => "There cannot be more replicas than brokers: `clusterlog cluster status`.",
         ErrorCode.OffsetOutOfRange => "See `clusterlog topic describe NAME` for the first and the next offset.",

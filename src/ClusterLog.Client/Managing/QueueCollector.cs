@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Client.Managing;
 
@@ -8,11 +9,12 @@ namespace ClusterLog.Client.Managing;
 internal static class QueueCollector
 {
     private const string AmqpKind = "amqp.queue";
+    private const string BindingKind = BindingDefinition.Kind;
 
     public static async Task<IReadOnlyList<QueueSummary>> CollectAsync(Admin admin, CancellationToken cancellationToken)
     {
         var subscriptions = await admin.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
-        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind];
+        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind];
         var entries = await ListAsync(admin.Catalog, kinds, cancellationToken).ConfigureAwait(false);
         var pushes = await admin.Push.ListAsync(cancellationToken).ConfigureAwait(false);
         var helpers = subscriptions.Select(static one => RedriveSubscription.NameOf(one.Name))
@@ -30,7 +32,7 @@ internal static class QueueCollector
     public static async Task<IReadOnlyDictionary<string, QueueName>> CollectNamesAsync(
         CatalogAdmin catalog, CancellationToken cancellationToken)
     {
-        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind];
+        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, BindingKind];
         var names = new Dictionary<string, QueueName>(StringComparer.Ordinal);
         foreach (var entries in await ListAsync(catalog, kinds, cancellationToken).ConfigureAwait(false))
         {
@@ -49,17 +51,26 @@ internal static class QueueCollector
         var lists = kinds.Select(kind => catalog.ListAsync(kind, cancellationToken));
         return (await Task.WhenAll(lists).ConfigureAwait(false))
             .SelectMany(static list => list)
-            .ToLookup(static entry => entry.Key.Resource, StringComparer.Ordinal);
+            .ToLookup(
+                static entry => entry.Key.Kind == BindingKind ? entry.OwnerSubscription : entry.Key.Resource,
+                StringComparer.Ordinal);
     }
 
     private static bool IsSnsEndpoint(PushDescription push) =>
         push.Subscription.StartsWith("sns.", StringComparison.Ordinal)
         && push.Options.ForwardHeaders is ["x-amz-sns-*"];
 
-    private static QueueName? FindName(IEnumerable<CatalogEntry> entries) => entries
-        .Where(static entry => entry.Key.Kind is QueueNameEntry.Kind or QueueNameEntry.SqsKind)
-        .Select(QueueNameEntry.Read)
-        .FirstOrDefault(static name => name is not null);
+    private static QueueName? FindName(IEnumerable<CatalogEntry> entries) =>
+        entries.Select(NameIn).FirstOrDefault(static name => name is not null);
+
+    // Version 0.2.0 kept the given name of an AMQP queue only in its bindings.
+    private static QueueName? NameIn(CatalogEntry entry) => entry.Key.Kind switch
+    {
+        QueueNameEntry.Kind or QueueNameEntry.SqsKind => QueueNameEntry.Read(entry),
+        BindingKind when RouteDefinition.Of(entry) is BindingDefinition { ToExchange: false } binding
+            && binding.DestinationResource == entry.OwnerSubscription => new(binding.Destination, binding.VirtualHost),
+        _ => null,
+    };
 
     private static QueueSummary Summarize(SubscriptionDescription queue, CatalogEntry[] entries)
     {

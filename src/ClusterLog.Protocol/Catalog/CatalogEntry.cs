@@ -5,6 +5,11 @@ namespace ClusterLog.Protocol.Catalog;
 /// <param name="Value">Up to 32 KiB.</param>
 public sealed record CatalogEntry(CatalogKey Key, ReadOnlyMemory<byte> Value)
 {
+    /// <summary>
+    /// In a listing, the <see cref="CheckedTargets"/> of a route that gives no access. Fingerprints are odd.
+    /// </summary>
+    internal const long NoAccess = 2;
+
     /// <summary>A topic with which the entry is deleted; empty for none.</summary>
     public string OwnerTopic { get; init; } = string.Empty;
 

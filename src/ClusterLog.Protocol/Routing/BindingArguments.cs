@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using System.Text.Json.Nodes;
 
 namespace ClusterLog.Protocol.Routing;
 
@@ -30,7 +31,7 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
 
     private string Mode { get; }
 
-    public static BindingArguments Of(IReadOnlyDictionary<string, string> arguments)
+    public static BindingArguments Of(IReadOnlyDictionary<string, JsonNode?> arguments)
     {
         List<byte> bytes = [];
         Span<byte> length = stackalloc byte[sizeof(int)];
@@ -41,9 +42,10 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
                 throw new ArgumentException("The name of an argument can have at most 255 bytes.", nameof(arguments));
             }
 
-            var (nameBytes, valueBytes) = (Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(value));
-            BinaryPrimitives.WriteInt32BigEndian(length, valueBytes.Length);
-            byte[] field = [(byte)nameBytes.Length, .. nameBytes, (byte)'S', .. length, .. valueBytes];
+            var (nameBytes, (_, type, encoded)) = (Encoding.UTF8.GetBytes(name), BindingArgumentJson.Read(name, value));
+            BinaryPrimitives.WriteInt32BigEndian(length, encoded.Length);
+            var prefix = BindingArgument.SizeOf(type) is null ? length : length[..0];
+            byte[] field = [(byte)nameBytes.Length, .. nameBytes, (byte)type, .. prefix, .. encoded.Span];
             bytes.AddRange(field);
         }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -30,13 +31,13 @@ public sealed record BindingDefinition(string Source, string Destination) : Rout
     public string RoutingKey { get; init; } = string.Empty;
 
     /// <summary>
-    /// For a headers exchange, the headers to match and <c>x-match</c>. Values that you set are strings; those of other
-    /// types, which AMQP clients can set, are shown as text.
+    /// For a headers exchange, the headers to match and <c>x-match</c>. A value is a string, a number, a boolean, or
+    /// null, which matches any value. Others are listed as an object with their AMQP <c>type</c> and <c>base64</c>.
     /// </summary>
-    /// <exception cref="ArgumentException">A name has more than 255 bytes.</exception>
-    public IReadOnlyDictionary<string, string> Arguments
+    /// <exception cref="ArgumentException">A name has more than 255 bytes, or a value has no AMQP type.</exception>
+    public IReadOnlyDictionary<string, JsonNode?> Arguments
     {
-        get => ArgumentTable.Items.ToDictionary(static one => one.Name, static one => one.ToText());
+        get => ArgumentTable.Items.ToDictionary(static one => one.Name, BindingArgumentJson.Write);
         init => ArgumentTable = BindingArguments.Of(value);
     }
 

@@ -11,4 +11,5 @@ internal enum DropReason
     Rejected,
     Invalid,
     Unauthorized,
+    Restoring,
 }

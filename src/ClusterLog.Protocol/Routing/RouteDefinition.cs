@@ -17,6 +17,12 @@ public abstract record RouteDefinition
     {
     }
 
+    /// <summary>
+    /// Whether a listed route gives publishers no access, because its creator is not known to have had Write on its
+    /// destination. Create it again, as a user with that right, to repair it.
+    /// </summary>
+    public bool NeedsRepair { get; internal init; }
+
     /// <summary>The key of a listed definition, where it does not follow from the other properties.</summary>
     internal CatalogKey? StoredKey { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using Microsoft.AspNetCore.Builder;
@@ -21,16 +22,17 @@ internal static class RoutingRoutes
         amqp.MapGet("/exchanges", static (ApiCall call, int? limit, string? cursor, string? vhost) =>
                 ListAsync<ExchangeDefinition>(call, new(limit, cursor), one => IsIn(vhost, one.VirtualHost)))
             .Named("listExchanges", "List exchanges, without the built-in ones");
-        amqp.MapPost("/exchanges", static (ApiCall call, ExchangeDefinition body) => CreateAsync(call, body))
+        amqp.MapPost("/exchanges", static (ApiCall call, NewExchange body) => CreateAsync(call, body.ToDefinition()))
             .Named("createExchange", "Create an exchange, unless an equal one exists");
         amqp.MapDelete("/exchanges/{exchange}", DeleteExchangeAsync)
             .Named("deleteExchange", "Delete an exchange and its bindings").Produces(NoContent);
         amqp.MapGet("/bindings", static (ApiCall call, int? limit, string? cursor, string? vhost) =>
                 ListAsync<BindingDefinition>(call, new(limit, cursor), one => IsIn(vhost, one.VirtualHost)))
             .Named("listBindings", "List bindings");
-        amqp.MapPost("/bindings", static (ApiCall call, BindingDefinition body) => CreateAsync(call, body))
+        amqp.MapPost("/bindings", static (ApiCall call, BindingFields body) => CreateAsync(call, body.ToDefinition()))
             .Named("createBinding", "Bind a queue or an exchange to an exchange");
-        amqp.MapPost("/bindings/remove", static (ApiCall call, BindingDefinition body) => DeleteAsync(call, body))
+        amqp.MapPost("/bindings/remove", static (ApiCall call, BindingFields body) =>
+                DeleteAsync(call, body.ToDefinition()))
             .Named("deleteBinding", "Delete the binding with exactly these fields").Produces(NoContent);
     }
 
@@ -48,7 +50,7 @@ internal static class RoutingRoutes
                 ListAsync<SnsSubscriptionDefinition>(call, new(limit, cursor), one => IsIn(topic, one.Topic)))
             .Named("listSnsSubscriptions", "List SNS subscriptions");
         sns.MapPost("/subscriptions", SubscribeAsync)
-            .Named("createSnsSubscription", "Subscribe an SQS queue to an SNS topic");
+            .Named("createSnsSubscription", "Subscribe a queue to an SNS topic");
         sns.MapDelete("/topics/{name}/subscriptions/{id}", UnsubscribeAsync)
             .Named("deleteSnsSubscription", "Delete an SNS subscription").Produces(NoContent);
     }
@@ -108,8 +110,50 @@ internal static class RoutingRoutes
         Array.ForEach(names, name => call.Names.Translator.Resolve(name.Name, name.VirtualHost));
     }
 
+    // NeedsRepair is ignored here and below, so that a listed route can be posted unchanged.
+    internal sealed record NewExchange(
+        string Name,
+        string Type,
+        string? VirtualHost = null,
+        bool? Durable = null,
+        bool? AutoDelete = null,
+        bool? Internal = null,
+        string? AlternateExchange = null,
+        bool? NeedsRepair = null)
+    {
+        public ExchangeDefinition ToDefinition() => new(Name, Type)
+        {
+            VirtualHost = VirtualHost ?? QueueNames.DefaultVirtualHost,
+            Durable = Durable ?? true,
+            AutoDelete = AutoDelete ?? false,
+            Internal = Internal ?? false,
+            AlternateExchange = AlternateExchange,
+        };
+    }
+
+    internal sealed record BindingFields(
+        string Source,
+        string Destination,
+        string? VirtualHost = null,
+        bool? ToExchange = null,
+        string? RoutingKey = null,
+        Dictionary<string, JsonNode?>? Arguments = null,
+        bool? NeedsRepair = null)
+    {
+        public BindingDefinition ToDefinition() => new(Source, Destination)
+        {
+            VirtualHost = VirtualHost ?? QueueNames.DefaultVirtualHost,
+            ToExchange = ToExchange ?? false,
+            RoutingKey = RoutingKey ?? "",
+            Arguments = Arguments ?? [],
+        };
+    }
+
     internal sealed record NewSnsTopic(
-        string Name, Dictionary<string, ScalarText>? Attributes = null, Dictionary<string, ScalarText>? Tags = null)
+        string Name,
+        Dictionary<string, ScalarText>? Attributes = null,
+        Dictionary<string, ScalarText>? Tags = null,
+        bool? NeedsRepair = null)
     {
         public SnsTopicDefinition ToDefinition() =>
             new(Name) { Attributes = Require.Settings(Attributes), Tags = Require.Settings(Tags) };

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -37,17 +39,35 @@ public sealed class QueueNameTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
-    public async Task Delete_BindingWithATypedArgument_IsFoundByItsListedText()
+    public async Task List_BoundQueueWithoutARecordedName_TakesItFromTheBinding()
     {
         await One.DeclareAsync(Name);
-        await One.QueueBindAsync(Name, "amq.headers", "", Table(("n", 7)));
-        var typed = new BindingDefinition("amq.headers", Name) { VirtualHost = Host };
+        await One.QueueBindAsync(Name, "amq.direct", "");
+        await Admin.Catalog.ChangeAsync([CatalogChange.Delete(QueueNameEntry.For(new(Name, Host))[0].Key)]);
 
-        Assert.False(await Admin.Routes.DeleteAsync(typed with { Arguments = Argument("8") }));
-        Assert.True(await Admin.Routes.DeleteAsync(typed with { Arguments = Argument("7") }));
-        Assert.DoesNotContain(await Admin.Routes.ListAsync(), one => (one as BindingDefinition)?.VirtualHost == Host);
+        Assert.Equal(Name, Assert.Single(await ListAsync()).Name);
+    }
 
-        static Dictionary<string, string> Argument(string value) => new() { ["n"] = value };
+    [Fact]
+    public async Task Binding_WithTypedArguments_IsDeletedAndCreatedAsListed()
+    {
+        await One.DeclareAsync(Name);
+        var table = Table(("n", 7), ("on", true), ("real", 1.5), ("single", 1.5f), ("whole", 2.0));
+        await One.QueueBindAsync(Name, "amq.headers", "", table);
+        var listed = (await Admin.Routes.ListAsync()).OfType<BindingDefinition>()
+            .Single(one => one.VirtualHost == Host);
+        var json = JsonSerializer.Serialize(listed.Arguments);
+        var binding = new BindingDefinition("amq.headers", Name)
+        {
+            VirtualHost = Host,
+            Arguments = JsonSerializer.Deserialize<Dictionary<string, JsonNode?>>(json)!,
+        };
+
+        Assert.True(await Admin.Routes.DeleteAsync(binding));
+        await Admin.Routes.CreateAsync(binding);
+
+        await One.SendAsync("", "a", new() { Headers = table }, exchange: "amq.headers");
+        Assert.Equal("a", await One.DrainAsync(Name));
     }
 
     private async Task<IEnumerable<QueueSummary>> ListAsync() =>

@@ -179,7 +179,10 @@ public sealed class SubscriptionTests
     }
 
     [Theory]
-    [InlineData("subscription describe nope", "error: UnknownSubscription: Subscription 'nope' does not exist. See `clusterlog subscription list`.")]
+    [InlineData(
+        "subscription describe nope",
+        "error: UnknownSubscription: Subscription 'nope' does not exist. See `clusterlog subscription list` or "
+        + "`clusterlog queue list`. A queue in a virtual host needs --vhost.")]
     [InlineData("subscription create mails --topic orders", "error: SubscriptionAlreadyExists: Subscription 'mails' exists already. See `clusterlog subscription describe NAME`.")]
     [InlineData("subscription create bills --topic nope", "error: UnknownTopic:")]
     public async Task Command_ThatCannotBeDone_FailsAndSaysWhatToDo(string line, string expected)

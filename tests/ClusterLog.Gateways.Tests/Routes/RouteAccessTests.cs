@@ -76,6 +76,7 @@ public sealed class RouteAccessTests(SecureCluster secure)
             Put(new BindingDefinition("rta-x", "guarded") { ToExchange = true }),
             Put(new ExchangeDefinition("rta-y", "direct") { AlternateExchange = "guarded" }),
             Put(SnsSubscriptionDefinition.ToQueue("shared", "absent")),
+            Put(SnsSubscriptionDefinition.ToQueue("shared", "rta-alias")),
             Put(With(own, "RedrivePolicy", """{"deadLetterTargetArn":"arn:aws:sqs:r:0:payroll"}""")),
             CatalogChange.Put(own.ToEntry() with { Key = others[4].Key }),
             CatalogChange.Delete(others[2].Key), CatalogChange.Delete(others[3].Key),
@@ -104,6 +105,8 @@ public sealed class RouteAccessTests(SecureCluster secure)
         }
 
         await tenant.Admin.Routes.CreateAsync(own, Token);
+        var toDefault = new ExchangeDefinition("rta-z", "direct") { AlternateExchange = "" };
+        await tenant.Admin.Routes.CreateAsync(toDefault, Token);
         Assert.True(await tenant.Admin.Routes.DeleteAsync(own, Token));
         Assert.True(await tenant.Admin.Routes.DeleteAsync(others[0], Token));
     }

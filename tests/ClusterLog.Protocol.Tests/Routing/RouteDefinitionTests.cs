@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -35,8 +37,8 @@ public sealed class RouteDefinitionTests
         Assert.Equal(Released.Select(static entry => entry.Key),
             routes.Select(static route => route.StoredKey ?? route.Key));
         Assert.Equal(
-            new Dictionary<string, string> { ["n"] = "7", ["s"] = "eu", ["x-match"] = "any" },
-            ((BindingDefinition)routes[0]).Arguments);
+            """{"n":7,"s":"eu","x-match":"any"}""",
+            JsonSerializer.Serialize(((BindingDefinition)routes[0]).Arguments));
         var subscription = (SnsSubscriptionDefinition)routes[6];
         Assert.Equal(("sales", "billing", "dead"),
             (subscription.Topic, subscription.Queue, subscription.DeadLetterQueue));
@@ -66,7 +68,7 @@ public sealed class RouteDefinitionTests
     [Fact]
     public void Parse_NamesThatAreHashedInTheKey_ReturnsThem()
     {
-        var arguments = new Dictionary<string, string> { ["x-match"] = "any", ["é"] = "ü" };
+        var arguments = new Dictionary<string, JsonNode?> { ["x-match"] = "any", ["é"] = "ü" };
         RouteDefinition[] routes =
         [
             new ExchangeDefinition("büro post", "headers") { VirtualHost = "/shop" },
@@ -75,6 +77,32 @@ public sealed class RouteDefinitionTests
 
         Assert.All(routes, static route => Assert.Equal(route, RouteDefinition.Parse(route.ToEntry())));
     }
+
+    [Fact]
+    public void Argument_OfAnyType_SurvivesJson() =>
+        Assert.All(Enumerable.Range(0, 600), static seed =>
+        {
+            const string Types = "SxAFVtbBsuIifDlLdT";
+            var (random, type) = (new Random(seed), Types[seed % Types.Length]);
+            var size = BindingArgument.SizeOf(type) ?? seed % 5;
+            var bytes = random.GetItems<byte>([0, 0, 0, 1, 64, 127, 128, 240], size);
+
+            var json = BindingArgumentJson.Write(new("n", type, bytes))?.ToJsonString() ?? "null";
+
+            var read = BindingArgumentJson.Read("n", JsonNode.Parse(json));
+            Assert.Equal((type, Convert.ToHexString(bytes)), (read.Type, Convert.ToHexString(read.Bytes.Span)));
+        });
+
+    [Theory]
+    [InlineData("[1]")]
+    [InlineData("{}")]
+    [InlineData("1e999")]
+    [InlineData("9223372036854775808")]
+    [InlineData("""{"type":"f","base64":"AA=="}""")]
+    [InlineData("""{"type":"?","base64":""}""")]
+    [InlineData("""{"type":"x","base64":"!"}""")]
+    public void Argument_WithoutAnAmqpType_IsRefused(string json) =>
+        Assert.Throws<ArgumentException>(() => BindingArgumentJson.Read("n", JsonNode.Parse(json)));
 
     [Fact]
     public void Parse_MutatedEntries_GivesADefinitionOrAFormatException() =>

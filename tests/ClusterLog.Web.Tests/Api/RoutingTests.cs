@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ClusterLog.Web.Tests.Clusters;
 
 namespace ClusterLog.Web.Tests.Api;
@@ -27,6 +28,26 @@ public sealed class RoutingTests(SecureCluster secure)
         await _admin.OkAsync("DELETE exchanges/-?name=..&vhost=web");
         await _admin.OkAsync("DELETE exchanges/a%2Fb?vhost=web");
         (await _admin.OkAsync("GET exchanges?vhost=web")).Has("items", "");
+    }
+
+    [Fact]
+    public async Task Binding_WithTypedArgumentsAndNullFields_IsRemovedAsListed()
+    {
+        const string Arguments = "{'any':null,'n':1,'on':true,'real':1.5,'s':'1'}";
+        await _admin.OkAsync("POST exchanges", "{'name':'web-typed','type':'headers','virtualHost':null}");
+        (await _admin.SendAsync("POST exchanges", "{'name':'web-null','type':null}")).IsProblem(400, "InvalidArgument");
+        const string Ends = "'source':'web-typed','destination':'amq.direct','toExchange':true";
+        (await _admin.SendAsync("POST bindings", $"{{{Ends},'arguments':{{'n':[1]}}}}"))
+            .IsProblem(400, "InvalidArgument");
+        await _admin.OkAsync("POST bindings", $"{{{Ends},'routingKey':null,'arguments':{Arguments}}}");
+
+        var listed = JsonElement.Parse((await _admin.OkAsync("GET bindings?vhost=/")).Text).GetProperty("items")
+            .EnumerateArray().Single(static one => one.GetProperty("source").ValueEquals("web-typed"));
+
+        Assert.Equal(Arguments.Replace('\'', '"'), listed.GetProperty("arguments").GetRawText());
+        Assert.False(listed.GetProperty("needsRepair").GetBoolean());
+        (await _admin.SendAsync("POST bindings/remove", $"{{{Ends},'arguments':null}}")).IsProblem(404, "UnknownRoute");
+        await _admin.OkAsync("POST bindings/remove", listed.GetRawText());
     }
 
     [Fact]

@@ -97,7 +97,8 @@ internal sealed class CatalogService(ClientServices services)
     {
         services.RequireCaughtUp();
         var (page, bytes) = (new List<CatalogEntry>(), 0);
-        var entries = services.Metadata.Snapshot.Catalog.From(after.Kind.Length > 0 ? after : new(kind, 0, ""))
+        var (access, snapshot) = (request.Access, services.Metadata.Snapshot);
+        var entries = snapshot.Catalog.From(after.Kind.Length > 0 ? after : new(kind, 0, ""))
             .TakeWhile(entry => kind.Length == 0 || entry.Key.Kind == kind);
         foreach (var entry in entries.Where(entry => entry.Key != after && request.Access.CanSee(entry.Key.Type, entry.Key.Resource)))
         {
@@ -106,7 +107,7 @@ internal sealed class CatalogService(ClientServices services)
                 return (page, true);
             }
 
-            page.Add(entry.Key.IsSecret ? entry with { Value = default } : entry);
+            page.Add(entry.Key.IsSecret ? entry with { Value = default } : RouteRules.Show(access, snapshot, entry));
             bytes += CatalogSnapshot.SizeOf(page[^1]);
         }
 

@@ -53,6 +53,16 @@ internal sealed class RouteRules
         && stored.Value.Span.SequenceEqual(entry.Value.Span)
         && RouteTargets.Of(snapshot, stored).Names.Length > 0;
 
+    /// <summary>An entry as listings show it: a route that gives publishers no access has a mark.</summary>
+    public static CatalogEntry Show(Authorizer access, MetadataSnapshot snapshot, CatalogEntry entry) =>
+        RouteDefinition.IsKind(entry.Key.Kind)
+        && access.Mode != AuthorizationMode.Off
+        && snapshot.FeatureLevel >= FeatureLevel.QueueModel
+        && RouteTargets.Of(snapshot, entry).Names.Length > 0
+        && !RouteGrants.IsTrusted(snapshot, entry)
+            ? entry with { CheckedTargets = CatalogEntry.NoAccess }
+            : entry;
+
     private static bool IsAboutRoutes(CatalogChange change) => change.Action != CatalogAction.Check
         && (RouteDefinition.IsKind(change.Entry.Key.Kind) || change.Entry.Key.Kind == ExchangeDefinition.BoundKind);
 
@@ -125,10 +135,7 @@ internal sealed class RouteRules
             case SnsTopicDefinition when isDelete:
                 _access.Topic(source, AclOperation.Delete);
                 break;
-            case SnsSubscriptionDefinition subscription
-                when !_access.Allows(AclResourceType.Topic, source, AclOperation.Delete):
-                _access.Topic(subscription.Destination, AclOperation.Write);
-                break;
+            case SnsSubscriptionDefinition when !_access.Allows(AclResourceType.Topic, source, AclOperation.Delete):
             case BindingDefinition binding
                 when HasExchange(source) && (!binding.ToExchange || HasExchange(binding.DestinationResource)):
                 _access.Topic(RouteTargets.Of(_before, stored).Names[0], AclOperation.Write);
@@ -188,6 +195,14 @@ internal sealed class RouteRules
         if (subscription.Queue is null && entry.OwnerSubscription != subscription.Destination)
         {
             throw Invalid(entry.Key, $"its owner subscription must be '{subscription.Destination}'");
+        }
+
+        foreach (var queue in new[] { subscription.Queue, subscription.DeadLetterQueue }.OfType<string>())
+        {
+            if (_before.Subscriptions.GetValueOrDefault(QueueNames.Of(queue))?.Patterns is not null)
+            {
+                throw Invalid(entry.Key, $"'{queue}' subscribes to a topic pattern, so nothing can be sent to it");
+            }
         }
 
         if (_before.Catalog.Find(entry.Key) is null

@@ -23,16 +23,21 @@ internal readonly record struct RouteTargets(string[] Names, bool AreExchanges =
     /// <summary>No names for other kinds, for malformed entries and for routes that lead nowhere.</summary>
     public static RouteTargets Of(MetadataSnapshot snapshot, CatalogEntry? entry) => RouteDefinition.Of(entry) switch
     {
-        ExchangeDefinition { AlternateExchange: { } alternate } =>
+        // The default exchange has no ACLs: its messages need the publisher's own right on the queue.
+        ExchangeDefinition { AlternateExchange: { Length: > 0 } alternate } =>
             new([AmqpValues.Sibling(entry!.Key.Resource, alternate)], AreExchanges: true),
         BindingDefinition { ToExchange: true } binding => new([binding.DestinationResource], AreExchanges: true),
-
-        // Any subscription is a queue to AMQP, and its topic can have another name.
-        BindingDefinition { DestinationResource: var queue } =>
-            new([snapshot.Subscriptions.GetValueOrDefault(queue)?.Topic ?? queue]),
+        BindingDefinition binding => new([TopicOf(snapshot, binding.DestinationResource)]),
         SnsSubscriptionDefinition { DeadLetterQueue: { } letters } subscription =>
-            new([subscription.Destination, QueueNames.Of(letters)]),
-        SnsSubscriptionDefinition subscription => new([subscription.Destination]),
+            new([TopicOf(snapshot, subscription), TopicOf(snapshot, QueueNames.Of(letters))]),
+        SnsSubscriptionDefinition subscription => new([TopicOf(snapshot, subscription)]),
         _ => new([]),
     };
+
+    private static string TopicOf(MetadataSnapshot snapshot, SnsSubscriptionDefinition subscription) =>
+        subscription.Queue is null ? subscription.Destination : TopicOf(snapshot, subscription.Destination);
+
+    // Any subscription is a queue, and its topic can have another name.
+    private static string TopicOf(MetadataSnapshot snapshot, string queue) =>
+        snapshot.Subscriptions.GetValueOrDefault(queue)?.Topic ?? queue;
 }

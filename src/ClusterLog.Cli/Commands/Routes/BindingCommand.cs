@@ -1,7 +1,10 @@
 using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using ClusterLog.Cli.Output;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Routes;
 
@@ -31,10 +34,16 @@ internal static class BindingCommand
 
         // A binding has no settings beyond its identity, so creating it again succeeds with or without the option.
         command.Add(Existence.IfNotExists("binding"));
-        return RouteRun.Bind(host, command, ExchangeCommand.Hint, run =>
+        return RouteRun.Bind(host, command, ExchangeCommand.Hint, async run =>
         {
             var binding = read(run.Parse);
-            return run.CreateAsync(binding, Describe(run, binding));
+            var exitCode = await run.CreateAsync(binding, Describe(run, binding));
+            if (!binding.ToExchange)
+            {
+                await run.WarnAboutQueueAsync(binding.Destination, binding.VirtualHost);
+            }
+
+            return exitCode;
         });
     }
 
@@ -62,7 +71,8 @@ internal static class BindingCommand
             return await run.PrintAsync(
                 new BindingListJson(bindings),
                 ["SOURCE", "VHOST", "TO", "DESTINATION", "ROUTING KEY", "ARGUMENTS"],
-                bindings.Select(ToRow));
+                bindings,
+                ToRow);
         });
     }
 
@@ -94,18 +104,48 @@ internal static class BindingCommand
             HelpName = "KEY",
         };
         var arguments = SettingsOption.New("Header to match, or x-match; repeatable", "tenant=7", [], "--argument");
+        var typed = new Option<string>("--arguments-json")
+        {
+            Description = "Arguments as a JSON object, for numbers, booleans and null. --argument gives strings",
+            HelpName = "JSON",
+        };
         var virtualHost = VirtualHostOption.Create("Virtual host of both ends. Default: /");
         command.Add(source);
         command.Add(destination);
-        Array.ForEach<Option>([routingKey, arguments, toExchange, virtualHost], command.Add);
+        Array.ForEach<Option>([routingKey, arguments, typed, toExchange, virtualHost], command.Add);
         return parse => new(parse.GetRequiredValue(source), parse.GetRequiredValue(destination))
         {
             VirtualHost = parse.GetValue(virtualHost) ?? QueueNames.DefaultVirtualHost,
             ToExchange = parse.GetValue(toExchange),
             RoutingKey = parse.GetValue(routingKey) ?? "",
-            Arguments = parse.GetValue(arguments) ?? [],
+            Arguments = ReadArguments(parse.GetValue(typed) ?? "{}", parse.GetValue(arguments) ?? []),
         };
     }
+
+    private static Dictionary<string, JsonNode?> ReadArguments(string json, Dictionary<string, string> strings)
+    {
+        if (JsonText.Parse(json) is not { ValueKind: JsonValueKind.Object } typed)
+        {
+            throw new UsageException("""--arguments-json must be a JSON object, such as '{"tenant": 7}'.""");
+        }
+
+        var arguments = strings.ToDictionary(static one => one.Key, static JsonNode? (one) => one.Value);
+        foreach (var field in typed.EnumerateObject())
+        {
+            if (!arguments.TryAdd(field.Name, JsonNode.Parse(field.Value.GetRawText())))
+            {
+                throw new UsageException($"The argument '{field.Name}' is given twice.");
+            }
+        }
+
+        return arguments;
+    }
+
+    /// <summary>In the form of the option that sets them.</summary>
+    private static string ShowArguments(IReadOnlyDictionary<string, JsonNode?> arguments) =>
+        arguments.Values.All(static value => value?.GetValueKind() == JsonValueKind.String)
+            ? RouteRun.Pairs(arguments.Select(static one => KeyValuePair.Create(one.Key, $"{one.Value}")))
+            : new JsonObject(arguments).ToJsonString();
 
     private static string Describe(RouteRun run, BindingDefinition binding) =>
         $"binding from exchange {run.Quote(binding.Source, binding.VirtualHost)} "
@@ -121,6 +161,6 @@ internal static class BindingCommand
         KindOfDestination(binding),
         binding.Destination,
         binding.RoutingKey is "" ? "''" : binding.RoutingKey,
-        RouteRun.Pairs(binding.Arguments),
+        ShowArguments(binding.Arguments),
     ];
 }

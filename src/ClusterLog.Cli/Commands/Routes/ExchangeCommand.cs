@@ -81,7 +81,8 @@ internal static class ExchangeCommand
             return await run.PrintAsync(
                 new ExchangeListJson(exchanges),
                 ["EXCHANGE", "VHOST", "TYPE", "AUTO-DELETE", "INTERNAL", "ALTERNATE"],
-                exchanges.Select(ToRow));
+                exchanges,
+                ToRow);
         });
     }
 

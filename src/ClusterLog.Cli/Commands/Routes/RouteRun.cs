@@ -53,6 +53,52 @@ internal sealed class RouteRun(AccountRun run, string hint)
     public Task<int> PrintAsync<T>(T json, string[] headers, IEnumerable<string[]> rows) =>
         run.ListAsync(json, headers, rows);
 
+    /// <summary>Adds a column and a warning if any route needs repair.</summary>
+    public Task<int> PrintAsync<T, TRoute>(
+        T json, string[] headers, List<TRoute> routes, Func<TRoute, string[]> toRow)
+        where TRoute : RouteDefinition
+    {
+        if (!routes.Exists(static route => route.NeedsRepair))
+        {
+            return PrintAsync(json, headers, routes.Select(toRow));
+        }
+
+        run.Context.Warn(
+            "Routes that need repair carry only the messages of publishers with Write on the queue. "
+            + "Create each again as a user with Write on its destination.");
+        return PrintAsync(
+            json,
+            [.. headers, "NEEDS REPAIR"],
+            routes.Select(route => toRow(route).Append(route.NeedsRepair ? "yes" : "no").ToArray()));
+    }
+
+    /// <summary>Warns if copies for this queue also reach other queues, or if it does not exist.</summary>
+    public async Task WarnAboutQueueAsync(string name, string virtualHost)
+    {
+        IReadOnlyList<QueueSummary> queues;
+        try
+        {
+            queues = await run.Client.Admin.Queues.ListAsync(run.Cancel);
+        }
+        catch (ClusterLogException error)
+        {
+            run.Context.Warn($"Could not check which queues share the topic of '{name}': {error.Message}");
+            return;
+        }
+
+        var stored = QueueNames.Of(name, virtualHost);
+        if (queues.FirstOrDefault(one => one.StoredName == stored) is not { } queue)
+        {
+            run.Context.Warn($"You may not describe the queue '{name}', or it does not exist and gets nothing yet.");
+        }
+        else if (queues.Where(one => one.Topic == queue.Topic && one != queue).ToList() is [_, ..] others)
+        {
+            run.Context.Warn(
+                $"Messages for '{name}' are stored once in its topic, so the topic's other subscriptions get them too: "
+                + $"{string.Join(", ", others.Select(static one => $"'{one.Name}'"))}.");
+        }
+    }
+
     /// <param name="what">Such as "exchange 'orders'".</param>
     public async Task<int> CreateAsync(RouteDefinition route, string what, Option<bool>? ifNotExists = null)
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Cli.Commands.Routes;
@@ -12,7 +13,7 @@ internal static class SnsCommand
     private static readonly CommandExample CreateTopic = new("Create a topic", "clusterlog sns topic create orders");
 
     private static readonly CommandExample Subscribe =
-        new("Subscribe an SQS queue", "clusterlog sns subscription create orders billing");
+        new("Subscribe a queue", "clusterlog sns subscription create orders billing");
 
     private static readonly CommandExample ListTopics = new("Print a table", "clusterlog sns topic list");
 
@@ -94,27 +95,29 @@ internal static class SnsCommand
 
     private static Command NewSubscription(CliHost host)
     {
-        var (topic, queue) = (Topic(), RouteRun.Argument("QUEUE", "SQS queue name"));
+        var (topic, queue) = (Topic(), RouteRun.Argument("QUEUE", "Name of an SQS, AMQP or native queue"));
         var attributes = Attributes(
             "RawMessageDelivery=true", "RawMessageDelivery", "FilterPolicy", "FilterPolicyScope", "RedrivePolicy");
         var ifNotExists = Existence.IfNotExists("subscription");
         var command = new CliCommand(
             "create",
-            "Subscribe an SQS queue to an SNS topic",
+            "Subscribe a queue to an SNS topic",
             Subscribe,
             new("No envelope", "clusterlog sns subscription create orders mails --attribute RawMessageDelivery=true"))
         {
             topic, queue, attributes, ifNotExists,
         };
         command.Details = "Needs Read on the topic and Write on the queue. HTTP endpoints need an SNS client.";
-        return RouteRun.Bind(host, command, Hint, run =>
+        return RouteRun.Bind(host, command, Hint, async run =>
         {
             var (from, to) = (run.Parse.GetRequiredValue(topic), run.Parse.GetRequiredValue(queue));
             var subscription = SnsSubscriptionDefinition.ToQueue(from, to) with
             {
                 Attributes = run.Parse.GetValue(attributes) ?? [],
             };
-            return run.CreateAsync(subscription, Describe(from, to), ifNotExists);
+            var exitCode = await run.CreateAsync(subscription, Describe(from, to), ifNotExists);
+            await run.WarnAboutQueueAsync(to, QueueNames.DefaultVirtualHost);
+            return exitCode;
         });
     }
 
@@ -131,10 +134,11 @@ internal static class SnsCommand
             return await run.PrintAsync(
                 new SnsSubscriptionListJson(subscriptions),
                 ["TOPIC", "ID", "PROTOCOL", "STATE", "ENDPOINT"],
-                subscriptions.Select(static one => new[]
-                {
+                subscriptions,
+                static one =>
+                [
                     one.Topic, one.Id, one.Protocol, one.IsPending ? "pending" : "confirmed", one.Queue ?? one.Endpoint,
-                }));
+                ]);
         });
     }
 
