@@ -25,10 +25,12 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         _ => throw new AmqpException(Enum.IsDefined(method) ? ReplyCode.CommandInvalid : ReplyCode.NotImplemented, $"method {(int)method >>> 16}.{(ushort)method}"),
     };
 
-    private static string ReadName(ref FieldReader reader)
+    private string ReadName(ref FieldReader reader)
     {
         reader.Short();
-        return reader.Text();
+        var name = reader.Text();
+        host.Mentioned.Add(name.Length > 0 ? name : _lastDeclared);
+        return name;
     }
 
     private async Task DeclareExchangeAsync(FieldReader reader)
@@ -51,6 +53,7 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
                 AlternateExchange = arguments.Name("alternate-exchange"),
             };
             arguments.RejectRest();
+            host.Mentioned.Add(definition.AlternateExchange);
             await _exchanges.DeclareAsync(definition, connection.Closing);
         }
 
@@ -68,6 +71,7 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
     {
         var toExchange = method is Method.ExchangeBind or Method.ExchangeUnbind;
         var (destination, source, key) = (ReadName(ref reader), reader.Text(), reader.Text());
+        host.Mentioned.Add(source);
         if (!toExchange && destination.Length == 0)
         {
             (destination, key) = (_lastDeclared, key.Length == 0 ? _lastDeclared : key);
@@ -114,7 +118,9 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         name = name.Length > 0 ? name : isPassive ? _lastDeclared : QueueDeclarations.NewName("amq.gen-");
         if (!isPassive)
         {
-            await queues.DeclareAsync(name, new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments), connection.Closing);
+            var definition = new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments);
+            host.Mentioned.Add(definition.DeadLetterExchange);
+            await queues.DeclareAsync(name, definition, connection.Closing);
         }
 
         var queue = queues.Get(_lastDeclared = name);

@@ -25,8 +25,15 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// <summary>Returns the callback for the copies' reports.</summary>
     /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
     /// <param name="exchange">Null for the default exchange.</param>
+    /// <param name="refusal">Fails the publish if no queue stores it.</param>
     public Action<DeliveryReport> Add(
-        int copies, int bytes, bool mayOverflow, bool isByName, string? exchange, ClusterLogException? routingError)
+        int copies,
+        int bytes,
+        bool mayOverflow,
+        bool isByName,
+        string? exchange,
+        ClusterLogException? routingError,
+        ClusterLogException? refusal)
     {
         lock (connection.Gate)
         {
@@ -36,6 +43,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
                 RoutedAt = writer.MetadataVersion,
                 Copies = copies,
                 Error = routingError,
+                Refusal = refusal,
             };
             connection.AddPublishing(bytes);
             _pending.Enqueue(pending);
@@ -94,16 +102,21 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         EndRoutedCopy(pending, report, await writer.WasQueueDeletedAsync(report, pending.RoutedAt));
 
     /// <summary>
-    /// As in RabbitMQ, a full queue gets the publish nacked. A queue whose settings refuse the message does that only
-    /// if no other queue stores it, so that one subscriber cannot fail what the others receive.
+    /// As in RabbitMQ, a full queue gets the publish nacked. A queue that is being restored, or whose settings refuse
+    /// the message, does that only if no other queue stores it, so that one subscriber cannot fail the others.
     /// </summary>
     private void EndRoutedCopy(Pending pending, in DeliveryReport report, bool isGone)
     {
         var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error!.Code);
         writer.ReportDropped(pending.Exchange!, report.Topic, reason);
-        if (reason is DropReason.TooLarge or DropReason.Rejected)
+        lock (connection.Gate)
         {
-            pending.Refusal = report.Error;
+            pending.Refusal = reason switch
+            {
+                DropReason.Restoring => report.Error,
+                DropReason.TooLarge or DropReason.Rejected => pending.Refusal ?? report.Error,
+                _ => pending.Refusal,
+            };
         }
 
         EndCopy(pending, reason is DropReason.Full or DropReason.Failed ? report.Error : null);
@@ -182,14 +195,15 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
         public ClusterLogException? Error { get; set; }
 
-        /// <summary>Why a bound queue's settings refused its copy.</summary>
+        /// <summary>Why a bound queue did not get its copy, where that matters only if no other queue does.</summary>
         public ClusterLogException? Refusal { get; set; }
 
         /// <summary>Whether any queue has stored a copy.</summary>
         public bool IsStored { get; set; }
 
         /// <summary>Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch that overflowed.</summary>
-        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated || Error == Refusal
+        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated
+            || (Error == Refusal && Error?.Code is not (ErrorCode.TopicRestoring or ErrorCode.AccessDenied))
             || (MayOverflow && Error?.Code is ErrorCode.QueueFull or ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer);
 
         public void OnDelivery(DeliveryReport report) => Owner.OnDelivery(this, report);

@@ -18,6 +18,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var exchange = host.FindExchange(message.Exchange);
         if (message.Exchange.Length > 0)
         {
+            host.Mentioned.Add(message.Exchange);
             writer.Access.Authorize(exchange?.Resource ?? host.ResourceOf(message.Exchange));
         }
 
@@ -51,6 +52,8 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
         var queues = named ?? (canRoute ? _router.Route(message) : []);
         var exchange = message.Exchange.Length > 0 ? message.Exchange : null;
+        ClusterLogException? refusal = null;
+        host.Mentioned.Add(message.RoutingKey);
         if (exchange is null)
         {
             foreach (var queue in queues)
@@ -60,7 +63,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
         else if (canRoute)
         {
-            _router.RemoveUnauthorized(message, writer.Access);
+            refusal = _router.RemoveUnauthorized(message, writer.Access);
         }
 
         if (canRoute && queues.Count == 0 && publication.IsMandatory)
@@ -76,7 +79,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
         var onDelivery = Confirms.Add(
             queues.Count, (int)bytes, mayOverflow, isByName: named is not null,
-            exchange, canRoute ? null : Router.UnknownRoute());
+            exchange, canRoute ? null : Router.UnknownRoute(), refusal);
         try
         {
             await writer.WriteAsync(message, queues, onDelivery, connection.Closing);

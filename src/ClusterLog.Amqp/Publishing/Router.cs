@@ -35,10 +35,13 @@ internal sealed class Router(VirtualHost host)
 
     /// <summary>
     /// Removes from the last route each queue on which neither the publisher nor the maker of its bindings has a right.
+    /// Fails if that leaves none.
     /// </summary>
-    public void RemoveUnauthorized(Message message, PublishAccess access)
+    /// <returns>The error for the case that no remaining queue stores the message; null if none was removed.</returns>
+    public ClusterLogException? RemoveUnauthorized(Message message, PublishAccess access)
     {
         List<string>? granted = null;
+        Queue? denied = null;
         for (var i = _queues.Count - 1; i >= 0; i--)
         {
             if (access.PathTo(_queues[i]) != CopyPath.Granted)
@@ -52,9 +55,19 @@ internal sealed class Router(VirtualHost host)
             {
                 var source = host.ResourceOf(message.Exchange);
                 host.Broker.Routes.ReportDropped(source, _queues[i].Topic, DropReason.Unauthorized);
+                denied = _queues[i];
                 _queues.RemoveAt(i);
             }
         }
+
+        if (denied is not null && _queues.Count == 0)
+        {
+            access.Authorize(denied.Topic);
+        }
+
+        return denied is null
+            ? null
+            : new(ErrorCode.AccessDenied, $"The publisher needs Write on topic '{denied.Topic}'.");
     }
 
     /// <summary>The route of a message that names one known queue, to which no new queue or binding can add. Null for any other.</summary>

@@ -23,6 +23,9 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
 
     public ExchangeTable Exchanges => cache.Exchanges;
 
+    /// <summary>Only for the code that handles the connection's frames.</summary>
+    public MentionedNames Mentioned { get; } = new(name);
+
     /// <summary>The same access through <see cref="ClientLease.Routing"/>.</summary>
     public VirtualHost ForRouting() => new(name, lease.Routing, broker, cache);
 

@@ -1,17 +1,19 @@
 using System.Collections.Concurrent;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Sqs;
+using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Routes;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sns;
 
 /// <summary>
 /// Stores one request's copies. As in SNS, a copy that its destination refuses goes to the subscription's dead-letter
-/// queue or is dropped, and does not fail the publisher.
+/// queue or is dropped. A restore or a missing right fails the publisher, but only if no copy was stored.
 /// </summary>
 internal sealed class FanOut(AwsCall call, Topic topic)
 {
@@ -39,18 +41,18 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         var pendingBytes = 0;
         foreach (var (notification, route) in notifications.Zip(routes))
         {
-            List<Task> copies = [];
+            List<Task<Outcome[]>> copies = [];
             foreach (var subscription in route)
             {
                 copies.Add(DeliverAsync(subscription, notification));
                 if ((pendingBytes += notification.Message.Bytes) > PendingBytesMax)
                 {
-                    await Task.WhenAll(copies.Concat(results)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await Task.WhenAll(results.Concat(copies)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     pendingBytes = 0;
                 }
             }
 
-            results.Add(Task.WhenAll(copies));
+            results.Add(CompleteAsync(copies));
         }
 
         return results;
@@ -82,11 +84,34 @@ internal sealed class FanOut(AwsCall call, Topic topic)
     /// <summary>The subscription's own topic, and its dead-letter queue's if the copy is known to go there.</summary>
     private IEnumerable<string> TargetsOf(Subscription subscription, Notification notification)
     {
-        yield return subscription.Destination;
-        if (subscription is { QueueName: { } name, DeadLetterQueue: { } letters }
-            && FindRefusal(Queue.Find(call.Catalog, name), notification.CopyFor(call, subscription)) is not null)
+        var queue = subscription.QueueName is { } name ? Queue.FindDestination(call, name) : null;
+        yield return queue?.Topic ?? subscription.Destination;
+        if (subscription is { QueueName: not null, DeadLetterQueue: { } letters }
+            && FindRefusal(queue, notification.CopyFor(call, subscription)) is not null)
         {
-            yield return QueueNames.Of(letters);
+            yield return Queue.FindDestination(call, letters)?.Topic ?? QueueNames.Of(letters);
+        }
+    }
+
+    /// <summary>Once any copy is stored the publish succeeds, because a retry would duplicate that copy.</summary>
+    private async Task CompleteAsync(List<Task<Outcome[]>> copies)
+    {
+        var outcomes = (await Task.WhenAll(copies)).SelectMany(static attempts => attempts);
+        if (outcomes.Any(static one => one.Refusal is null))
+        {
+            return;
+        }
+
+        if (outcomes.Any(static one => one.Refusal == DropReason.Restoring))
+        {
+            throw new AwsException(
+                "ServiceUnavailable", "No queue stored the message: a subscribed queue is being restored.", 503);
+        }
+
+        if (outcomes.FirstOrDefault(static one => one.Refusal == DropReason.Unauthorized).Topic is { } denied)
+        {
+            call.Authorize(denied, AclOperation.Write);
+            throw new AwsException("ServiceUnavailable", "No queue stored the message: rights have changed.", 503);
         }
     }
 
@@ -102,31 +127,41 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         return path;
     }
 
-    private async Task DeliverAsync(Subscription subscription, Notification notification)
+    /// <summary>Returns the outcome at the destination, and at the dead-letter queue if that was tried.</summary>
+    private async Task<Outcome[]> DeliverAsync(Subscription subscription, Notification notification)
     {
         var message = notification.CopyFor(call, subscription);
-        var refusal = await (subscription.QueueName is { } name
-            ? SendAsync(subscription, name, message)
-            : StoreAsync(
+        var first = subscription.QueueName is { } name
+            ? await SendAsync(subscription, name, message)
+            : new(subscription.Destination, await StoreAsync(
                 subscription, HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body)));
-        if (refusal is { } reason
-            && (subscription is not { QueueName: not null, DeadLetterQueue: { } letters }
-                || await SendAsync(subscription, letters, message) is not null))
+        if (first.Refusal is not { } reason)
+        {
+            return [first];
+        }
+
+        Outcome[] attempts = subscription is { QueueName: not null, DeadLetterQueue: { } letters }
+            ? [first, await SendAsync(subscription, letters, message)]
+            : [first];
+        if (attempts[^1].Refusal is not null)
         {
             call.Broker.Routes.ReportDropped(topic.Entry.Key.Resource, subscription.Destination, reason);
         }
+
+        return attempts;
     }
 
-    private async Task<DropReason?> SendAsync(Subscription subscription, string name, QueueMessage message)
+    private async Task<Outcome> SendAsync(Subscription subscription, string name, QueueMessage message)
     {
-        var queue = Queue.Find(call.Catalog, name);
+        var queue = Queue.FindDestination(call, name);
         if (FindRefusal(queue, message) is { } reason)
         {
-            return reason;
+            return new(queue?.Topic ?? QueueNames.Of(name), reason);
         }
 
         var record = queue!.ToRecord(message, Guid.NewGuid().ToString(), call.Lease.User);
-        return await StoreAsync(subscription, record with { MessageId = DeduplicationId(queue, message) });
+        return new(
+            queue.Topic, await StoreAsync(subscription, record with { MessageId = DeduplicationId(queue, message) }));
     }
 
     private DropReason? FindRefusal(Queue? queue, QueueMessage message)
@@ -192,4 +227,8 @@ internal sealed class FanOut(AwsCall call, Topic topic)
             : message.DeduplicationId;
         return id is null || isPerQueue ? id : MessageText.Sha256($"{topic.Name}\n{id}");
     }
+
+    /// <param name="Topic">The topic that was to store the copy.</param>
+    /// <param name="Refusal">Null if it did.</param>
+    private readonly record struct Outcome(string Topic, DropReason? Refusal);
 }

@@ -35,6 +35,20 @@ internal sealed record Queue(CatalogEntry Entry, Definition Definition)
 
     public static Queue? Find(CatalogSnapshot catalog, string name) => OfTopic(catalog, QueueNames.Of(name));
 
+    /// <summary>Also finds a native or AMQP queue, which has the default attributes. Only for sending to it.</summary>
+    public static Queue? FindDestination(AwsCall call, string name)
+    {
+        var stored = QueueNames.Of(name);
+        if (call.Catalog.Find(KeyOf(stored)) is { } entry)
+        {
+            return Cache.Get(entry);
+        }
+
+        return call.Broker.FindSubscription(stored) is var (topic, _) && !TopicName.IsPattern(topic)
+            ? new(new(KeyOf(topic), default), new(name, [], []))
+            : null;
+    }
+
     /// <summary>Checks the right first, so that a denial does not reveal whether the queue exists.</summary>
     public static Queue? Find(AwsCall call, string name, AclOperation right = AclOperation.Describe)
     {

@@ -10,6 +10,7 @@ internal static class CopyRefusals
     {
         ErrorCode.QueueFull => DropReason.Full,
         ErrorCode.RecordTooLarge => DropReason.TooLarge,
+        ErrorCode.TopicRestoring => DropReason.Restoring,
 
         // A compacted topic takes neither records without a key nor delivery options.
         ErrorCode.KeyRequired or ErrorCode.InvalidBatch or ErrorCode.InvalidTopicName => DropReason.Rejected,

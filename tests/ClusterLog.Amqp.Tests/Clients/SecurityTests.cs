@@ -3,6 +3,7 @@ using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -46,6 +47,11 @@ public sealed class SecurityTests
             await FailsAsync(403, async () => await call(await foreign.CreateChannelAsync(new(true, true))));
         }
 
+        await cluster.Client.Admin.Queues.CreateAsync(new QueueName("dead q"));
+        var named = await foreign.CreateChannelAsync(new(true, true));
+        await FailsAsync(403, () => named.SendAsync("dead q", ""));
+        Assert.Contains("'dead q' in vhost '/'", named.CloseReason!.ReplyText, StringComparison.Ordinal);
+
         await security.DeleteUserAsync("ann");
         await GatewayCluster.UntilAsync(() => Task.FromResult(!own.IsOpen && !foreign.IsOpen));
         Assert.Equal(320, foreign.CloseReason!.ReplyCode);
@@ -79,15 +85,18 @@ public sealed class SecurityTests
         await using var connection = await ConnectAsync(cluster, "/", "password");
         var channel = await connection.CreateChannelAsync(new(true, true));
 
-        foreach (var key in new[] { "pay", "bill", "payroll" })
-        {
-            await channel.SendAsync(key, "x", exchange: "events");
-        }
+        await channel.SendAsync("pay", "x", exchange: "events");
+        await channel.SendAsync("bill", "x", exchange: "events");
+        var refused = await connection.CreateChannelAsync(new(true, true));
+        await FailsAsync(403, () => refused.SendAsync("payroll", "x", exchange: "events"));
 
         Assert.Equal((1, 1), (await CountAsync("billing"), await CountAsync("payroll")));
         var metrics = cluster.Services[0].GetRequiredService<GatewayAccess>().Services.Exporter!.Scrape();
         Assert.Matches("""clusterlog_broker_route_copies_dropped_total\{.*reason="unauthorized".*\} 2\b""", metrics);
-        await admin.Routes.CreateAsync(forged);
+        var marked = Assert.Single(await admin.Routes.ListAsync(), static route => route.NeedsRepair);
+        Assert.Equal(forged.Key, marked.Key);
+        await admin.Routes.CreateAsync(marked);
+        Assert.DoesNotContain(await admin.Routes.ListAsync(), static route => route.NeedsRepair);
         await channel.SendAsync("bill", "x", exchange: "events");
         Assert.Equal((2, 2), (await CountAsync("billing"), await CountAsync("payroll")));
         await FailsAsync(403, () => channel.SendAsync("billing", "x"));

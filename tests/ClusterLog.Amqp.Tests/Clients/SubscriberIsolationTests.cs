@@ -1,7 +1,6 @@
 using ClusterLog.Amqp.Tests.Clusters;
-using ClusterLog.Gateways.Routes;
+using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Routing;
 using RabbitMQ.Client.Exceptions;
 
 namespace ClusterLog.Amqp.Tests.Clients;
@@ -40,8 +39,22 @@ public sealed class SubscriberIsolationTests(SharedCluster shared) : AmqpTest(sh
     }
 
     [Fact]
-    public void Restore_OfABoundQueue_FailsThePublishInsteadOfDroppingItsCopy() =>
-        Assert.Equal(DropReason.Failed, CopyRefusals.ReasonOf(ErrorCode.TopicRestoring));
+    public async Task Publish_ToARestoringQueue_FailsOnlyIfNoOtherQueueStoresIt()
+    {
+        await Cluster.CreateRestoringQueueAsync(QueueNames.Of("restoring", Host));
+        await One.QueueBindAsync("restoring", "amq.fanout", "");
+        await One.QueueBindAsync("restoring", "amq.direct", "");
+        await BindAsync("good");
+
+        await Task.WhenAll("aaa".Select(body => One.SendAsync("", $"{body}", exchange: "amq.fanout")));
+        await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("", "b", exchange: "amq.direct"));
+
+        Assert.Equal("aaa", await Two.DrainAsync("good"));
+        var unconfirmed = await OpenAsync(confirms: false);
+        await unconfirmed.SendAsync("", "c", exchange: "amq.direct");
+        await GatewayCluster.UntilAsync(() => Task.FromResult(unconfirmed.IsClosed));
+        Assert.Contains("being restored", unconfirmed.CloseReason!.ReplyText, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("reject")]

@@ -49,6 +49,42 @@ public sealed class TopicTests(AwsCluster aws)
     }
 
     [Fact]
+    public async Task Publish_ToNativeQueues_ReachesTheirTopics()
+    {
+        var (topic, admin) = (await CreateAsync("natives"), aws.Native.Admin);
+        await admin.Queues.CreateAsync("native-q", cancellationToken: Token);
+        await admin.Queues.CreateAsync("native-shared", cancellationToken: Token);
+        await admin.CreateSubscriptionAsync("native-alias", "native-shared", cancellationToken: Token);
+        await admin.CreateSubscriptionAsync("native-pattern", "no-such.*", cancellationToken: Token);
+        await aws.Brokers.SyncAsync();
+        await SubscribeAsync(topic, ArnOf("native-q"));
+        await SubscribeAsync(topic, ArnOf("native-alias"));
+
+        await aws.Sns[2].PublishAsync(topic, "hello", Token);
+
+        Assert.Equal(1, (await admin.Queues.CountAsync("native-q", Token)).Ready);
+        Assert.Equal(1, (await admin.Queues.CountAsync("native-alias", Token)).Ready);
+        Assert.Equal("InvalidParameter", await CodeAsync(SubscribeAsync(topic, ArnOf("native-pattern"))));
+    }
+
+    [Fact]
+    public async Task Publish_ToARestoringQueue_FailsOnlyIfNoCopyIsStored()
+    {
+        var (topic, guarded) = (await CreateAsync("restore"), await CreateAsync("restore-letters"));
+        var (healthy, dead) = (await aws.CreateAsync("restore-healthy"), await aws.CreateAsync("restore-dead"));
+        await aws.Brokers.CreateRestoringQueueAsync("restore-q");
+        await SubscribeAsync(topic, ArnOf("restore-q"));
+        await SubscribeAsync(guarded, ArnOf("restore-q"), Redrive(dead));
+
+        Assert.Equal("ServiceUnavailable", await CodeAsync(aws.Sns[2].PublishAsync(topic, "refused", Token)));
+        await SubscribeAsync(topic, ArnOf(healthy));
+        await aws.Sns[2].PublishAsync(topic, "stored", Token);
+        await aws.Sns[2].PublishAsync(guarded, "letter", Token);
+
+        Assert.Equal((1, 1), ((await aws.CountAsync(healthy)).Visible, (await aws.CountAsync(dead)).Visible));
+    }
+
+    [Fact]
     public async Task Publish_ToFifoTopics_DeduplicatesPerTopic()
     {
         var queue = await aws.CreateAsync("merged");

@@ -1,9 +1,12 @@
 using System.Net;
-using Amazon.SimpleNotificationService;
 using Amazon.SQS;
+using Amazon.SimpleNotificationService;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using Microsoft.AspNetCore.Http;
 using static ClusterLog.Aws.Tests.Clusters.AwsCluster;
@@ -58,6 +61,7 @@ public sealed class SecurityTests
                 { WaitTimeSeconds = 20, MessageSystemAttributeNames = ["SenderId"] },
             Token);
         Assert.Equal("ann", Assert.Single(letter.Messages).Attributes["SenderId"]);
+        await RefusesAPublishThatNoRouteCarriesAsync(cluster, sns);
         Assert.Equal("AccessDenied", await CodeAsync(ann.SendMessageAsync(other, "x", Token)));
         Assert.Equal(2, (await cluster.Client.Admin.DescribeTopicAsync("own", Token)).Partitions.Sum(static one =>
             one.LatestOffset?.Value));
@@ -80,5 +84,24 @@ public sealed class SecurityTests
         (request.Headers["X-Amz-Date"], request.Headers["X-Amz-Target"]) = ("19700101T000000Z", "AmazonSQS.ListQueues");
 
         Assert.Equal(type, Assert.Throws<AwsException>(() => SignatureV4.Parse(request)!.StringToSign(request, [], DateTimeOffset.UnixEpoch.AddMinutes(minutes))).Type);
+    }
+
+    private static async Task RefusesAPublishThatNoRouteCarriesAsync(
+        GatewayCluster cluster, AmazonSimpleNotificationServiceClient sns)
+    {
+        var admin = cluster.Client.Admin;
+        await admin.Security.AddAclsAsync([new("User:ann", AclResourceType.Topic, "sns.old", AclOperation.All)], Token);
+        var topic = (await sns.CreateTopicAsync("old", Token)).TopicArn;
+
+        // As version 0.2.0 left it after its writer was deleted.
+        var route = SnsSubscriptionDefinition.ToQueue("old", "other");
+        var put = CatalogChange.Put(route.ToEntry() with { Writer = "deleted" });
+        await cluster.CommitAsync(new AlterCatalogCommand(1, [put]));
+
+        Assert.Equal("AuthorizationError", await CodeAsync(sns.PublishAsync(topic, "x", Token)));
+        var marked = Assert.Single(await admin.Routes.ListAsync(Token), static one => one.NeedsRepair);
+        await admin.Routes.CreateAsync(marked, Token);
+        await sns.PublishAsync(topic, "x", Token);
+        Assert.Equal(1, (await admin.Queues.CountAsync("other", Token)).Ready);
     }
 }

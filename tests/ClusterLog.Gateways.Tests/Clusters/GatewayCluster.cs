@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Server.Hosting;
@@ -116,6 +117,22 @@ internal sealed class GatewayCluster : IAsyncDisposable
     {
         var newest = Brokers.Max(static broker => broker.Metadata.Snapshot.Version.Value);
         return UntilAsync(() => Task.FromResult(Brokers.TrueForAll(broker => broker.Metadata.Snapshot.Version.Value >= newest)));
+    }
+
+    /// <summary>Creates a queue as an interrupted restore leaves it.</summary>
+    public async Task CreateRestoringQueueAsync(string name)
+    {
+        var id = Random.Shared.NextInt64(1, long.MaxValue);
+        var config = TopicConfig.Default with { IsRestoring = true };
+        await CommitAsync(new CreateTopicCommand(name, 1, 1, id, []) { Config = config });
+        await CommitAsync(new CreateSubscriptionCommand(name, name, id, [0], SubscriptionSettingsText.Parse(name, [])));
+    }
+
+    /// <summary>Changes the metadata without the checks of a request.</summary>
+    public async Task CommitAsync(MetadataCommand command)
+    {
+        await Brokers[0].MetadataService.ChangeAsync(command, "It is committed", TimeSpan.FromMinutes(1), Cancellation);
+        await SyncAsync();
     }
 
     private int ReservePort()
