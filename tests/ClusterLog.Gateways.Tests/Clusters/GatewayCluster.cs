@@ -125,7 +125,9 @@ internal sealed class GatewayCluster : IAsyncDisposable
         var id = Random.Shared.NextInt64(1, long.MaxValue);
         var config = TopicConfig.Default with { IsRestoring = true };
         await CommitAsync(new CreateTopicCommand(name, 1, 1, id, []) { Config = config });
-        await CommitAsync(new CreateSubscriptionCommand(name, name, id, [0], SubscriptionSettingsText.Parse(name, [])));
+        var settings = SubscriptionSettingsText.Parse(name, []);
+        await CommitAsync(new CreateTopicCommand(settings.DeadLetterTopic, 1, 1, id, []));
+        await CommitAsync(new CreateSubscriptionCommand(name, name, id, [0], settings));
     }
 
     /// <summary>Changes the metadata without the checks of a request.</summary>

@@ -72,7 +72,7 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST subscriptions/x/receive", "{'waitMs':-1}", "waitMs")]
     [InlineData("POST acls", "{'acls':[{'principal':'User:x','resourceType':'topic','resourceName':'x','operation':'read,write'}]}", "one of")]
     [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "exchange type")]
-    [InlineData("POST bindings", "{'source':'amq.headers','destination':'x','arguments':{'a':null}}", "null")]
+    [InlineData("POST bindings", "{'source':'amq.headers','destination':'x','arguments':{'a':[1]}}", "must be a string")]
     [InlineData("POST sns/topics", "{'name':'a b'}", "name")]
     [InlineData("PUT users/x/password", "{}", "password")]
     [InlineData("GET topics?limit=0", null, "limit")]
