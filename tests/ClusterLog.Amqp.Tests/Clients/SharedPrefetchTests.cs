@@ -1,6 +1,5 @@
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
-using RabbitMQ.Client;
 
 namespace ClusterLog.Amqp.Tests.Clients;
 

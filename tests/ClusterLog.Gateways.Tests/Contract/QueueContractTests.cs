@@ -125,7 +125,7 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
         async Task SendAsync(string body)
         {
             var bytes = Encoding.UTF8.GetBytes(body);
-            await producer.ProduceAsync(new ProducerRecord(queue, bytes) { Key = bytes[..1] }, _user.Token);
+            await producer.ProduceAsync(new ProducerRecord(queue, bytes) { Key = bytes.AsMemory()[..1] }, _user.Token);
         }
     }
 
