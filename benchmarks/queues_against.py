@@ -4,8 +4,10 @@
 The default baseline is the last release. Each version's own CLI runs the native workers, and one AMQP client serves
 both. Prints medians, and the median of each round's ratio. The first round warms up and is not counted.
 """
+import json
 import pathlib
 import statistics
+import subprocess
 import sys
 from collections.abc import Callable
 
@@ -25,13 +27,11 @@ class Version(against.Version):
     def __init__(self, server: pathlib.Path, cli: pathlib.Path, port_offset: int) -> None:
         super().__init__(3, server, cli, port_offset)
         self.arguments_of = lambda broker: ("--amqp-listen", f"127.0.0.1:{self.port(broker) + 4}")
-        self.options = ()
-
-    def ports(self, _kind: str) -> list[int]:
-        return [self.port(broker) + 4 for broker in self.ids()]
 
     def run_amqp(self, workload: str, **options: int) -> Rates:
-        return peers.Peer.measure(self, amqp_gateway.KIND, workload, **peers.QUEUES, **options, warm_up=0)
+        ports = [self.port(broker) + 4 for broker in self.ids()]
+        command = peers.load_command(workload, amqp_gateway.KIND, ports, **peers.QUEUES, **options, warm_up=0)
+        return json.loads(subprocess.check_output(command))
 
 
 def native(version: Version) -> Rates:
