@@ -8,13 +8,21 @@ public class NamespaceTests
     /// <summary>Families of small types may share a file; a type above this has one of its own.</summary>
     private const int SmallTypeLinesMax = 30;
 
+    /// <summary>Large namespaces whose files are grouped into subfolders by subject.</summary>
+    private static readonly string[] GroupedBySubject =
+    [
+        "ClusterLog.Broker.State.Metadata",
+        "ClusterLog.Cli.Commands",
+        "ClusterLog.Protocol.Messages",
+    ];
+
     [Fact]
     public void Namespace_IsTheFolder() => Report.None(
         "The namespace of a file is its folder:",
         from file in SourceFile.All
         let expected = string.Join('.', file.Path.Split('/')[1..^1])
         from declared in file.Nodes<BaseNamespaceDeclarationSyntax>()
-        where declared.Name.ToString() != expected
+        where declared.Name.ToString() != expected && !IsSubjectFolder(expected, declared.Name.ToString())
         select $"{file.At(declared)}: {declared.Name}, expected {expected}");
 
     [Fact]
@@ -46,6 +54,9 @@ public class NamespaceTests
     public void Regions_AreNotUsed() => Report.None(
         "A file that needs regions wants splitting:",
         SourceFile.All.Where(file => file.Text.Contains("#region", StringComparison.Ordinal)).Select(file => file.Path));
+
+    private static bool IsSubjectFolder(string folder, string declared) =>
+        GroupedBySubject.Contains(declared) && folder.StartsWith(declared + ".", StringComparison.Ordinal);
 
     private static IEnumerable<BaseTypeDeclarationSyntax> TopLevelTypes(SourceFile file) =>
         file.Nodes<BaseTypeDeclarationSyntax>().Where(type => type.Parent is not BaseTypeDeclarationSyntax);
