@@ -1,6 +1,6 @@
 using ClusterLog.DotNextRaft;
 
-// Driven by benchmarks/raft_baseline.py: each line of input is a command, answered with one number.
+// Driven by `benchmarks/run raft-baseline`: each line of input is a command, answered with one number.
 if (args is not [_, _, _, var directory, "direct" or "mapped"]
     || !int.TryParse(args[0], out var index) || index is < 0 or > 2
     || !int.TryParse(args[1], out var groups) || groups < 1

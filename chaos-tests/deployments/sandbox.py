@@ -31,7 +31,8 @@ def isolate(*tools):
         if missing := [tool for tool in ("unshare", "ip", "kcat", "curl", *tools) if not shutil.which(tool)]:
             sys.exit(f"not on the PATH: {', '.join(missing)}; see docs/operations/deployment.md")
         cluster.build()
-        kept = {name: value for name, value in os.environ.items() if re.fullmatch("PATH|TMPDIR|KEEP|CLUSTERLOG_TOOLS|DOTNET_.*", name)}
+        names = "PATH|PYTHONPATH|TMPDIR|KEEP|CLUSTERLOG_TOOLS|DOTNET_.*"
+        kept = {name: value for name, value in os.environ.items() if re.fullmatch(names, name)}
         os.execvpe("unshare", ["unshare", "-rnm", sys.executable, *sys.argv], kept | {"IN_SANDBOX": "1", "DOTNET_EnableDiagnostics": "0"})
     run("ip", "link", "set", "lo", "up")
     signal.signal(signal.SIGTERM, signal.default_int_handler)

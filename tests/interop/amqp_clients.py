@@ -14,7 +14,7 @@ import tempfile
 import celery
 import pika
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
 
 PORT = harness.PORT_BASE + 4 if "PORT_BASE" in os.environ else None

@@ -18,7 +18,7 @@ import urllib.request
 
 import boto3
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
 
 

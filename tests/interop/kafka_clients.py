@@ -17,7 +17,7 @@ import tempfile
 
 import kafka
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
 
 HERE = pathlib.Path(__file__).resolve().parent

@@ -56,7 +56,7 @@ public partial class SecurityRuleTests
     [InlineData("SecurityRuleTests.ListOf", false)]
     [InlineData("SecurityRuleTests.NoSuchTest", false)]
     [InlineData("NoSuchTests.Sections_OfAPage_EachHaveARule", false)]
-    [InlineData("chaos-tests/no_plaintext.py", true)]
+    [InlineData("chaos-tests/security/no_plaintext.py", true)]
     [InlineData("chaos-tests/no_such_scenario.py", false)]
     public void Exists_OfAName_IsTrueOnlyForATest(string test, bool exists) => Assert.Equal(exists, Exists(test));
 

@@ -1,4 +1,5 @@
-// The browser of benchmarks/console.py. Opens each address on standard input, and prints the milliseconds until its data is shown.
+// The browser of `benchmarks/run console`. Opens each address on standard input,
+// and prints the milliseconds until its data is shown.
 import { createInterface } from 'node:readline';
 import { chromium } from '@playwright/test';
 import config from '../playwright.config.js';

@@ -1,0 +1,62 @@
+"""An earlier version of the server and its clients, built from this repository's own history.
+
+With RELEASES_DIR, builds are kept in that directory and reused. Running this file builds every release there.
+"""
+import collections
+import os
+import pathlib
+import subprocess
+import sys
+
+from cluster import ROOT, say
+
+# One release a line, oldest first: its version and its commit.
+FILE = pathlib.Path(__file__).resolve().parents[1] / "releases"
+SKIPPED = 77
+
+PROGRAMS = {
+    "src/ClusterLog.Server": "clusterlog-server",
+    "src/ClusterLog.Cli": "clusterlog",
+    "chaos-tests/ClusterLog.Chaos": "ClusterLog.Chaos",
+}
+Release = collections.namedtuple("Release", "server cli chaos")
+
+
+def git(*arguments, check=True, **options):
+    return subprocess.run(["git", *arguments], cwd=ROOT, check=check, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, **options)
+
+
+def releases() -> list[str]:
+    """The released commits, oldest first."""
+    return [line.split()[1] for line in FILE.read_text().splitlines()]
+
+
+def previous() -> str:
+    """The commit of the last release."""
+    return releases()[-1]
+
+
+def build(commit, folder):
+    """Builds the programs of a commit in the folder, with the packages that its lock files name, and returns their paths."""
+    if git("cat-file", "-e", f"{commit}^{{commit}}", check=False).returncode != 0:
+        say(f"SKIPPED: commit {commit} is not in this clone, which may be shallow: git fetch --unshallow brings it")
+        sys.exit(SKIPPED)
+    if "RELEASES_DIR" in os.environ:
+        folder = pathlib.Path(os.environ["RELEASES_DIR"]) / git("rev-parse", commit, text=True).stdout.strip()
+    if not (folder / "built").exists():
+        compile_commit(commit, folder)
+    return Release(*(folder / project / f"bin/Release/net10.0/{name}.dll" for project, name in PROGRAMS.items()))
+
+
+def compile_commit(commit: str, folder: pathlib.Path) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit).stdout, check=True)
+    for project in PROGRAMS:
+        subprocess.run(["dotnet", "build", "-c", "Release", "-p:RestoreLockedMode=true", "-p:RunAnalyzers=false",
+                        "--nologo", "-v", "quiet", project], cwd=folder, check=True)
+    (folder / "built").touch()
+
+
+if __name__ == "__main__":
+    for release in releases():
+        build(release, pathlib.Path(os.environ["RELEASES_DIR"]))
