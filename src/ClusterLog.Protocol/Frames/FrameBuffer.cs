@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Transports;
 
 namespace ClusterLog.Protocol.Frames;
@@ -10,7 +11,7 @@ namespace ClusterLog.Protocol.Frames;
 /// batches are only noted with their place and go from where they lie to the output, so each is copied once at most.
 /// Reused from frame to frame by one owner at a time; not thread safe.
 /// </summary>
-internal sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
+internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDisposable
 {
     private const int InitialBytes = 1024;
 

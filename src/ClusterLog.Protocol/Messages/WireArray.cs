@@ -12,12 +12,35 @@ internal static class WireArray
     public static int ReadHeader(ref WireReader reader, int fieldCount)
     {
         var count = reader.ReadArrayHeader();
-        if (reader.Ok && count < fieldCount)
-        {
-            reader.Fail($"an array of at least {fieldCount} fields", $"one of {count}");
-        }
-
+        Require(ref reader, count, fieldCount);
         return reader.Ok ? count - fieldCount : 0;
+    }
+
+    /// <summary>Fails the reader if an array of <paramref name="count"/> values lacks a required field.</summary>
+    public static void Require(ref WireReader reader, int count, int fieldCount)
+    {
+        if (count < fieldCount)
+        {
+            FailTooFew(ref reader, count, fieldCount);
+        }
+    }
+
+    /// <summary>Fails the reader if there are fields that this version does not know.</summary>
+    public static void RejectFields(ref WireReader reader, int count)
+    {
+        if (count > 0)
+        {
+            reader.Fail("no further fields", $"{count}");
+        }
+    }
+
+    /// <summary>Reads an array of at least <paramref name="fieldCount"/> fields, and skips the rest.</summary>
+    public static T Read<T>(ref WireReader reader, int fieldCount, WireList.ReadEntry<T> read)
+    {
+        var extra = ReadHeader(ref reader, fieldCount);
+        var value = read(ref reader);
+        SkipFields(ref reader, extra);
+        return value;
     }
 
     /// <summary>Passes over fields that a later version appended.</summary>
@@ -76,4 +99,8 @@ internal static class WireArray
 
         return reader.Ok;
     }
+
+    // Separate, so that Require is small enough to be inlined.
+    private static void FailTooFew(ref WireReader reader, int count, int fieldCount) =>
+        reader.Fail($"an array of at least {fieldCount} fields", $"one of {count}");
 }

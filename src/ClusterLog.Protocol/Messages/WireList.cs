@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 
@@ -46,6 +48,29 @@ internal static class WireList
         }
 
         return entries;
+    }
+
+    /// <summary>Reads a list as an immutable array, which is empty if an entry fails.</summary>
+    public static ImmutableArray<T> ReadImmutable<T>(ref WireReader reader, ReadEntry<T> read)
+    {
+        // The reader has checked the count against its limit and against the remaining bytes.
+        var count = reader.ReadArrayHeader();
+        if (count == 0)
+        {
+            return [];
+        }
+
+        var entries = new T[count];
+        for (var i = 0; i < count; i++)
+        {
+            entries[i] = read(ref reader);
+            if (!reader.Ok)
+            {
+                return [];
+            }
+        }
+
+        return ImmutableCollectionsMarshal.AsImmutableArray(entries);
     }
 
     /// <summary>Reads a list of integers of 32 bits.</summary>

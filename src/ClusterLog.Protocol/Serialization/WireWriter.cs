@@ -15,6 +15,7 @@ internal ref struct WireWriter(IBufferWriter<byte> output)
     // The library replaces an unpaired surrogate with U+FFFD, which would store a different name than the one given.
     private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
+    private readonly IBufferWriter<byte> _output = output;
     private MessagePackWriter _writer = new(output);
 
     public void WriteNil() => _writer.WriteNil();
@@ -63,6 +64,20 @@ internal ref struct WireWriter(IBufferWriter<byte> output)
     }
 
     public void WriteBinary(in ReadOnlySequence<byte> value) => _writer.Write(value);
+
+    /// <summary>Writes a binary. An <see cref="IZeroCopyOutput"/> refers to the bytes; any other copies them.</summary>
+    public void WriteBinaryZeroCopy(in ReadOnlySequence<byte> value)
+    {
+        if (_output is not IZeroCopyOutput references)
+        {
+            WriteBinary(value);
+            return;
+        }
+
+        WriteBinaryHeader(checked((int)value.Length));
+        Flush();
+        references.AppendBulk(value);
+    }
 
     /// <summary>
     /// Writes the header of a binary whose payload bypasses the output buffer. <see cref="MessagePackWriter.WriteBinHeader"/> reserves
