@@ -6,6 +6,7 @@ docker-compose resolves the files, and the services run as processes in a privat
 import json
 
 import cluster
+
 from deployments.clients import Clients
 from deployments.sandbox import DEPLOY, Sandbox, isolate, run
 

@@ -4,6 +4,7 @@
 Pods are broker processes in a private network namespace. See docs/operations/deployment.md for the tools and the limits.
 """
 import cluster
+
 from deployments import chart, rollouts
 from deployments.control_plane import NAMESPACE, ControlPlane
 from deployments.kubelet import Kubelet

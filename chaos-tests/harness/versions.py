@@ -7,10 +7,11 @@ import os
 import pathlib
 import subprocess
 import sys
+from typing import Any
 
 from cluster import ROOT, say
 
-# One release a line, oldest first: its version and its commit.
+# One release a line, oldest first: its version, its commit and the upgrade scenarios that it supports.
 FILE = pathlib.Path(__file__).resolve().parents[1] / "releases"
 SKIPPED = 77
 
@@ -22,8 +23,9 @@ PROGRAMS = {
 Release = collections.namedtuple("Release", "server cli chaos")
 
 
-def git(*arguments, check=True, **options):
-    return subprocess.run(["git", *arguments], cwd=ROOT, check=check, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, **options)
+def git(*arguments: str, check: bool = True, **options: Any) -> subprocess.CompletedProcess:
+    return subprocess.run(
+        ["git", *arguments], cwd=ROOT, check=check, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, **options)
 
 
 def releases() -> list[str]:
@@ -36,7 +38,7 @@ def previous() -> str:
     return releases()[-1]
 
 
-def build(commit, folder):
+def build(commit: str, folder: pathlib.Path) -> Release:
     """Builds the programs of a commit in the folder, with the packages that its lock files name, and returns their paths."""
     if git("cat-file", "-e", f"{commit}^{{commit}}", check=False).returncode != 0:
         say(f"SKIPPED: commit {commit} is not in this clone, which may be shallow: git fetch --unshallow brings it")
