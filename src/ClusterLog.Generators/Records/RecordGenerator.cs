@@ -30,7 +30,7 @@ internal sealed class RecordGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(files, static (output, file) => file.AddTo(output));
     }
 
-    private static string Emit(CodeWriter code, RecordModel record)
+    public static string Emit(CodeWriter code, RecordModel record)
     {
         var name = record.Symbol.Name;
         var access = record.Symbol.DeclaredAccessibility == Accessibility.Public ? "internal" : "public";
