@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using ClusterLog.Client;
-using ClusterLog.Client.Transactions;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

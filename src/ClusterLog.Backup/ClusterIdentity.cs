@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using ClusterLog.Client;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Backup;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Client;
-using ClusterLog.Client.Transactions;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -1,7 +1,7 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
-using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Amqp.Consuming;

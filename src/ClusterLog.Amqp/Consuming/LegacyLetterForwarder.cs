@@ -3,7 +3,7 @@ using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;

@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Queues;
 
 namespace ClusterLog.Amqp.Consuming;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;
 
 namespace ClusterLog.Amqp.Messages;

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Aws.Wire;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 
 namespace ClusterLog.Aws.Messages;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 
 namespace ClusterLog.Aws.Messages;
 

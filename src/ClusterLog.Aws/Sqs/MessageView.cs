@@ -1,7 +1,7 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Gateways.Queues;
 
 namespace ClusterLog.Aws.Sqs;

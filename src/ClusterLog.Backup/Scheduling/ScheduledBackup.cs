@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Client.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Backup.Scheduling;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using ClusterLog.Client.Producing;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using DotNext.Buffers;

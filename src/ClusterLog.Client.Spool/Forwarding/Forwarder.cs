@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Spool.Appending;
 using ClusterLog.Client.Spool.Files;
 using ClusterLog.Protocol;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using ClusterLog.Client.Producing;
+using ClusterLog.Client.Records;
 using ClusterLog.Client.Spool.Files;
 using ClusterLog.Protocol;
 using ClusterLog.Storage.Disk;

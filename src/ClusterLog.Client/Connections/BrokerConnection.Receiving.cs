@@ -78,11 +78,21 @@ internal sealed partial class BrokerConnection
             _ = ResponseFrame.TryReadHeader(ref reader, out _);
         }
 
-        ClientMeter.RecordRequest(request, Address, header.Error, _time);
+        RecordDuration(request, header.Error);
         if (!request.Complete(ref reader, header, Address, handoff))
         {
             throw new ClusterLogException(
                 ErrorCode.RequestTimedOut, $"Broker {Address} answered {request.Api} with bytes that cannot be read.");
+        }
+    }
+
+    private void RecordDuration(PendingRequest request, ErrorCode error)
+    {
+        if (ClientMeter.TimesRequests)
+        {
+            var secondsLeft = (request.Deadline - _time.GetTimestamp()) / (double)_time.TimestampFrequency;
+            var duration = request.Timeout - TimeSpan.FromSeconds(secondsLeft);
+            ClientMeter.RecordRequest(request.Api, Address.ToString(), error, duration);
         }
     }
 
@@ -114,7 +124,7 @@ internal sealed partial class BrokerConnection
 
         foreach (var request in requests)
         {
-            ClientMeter.RecordRequest(request, Address, _closeReason!.Code, _time);
+            RecordDuration(request, _closeReason!.Code);
             request.Fail(_closeReason);
         }
     }

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;

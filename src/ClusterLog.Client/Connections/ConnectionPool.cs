@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
@@ -39,7 +40,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         {
             if (_closed)
             {
-                return Task.FromException<BrokerConnection>(new ObjectDisposedException(nameof(ClusterLogClient)));
+                return Task.FromException<BrokerConnection>(new ObjectDisposedException(ObjectNames.Client));
             }
 
             _connections.TryGetValue((address, lane), out var current);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 
 namespace ClusterLog.Client.Consuming;

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Consuming;
@@ -132,7 +134,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            reason = new ObjectDisposedException(nameof(ClusterLogClient));
+            reason = new ObjectDisposedException(ObjectNames.Client);
         }
         catch (Exception error)
         {

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 
 namespace ClusterLog.Client.Consuming;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Client.Metadata;
 
 namespace ClusterLog.Client.Consuming;
 
@@ -11,7 +12,7 @@ internal abstract class RecordStream(ClusterAccess access)
     public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(access.Stopping.IsCancellationRequested, typeof(ClusterLogClient));
+        access.ThrowIfDisposed();
         var loop = await OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var disposal = loop.ConfigureAwait(false);
         loop.Start();

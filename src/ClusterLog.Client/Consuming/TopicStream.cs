@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

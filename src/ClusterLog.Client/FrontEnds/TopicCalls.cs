@@ -1,4 +1,5 @@
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -1,4 +1,5 @@
 using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Metadata;
 
 namespace ClusterLog.Client.Groups;
 

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using Grant = ClusterLog.Protocol.Messages.AssignedPartition;

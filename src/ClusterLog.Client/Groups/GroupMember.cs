@@ -1,3 +1,5 @@
+using ClusterLog.Client.Foundation;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

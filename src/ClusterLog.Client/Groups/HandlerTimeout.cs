@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 
 namespace ClusterLog.Client.Groups;

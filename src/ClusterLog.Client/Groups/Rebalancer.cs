@@ -1,3 +1,6 @@
+using ClusterLog.Client.Foundation;
+using ClusterLog.Client.Metadata;
+
 namespace ClusterLog.Client.Groups;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
@@ -72,7 +73,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         {
             if (_closing.IsCancellationRequested)
             {
-                return Task.FromException<ClusterSnapshot>(new ObjectDisposedException(nameof(ClusterLogClient)));
+                return Task.FromException<ClusterSnapshot>(new ObjectDisposedException(ObjectNames.Client));
             }
 
             if (_refresh is null or { IsCompleted: true })

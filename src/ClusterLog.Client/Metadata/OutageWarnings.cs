@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Metadata;

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
-using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Producing;

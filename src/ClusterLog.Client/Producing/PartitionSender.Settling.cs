@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Client.Transactions;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Producing;

@@ -1,4 +1,4 @@
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol.Batches;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
 

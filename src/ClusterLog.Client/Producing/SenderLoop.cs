@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Producing;

@@ -1,3 +1,5 @@
+using ClusterLog.Client.Managing;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Filters;
@@ -20,12 +22,13 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
 
     /// <summary>Null if the topic or the subscription is deleted, or the subscription reads other topics.</summary>
     public static async Task<CopyTarget?> FindAsync(
-        Admin admin, string subscription, string topic, CancellationToken cancellationToken)
+        ClusterAccess access, string subscription, string topic, CancellationToken cancellationToken)
     {
         try
         {
-            var described = await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false);
-            var reader = await FindReaderAsync(admin, subscription, cancellationToken).ConfigureAwait(false);
+            var described = await new TopicDescriber(access).DescribeAsync(topic, cancellationToken)
+                .ConfigureAwait(false);
+            var reader = await FindReaderAsync(access, subscription, cancellationToken).ConfigureAwait(false);
             return reader is null || Reads(reader, topic) ? new(described, reader) : null;
         }
         catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownTopic or ErrorCode.UnknownSubscription)
@@ -64,11 +67,12 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
     }
 
     private static async Task<SubscriptionDescription?> FindReaderAsync(
-        Admin admin, string subscription, CancellationToken cancellationToken)
+        ClusterAccess access, string subscription, CancellationToken cancellationToken)
     {
         try
         {
-            return await admin.DescribeSubscriptionAsync(subscription, cancellationToken).ConfigureAwait(false);
+            return await SubscriptionCollector.DescribeAsync(access, subscription, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
         {

@@ -1,3 +1,5 @@
+using ClusterLog.Client.Managing;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 
@@ -72,7 +74,7 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
     /// <summary>Waits for up to one lease, so that a dead run's letters are neither missed nor overtaken.</summary>
     private static async Task WaitForLeasesAsync(ClusterAccess access, string name, CancellationToken cancellationToken)
     {
-        var (queues, start) = (new Admin(access).Queues, access.Time.GetTimestamp());
+        var (queues, start) = (new QueueCounter(access), access.Time.GetTimestamp());
         try
         {
             while (access.Time.GetElapsedTime(start) < Lease + (4 * PollInterval)

@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using ClusterLog.Client.Managing;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Redrives;
 
@@ -9,7 +12,6 @@ namespace ClusterLog.Client.Redrives;
 /// <summary>Produces the copies of dead letters that their subscription will deliver. One call at a time.</summary>
 internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
 {
-    private readonly Admin _admin = new(access);
     private IReadOnlyList<SubscriptionDescription>? _subscriptions;
 
     /// <summary>Why the first requested copy that could not be made was left; null if there was none.</summary>
@@ -106,7 +108,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     private async Task<CopyTarget?> FindTargetAsync(string? topic, CancellationToken cancellationToken)
     {
         var target = string.IsNullOrEmpty(topic) ? null : await CopyTarget
-            .FindAsync(_admin, redrive.IsMove ? topic : subscription, topic, cancellationToken).ConfigureAwait(false);
+            .FindAsync(access, redrive.IsMove ? topic : subscription, topic, cancellationToken).ConfigureAwait(false);
         if (target is null || AreRequested)
         {
             return target;
@@ -118,7 +120,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             return null;
         }
 
-        _subscriptions ??= await _admin.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
+        _subscriptions ??= await SubscriptionCollector.ListAsync(access, cancellationToken).ConfigureAwait(false);
         var isShared = _subscriptions.Any(one => one.Name != subscription && CopyTarget.Reads(one, target.Topic));
         return isShared ? null : target;
     }

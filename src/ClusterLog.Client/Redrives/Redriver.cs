@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 

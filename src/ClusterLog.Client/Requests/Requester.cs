@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Requests;
@@ -65,7 +66,7 @@ internal sealed class Requester(ClusterAccess access) : IAsyncDisposable
     {
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(access.Stopping.IsCancellationRequested, typeof(ClusterLogClient));
+            access.ThrowIfDisposed();
             return _producer ??= new Producer(access, new ProducerOptions { Linger = TimeSpan.Zero, Name = "requests" });
         }
     }
@@ -111,7 +112,7 @@ internal sealed class Requester(ClusterAccess access) : IAsyncDisposable
     {
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(access.Stopping.IsCancellationRequested, typeof(ClusterLogClient));
+            access.ThrowIfDisposed();
             if (!_readers.TryGetValue(topic, out var reader) || reader.Ended.IsCancellationRequested)
             {
                 _readers[topic] = reader = new ReplyReader(access, topic);

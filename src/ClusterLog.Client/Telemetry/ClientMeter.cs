@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using ClusterLog.Client.Connections;
-using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Telemetry;
 
 /// <summary>The instruments of all clients of this process. Thread safe; written once per batch, request or handler call.</summary>
 internal static class ClientMeter
 {
-    private static readonly ConcurrentDictionary<BufferBudget, byte> Buffers = new();
+    private static readonly ConcurrentDictionary<object, Func<long>> Buffers = new();
 
     private static readonly Meter Meter = new(ClientTelemetry.Name, typeof(ClientMeter).Assembly.GetName().Version?.ToString(3));
 
@@ -48,15 +47,17 @@ internal static class ClientMeter
     {
         Meter.CreateObservableUpDownCounter(
             "clusterlog.client.buffer.bytes",
-            static () => Buffers.Keys.Sum(static buffer => buffer.Used),
+            static () => Buffers.Values.Sum(static bytesUsed => bytesUsed()),
             "By",
             "Bytes of records in the buffers of all producers that are not yet delivered");
     }
 
-    /// <summary>Counts a producer's buffer from now on, until it is removed.</summary>
-    public static void Add(BufferBudget buffer) => Buffers.TryAdd(buffer, 0);
+    public static bool TimesRequests => RequestDuration.Enabled;
 
-    public static void Remove(BufferBudget buffer) => Buffers.TryRemove(buffer, out _);
+    /// <summary>Counts a producer's buffer from now on, until it is removed.</summary>
+    public static void Add(object buffer, Func<long> bytesUsed) => Buffers.TryAdd(buffer, bytesUsed);
+
+    public static void Remove(object buffer) => Buffers.TryRemove(buffer, out _);
 
     public static void CountBatch(string topic, int bytes)
     {
@@ -109,21 +110,15 @@ internal static class ClientMeter
     public static void CountTimeout(string group) =>
         Timeouts.Add(1, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
 
-    public static void RecordRequest(PendingRequest request, BrokerAddress broker, ErrorCode error, TimeProvider time)
+    public static void RecordRequest(ApiKey api, string broker, ErrorCode error, TimeSpan duration)
     {
-        if (!RequestDuration.Enabled)
-        {
-            return;
-        }
-
-        var tags = new TagList { { "clusterlog.api", request.Api.ToString() }, { MessagingTags.Broker, broker.ToString() } };
+        var tags = new TagList { { "clusterlog.api", api.ToString() }, { MessagingTags.Broker, broker } };
         if (error != ErrorCode.None)
         {
             tags.Add(MessagingTags.Error, error.ToString());
         }
 
-        var left = TimeSpan.FromSeconds((request.Deadline - time.GetTimestamp()) / (double)time.TimestampFrequency);
-        RequestDuration.Record((request.Timeout - left).TotalSeconds, tags);
+        RequestDuration.Record(duration.TotalSeconds, tags);
     }
 
     private static async Task TimeAsync<T>(

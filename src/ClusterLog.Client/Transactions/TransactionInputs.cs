@@ -1,5 +1,6 @@
 using ClusterLog.Client.Groups;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Producing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

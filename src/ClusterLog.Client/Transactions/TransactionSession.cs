@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

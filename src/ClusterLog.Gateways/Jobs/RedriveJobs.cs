@@ -1,4 +1,4 @@
-using ClusterLog.Client.Redrives;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Gateways.Jobs;

@@ -1,5 +1,5 @@
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;

@@ -1,5 +1,5 @@
 using ClusterLog.Client;
-using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 
 namespace ClusterLog.Web.Records;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Web.Records;

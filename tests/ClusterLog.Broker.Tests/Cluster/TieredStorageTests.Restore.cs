@@ -1,7 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
-using ClusterLog.Client.Transactions;
+using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Backup;
-using ClusterLog.Client.Transactions;
+using ClusterLog.Client.Producing;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Routing;

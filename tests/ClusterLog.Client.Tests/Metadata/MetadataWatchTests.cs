@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 using ClusterLog.Testing;

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Testing;

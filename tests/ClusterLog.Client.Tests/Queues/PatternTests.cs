@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Tests.Support;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

@@ -1,4 +1,5 @@
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Testing;

@@ -55,7 +55,7 @@ public partial class GatewaySeamTests
     [Theory]
     [InlineData("using ClusterLog.Protocol.Messages;", "Protocol.Messages")]
     [InlineData("var time = client.Access.Time;", ".Access")]
-    [InlineData("ClusterAccess Cluster { get; }", "ClusterAccess")]
+    [InlineData("using ClusterLog.Client.Metadata; ClusterAccess Cluster { get; }", "ClusterAccess")]
     [InlineData("using ClusterLog.Client.Queues; LeaseTable table;", "LeaseTable")]
     [InlineData("new Client.Queues.SettleSender()", "SettleSender")]
     [InlineData("using ClusterLog.Client.FrontEnds; Receiver receiver; // ClusterAccess", null)]
@@ -89,7 +89,7 @@ public partial class GatewaySeamTests
         return Forbidden().Matches(code).Select(match => match.Value).Concat(types).Distinct();
 
         bool IsInScope(string space) =>
-            space == Client || (code + imports).Contains(space["ClusterLog.".Length..], StringComparison.Ordinal);
+            (code + imports).Contains(space["ClusterLog.".Length..], StringComparison.Ordinal);
     }
 
     [GeneratedRegex(@"\w+")]

@@ -12,6 +12,9 @@ public class LayerTests
     public void Broker_IsLayered() => AssertLayered("ClusterLog.Broker");
 
     [Fact]
+    public void Client_IsLayered() => AssertLayered("ClusterLog.Client");
+
+    [Fact]
     public void Storage_IsLayered() => AssertLayered("ClusterLog.Storage", Root);
 
     [Fact]

@@ -1,4 +1,6 @@
 using ClusterLog.Conventions.Tests.Sources;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace ClusterLog.Conventions.Tests.Code;
@@ -13,17 +15,33 @@ public class NamespaceTests
     [
         "ClusterLog.Broker.State.Metadata",
         "ClusterLog.Cli.Commands",
+        "ClusterLog.Client.Groups",
+        "ClusterLog.Client.Managing",
+        "ClusterLog.Client.Queues",
         "ClusterLog.Protocol.Messages",
     ];
+
+    /// <summary>The namespaces of the client's public types, in whichever layer their files lie.</summary>
+    private static readonly string[] ClientApi = ["ClusterLog.Client", "ClusterLog.Client.Abstractions"];
 
     [Fact]
     public void Namespace_IsTheFolder() => Report.None(
         "The namespace of a file is its folder:",
         from file in SourceFile.All
+        where !IsClientApi(file)
         let expected = string.Join('.', file.Path.Split('/')[1..^1])
         from declared in file.Nodes<BaseNamespaceDeclarationSyntax>()
         where declared.Name.ToString() != expected && !IsSubjectFolder(expected, declared.Name.ToString())
         select $"{file.At(declared)}: {declared.Name}, expected {expected}");
+
+    [Fact]
+    public void PublicClientType_IsInAPublicNamespace() => Report.None(
+        $"The client's public types are in {string.Join(" or ", ClientApi)}:",
+        from file in SourceFile.All
+        where IsClientApi(file)
+        from declared in file.Nodes<BaseNamespaceDeclarationSyntax>()
+        where !ClientApi.Contains(declared.Name.ToString())
+        select $"{file.At(declared)}: {declared.Name}");
 
     [Fact]
     public void Namespace_IsFileScopedAndThere() => Report.None(
@@ -54,6 +72,10 @@ public class NamespaceTests
     public void Regions_AreNotUsed() => Report.None(
         "A file that needs regions wants splitting:",
         SourceFile.All.Where(file => file.Text.Contains("#region", StringComparison.Ordinal)).Select(file => file.Path));
+
+    private static bool IsClientApi(SourceFile file) => file.Project == "ClusterLog.Client"
+        && file.Nodes<BaseNamespaceDeclarationSyntax>().SelectMany(declared => declared.Members)
+            .Any(type => type.Modifiers.Any(SyntaxKind.PublicKeyword));
 
     private static bool IsSubjectFolder(string folder, string declared) =>
         GroupedBySubject.Contains(declared) && folder.StartsWith(declared + ".", StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Web.Ui.Cluster;
 
 namespace ClusterLog.Web.Tests.Ui;

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 
 namespace ClusterLog.Web.Ui.Cluster;
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Controllers.Recovery;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;

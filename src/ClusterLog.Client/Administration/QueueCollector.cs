@@ -1,0 +1,93 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Client.Administration;
+
+/// <summary>Joins subscriptions with their catalog entries. It sends no request per queue.</summary>
+internal static class QueueCollector
+{
+    private const string AmqpKind = "amqp.queue";
+    private const string BindingKind = BindingDefinition.Kind;
+
+    public static async Task<IReadOnlyList<QueueSummary>> CollectAsync(Admin admin, CancellationToken cancellationToken)
+    {
+        var subscriptions = await admin.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
+        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind];
+        var entries = await ListAsync(admin.Catalog, kinds, cancellationToken).ConfigureAwait(false);
+        var pushes = await admin.Push.ListAsync(cancellationToken).ConfigureAwait(false);
+        var helpers = subscriptions.Select(static one => RedriveSubscription.NameOf(one.Name))
+            .Concat(pushes.Where(IsSnsEndpoint).Select(static push => push.Subscription))
+            .ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. subscriptions.Where(one => !helpers.Contains(one.Name))
+                .Select(one => Summarize(one, [.. entries[one.Name]]))
+                .OrderBy(static queue => queue.VirtualHost, StringComparer.Ordinal)
+                .ThenBy(static queue => queue.Name, StringComparer.Ordinal),
+        ];
+    }
+
+    public static async Task<IReadOnlyDictionary<string, QueueName>> CollectNamesAsync(
+        CatalogAdmin catalog, CancellationToken cancellationToken)
+    {
+        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, BindingKind];
+        var names = new Dictionary<string, QueueName>(StringComparer.Ordinal);
+        foreach (var entries in await ListAsync(catalog, kinds, cancellationToken).ConfigureAwait(false))
+        {
+            if (FindName(entries) is { } name && name.Name != entries.Key)
+            {
+                names[entries.Key] = name;
+            }
+        }
+
+        return names;
+    }
+
+    private static async Task<ILookup<string, CatalogEntry>> ListAsync(
+        CatalogAdmin catalog, string[] kinds, CancellationToken cancellationToken)
+    {
+        var lists = kinds.Select(kind => catalog.ListAsync(kind, cancellationToken));
+        return (await Task.WhenAll(lists).ConfigureAwait(false))
+            .SelectMany(static list => list)
+            .ToLookup(
+                static entry => entry.Key.Kind == BindingKind ? entry.OwnerSubscription : entry.Key.Resource,
+                StringComparer.Ordinal);
+    }
+
+    private static bool IsSnsEndpoint(PushDescription push) =>
+        push.Subscription.StartsWith("sns.", StringComparison.Ordinal)
+        && push.Options.ForwardHeaders is ["x-amz-sns-*"];
+
+    private static QueueName? FindName(IEnumerable<CatalogEntry> entries) =>
+        entries.Select(NameIn).FirstOrDefault(static name => name is not null);
+
+    // Version 0.2.0 kept the given name of an AMQP queue only in its bindings.
+    private static QueueName? NameIn(CatalogEntry entry) => entry.Key.Kind switch
+    {
+        QueueNameEntry.Kind or QueueNameEntry.SqsKind => QueueNameEntry.Read(entry),
+        BindingKind when RouteDefinition.Of(entry) is BindingDefinition { ToExchange: false } binding
+            && binding.DestinationResource == entry.OwnerSubscription => new(binding.Destination, binding.VirtualHost),
+        _ => null,
+    };
+
+    private static QueueSummary Summarize(SubscriptionDescription queue, CatalogEntry[] entries)
+    {
+        var name = QueueNames.Parse(queue.Name) ?? FindName(entries) ?? new(queue.Name);
+        var protocol = entries.Any(static entry => entry.Key.Kind == AmqpKind) ? QueueProtocol.Amqp
+            : entries.Any(static entry => entry.Key.Kind == QueueNameEntry.SqsKind) ? QueueProtocol.Sqs
+            : QueueProtocol.Native;
+        var depth = new QueueDepth(
+            queue.Partitions.Sum(static one => one.Ready),
+            queue.Partitions.Sum(static one => one.Delayed),
+            queue.Partitions.Sum(static one => one.Retrying),
+            queue.Partitions.Sum(static one => one.InFlight),
+            entries.Count(static entry =>
+                entry.Key.Kind == Attachment.Kind && Attachment.Of(entry).Role != AttachmentRole.Owner));
+        return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
+        {
+            Unanswered = queue.Unanswered,
+        };
+    }
+}

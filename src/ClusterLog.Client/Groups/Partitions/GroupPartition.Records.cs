@@ -1,0 +1,205 @@
+using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Records;
+
+namespace ClusterLog.Client.Groups;
+
+/// <content>What is handed out, processed and committed.</content>
+internal sealed partial class GroupPartition
+{
+    private OpenRecords _records = new();
+    private long _committed;
+    private volatile bool _isCommitting;
+
+    // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
+    private long _firstUncommitted = long.MaxValue;
+
+    /// <summary>The last offset that is known to be committed, or <see cref="NoOffset"/>.</summary>
+    public long Committed => Volatile.Read(ref _committed);
+
+    /// <summary>Whether nothing of it is being processed that was begun before it was to be let go.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _records.IsIdle;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The first offset that is not processed, or <see cref="NoOffset"/> where there is nothing to keep: who begins at the earliest
+    /// record and has read none begins at the earliest the next time too, should that be another by then.
+    /// </summary>
+    public long Processed
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _records.First ?? (_position == NoOffset && _start.Kind == StartPositionKind.Earliest ? NoOffset : FindPosition());
+            }
+        }
+    }
+
+    /// <summary>Whether this offset is worth a commit. After one whose end was not heard any is: nobody knows what is kept.</summary>
+    public bool IsNews(long offset) => offset >= 0 && (_isCommitting || offset != Committed);
+
+    /// <summary>An offset is about to be committed, and may be from now on.</summary>
+    public void BeginCommit() => _isCommitting = true;
+
+    /// <summary>The offset is committed.</summary>
+    public void EndCommit(long offset)
+    {
+        Volatile.Write(ref _committed, offset);
+        _isCommitting = false;
+        lock (_gate)
+        {
+            _firstUncommitted = Math.Max(_firstUncommitted, offset);
+        }
+    }
+
+    /// <summary>Whether this grant has handed out the record since its last seek, and has not committed it.</summary>
+    public bool IsUncommitted(long offset)
+    {
+        lock (_gate)
+        {
+            return _firstUncommitted <= offset && offset < _position;
+        }
+    }
+
+    /// <summary>Takes the offset that a transaction has committed, or rewinds after an abort.</summary>
+    public void EndTransaction(long? committed)
+    {
+        if (committed is { } offset)
+        {
+            FinishBefore(offset);
+            EndCommit(offset);
+        }
+        else if (Volatile.Read(ref _firstUncommitted) is not long.MaxValue and var first)
+        {
+            Seek(StartPosition.AtOffset(first));
+        }
+
+        if (IsEnding)
+        {
+            _onIdle();
+        }
+    }
+
+    /// <summary>
+    /// Hands out a record, if the partition is still read by this cursor. What is given back is to be named when something becomes of
+    /// the record.
+    /// </summary>
+    /// <param name="cursor">What the record was fetched for.</param>
+    /// <param name="offset">The record's.</param>
+    /// <param name="isStarted">Whether its processing begins with that; otherwise <see cref="TryStart"/> is to be asked.</param>
+    public OpenRecords? TryHandOut(PartitionCursor cursor, long offset, bool isStarted)
+    {
+        lock (_gate)
+        {
+            if (_cursor != cursor)
+            {
+                return null;
+            }
+
+            if (isStarted && _session.IsOver)
+            {
+                // It is about to be lost. Until then it must not look as if this record had been read.
+                Change(static () => { });
+                return null;
+            }
+
+            _records.Add(offset);
+            _firstUncommitted = Math.Min(_firstUncommitted, offset);
+            if (isStarted)
+            {
+                _records.TryStart(offset, isEnding: false);
+            }
+
+            _position = offset + 1;
+            return _records;
+        }
+    }
+
+    /// <summary>All records that were handed out are processed.</summary>
+    public void FinishAll()
+    {
+        lock (_gate)
+        {
+            _records.FinishAll();
+        }
+    }
+
+    /// <summary>The application says that all records before this offset are processed.</summary>
+    public void FinishBefore(long offset)
+    {
+        lock (_gate)
+        {
+            _records.FinishBefore(offset);
+        }
+    }
+
+    /// <summary>More is committed than was handed out: so where it began is to be known, be it the earliest record, to go back to that.</summary>
+    public void KeepStart()
+    {
+        lock (_gate)
+        {
+            _position = FindPosition();
+        }
+    }
+
+    /// <summary>There are no more records before this offset.</summary>
+    public void Reach(PartitionCursor cursor, long next)
+    {
+        lock (_gate)
+        {
+            if (_cursor == cursor && (_position != NoOffset || _start.Kind != StartPositionKind.Earliest))
+            {
+                _position = next;
+                _uncounted.RemoveBelow(next);
+            }
+        }
+    }
+
+    /// <summary>Whether the processing of a record that was handed out may begin.</summary>
+    public bool TryStart(OpenRecords records, long offset, bool isEnding)
+    {
+        lock (_gate)
+        {
+            if (_session.IsOver)
+            {
+                // Somebody else may be at it by now.
+                records.Leave(offset);
+                return false;
+            }
+
+            return records.TryStart(offset, isEnding || IsEnding);
+        }
+    }
+
+    /// <summary>Nobody is at a record any more. To say that it is processed after all, or again, is right too.</summary>
+    public void Settle(OpenRecords records, long offset, bool isProcessed)
+    {
+        bool isIdle;
+        lock (_gate)
+        {
+            if (isProcessed)
+            {
+                records.Finish(offset);
+            }
+            else
+            {
+                records.Leave(offset);
+            }
+
+            isIdle = IsEnding && _records.IsIdle;
+        }
+
+        if (isIdle)
+        {
+            _onIdle();
+        }
+    }
+}

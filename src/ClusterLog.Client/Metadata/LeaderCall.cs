@@ -1,0 +1,72 @@
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Metadata;
+
+/// <summary>Requests that the leader of a partition answers, wherever that is.</summary>
+internal static class LeaderCall
+{
+    /// <summary>Asks the leader until there is an answer, as <see cref="ClusterAccess.RetryAsync"/> does.</summary>
+    public static Task<TResponse> AskLeaderAsync<TRequest, TResponse>(
+        this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse> =>
+        access.RetryAsync(token => AskOnceAsync<TRequest, TResponse>(access, partition, request, token), cancellationToken);
+
+    /// <summary>Completes once the partition is known.</summary>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.UnknownTopic"/>; <see cref="ErrorCode.UnknownPartition"/>: its topic has fewer.
+    /// </exception>
+    public static async Task AwaitPartitionAsync(
+        this ClusterAccess access, TopicPartition partition, CancellationToken cancellationToken)
+    {
+        var count = (await access.Metadata.GetTopicAsync(partition.Topic, cancellationToken).ConfigureAwait(false)).Partitions.Count;
+        if (partition.Partition >= count)
+        {
+            throw new ClusterLogException(
+                ErrorCode.UnknownPartition, $"Topic '{partition.Topic}' has partitions 0 to {count - 1}, and not {partition.Partition}.");
+        }
+    }
+
+    /// <summary>Asks the leader in the snapshot once. Transient errors name the partition and the leader.</summary>
+    public static async Task<TResponse> CallLeaderAsync<TRequest, TResponse>(
+        this ClusterAccess access, ClusterSnapshot snapshot, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse>
+    {
+        var leader = snapshot.FindLeader(partition) ?? throw snapshot.NoLeader(partition);
+        try
+        {
+            return await access.CallAsync<TRequest, TResponse>(leader.Address, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.IsTransient)
+        {
+            throw error.At(partition, leader);
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            // If the request timeout caused the cancellation, RetryAsync throws the inner exception.
+            var late = new ClusterLogException(ErrorCode.RequestTimedOut, "It did not answer in time.");
+            throw new TaskCanceledException(cancelled.Message, late.At(partition, leader), cancelled.CancellationToken);
+        }
+    }
+
+    /// <summary>Asks the leader once, and refreshes the metadata after a transient error.</summary>
+    public static async Task<TResponse> AskOnceAsync<TRequest, TResponse>(
+        ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse>
+    {
+        await access.AwaitPartitionAsync(partition, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await access.CallLeaderAsync<TRequest, TResponse>(access.Metadata.Current, partition, request, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.IsTransient)
+        {
+            await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,202 @@
+using System.Runtime.CompilerServices;
+using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Queues;
+
+/// <summary>
+/// Reads and removes a subscription's dead letters, wherever they wait. From feature level 22 it takes no leases, so it
+/// disturbs neither a redrive nor the consumers of a dead-letter queue. Thread safe.
+/// </summary>
+internal sealed class WaitingLetters(ClusterAccess access, string subscription)
+{
+    /// <summary>
+    /// Other records between two letters are read and skipped up to this many; then a new fetch begins.
+    /// </summary>
+    private const int GapOffsetsMax = 1_000;
+
+    /// <summary>Where the letters wait. Null without a dead-letter topic, and below feature level 22.</summary>
+    public async Task<IReadOnlyList<LetterTopic>?> FindAsync(CancellationToken cancellationToken)
+    {
+        var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
+            .ConfigureAwait(false);
+        return found.Letters.Count == 0
+            ? null
+            : [.. found.Letters.Select(static place => new LetterTopic(place.Topic, place.IsQueue, place.IsBuffer))];
+    }
+
+    /// <summary>How many letters wait in a topic, and its end offset.</summary>
+    public async Task<(long Count, long End)> CountAsync(string topic, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(new(subscription, topic, 0, false, []), cancellationToken).ConfigureAwait(false);
+        return (answer.Count, answer.End);
+    }
+
+    /// <summary>How many letters are leased to the consumers of dead-letter queues.</summary>
+    public async Task<long> CountHeldAsync(IEnumerable<LetterTopic> topics, CancellationToken cancellationToken)
+    {
+        var held = 0L;
+        foreach (var topic in topics.Where(static topic => topic is { IsQueue: true, IsBuffer: false }))
+        {
+            var (all, _) = await CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            var free = await AskAsync(new(subscription, topic.Topic, 0, true, []), cancellationToken)
+                .ConfigureAwait(false);
+            held += Math.Max(0, all - free.Count);
+        }
+
+        return held;
+    }
+
+    /// <summary>Reads the letters between two offsets, in order. Letters that arrive meanwhile are left out.</summary>
+    public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
+        string topic, long from, long end, bool skipsLeased,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (from < end)
+        {
+            var page = await AskAsync(new(subscription, topic, from, skipsLeased, []), cancellationToken)
+                .ConfigureAwait(false);
+            end = Math.Min(end, page.End);
+            from = page.Ranges.Count < LetterRange.CountMax ? end : page.Ranges[^1].End;
+            var ranges = new Queue<LetterRange>(
+                page.Ranges.Where(one => one.First < end).Select(one => one with { End = Math.Min(one.End, end) }));
+            while (ranges.Count > 0)
+            {
+                await foreach (var letter in FetchAsync(topic, ranges, cancellationToken).ConfigureAwait(false))
+                {
+                    yield return letter;
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// Reads topic after topic, from an offset in one of them. Without a topic, an offset is in the last.
+    /// </summary>
+    /// <exception cref="ClusterLogException">OffsetOutOfRange: the position is in none of the topics.</exception>
+    public async IAsyncEnumerable<ConsumedRecord> ReadAllAsync(
+        string? topic, long offset, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (await FindAsync(cancellationToken).ConfigureAwait(false) is not { } topics)
+        {
+            var leased = new DeadLetterQueue(access, subscription).PeekAsync(cancellationToken);
+            await foreach (var letter in leased.ConfigureAwait(false))
+            {
+                if (letter.Offset.Value >= offset)
+                {
+                    yield return letter;
+                }
+            }
+
+            yield break;
+        }
+
+        topic ??= topics[offset == 0 ? 0 : topics.Count - 1].Topic;
+        var rest = topics.SkipWhile(one => one.Topic != topic).ToList();
+        if (rest.Count == 0
+            || (offset > 0 && offset > (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).End))
+        {
+            throw new ClusterLogException(
+                ErrorCode.OffsetOutOfRange, $"The cursor {offset} is past the end of the dead letters in {topic}/0.");
+        }
+
+        foreach (var one in rest)
+        {
+            var from = one.Topic == topic ? offset : 0;
+            var letters = ReadAsync(one.Topic, from, long.MaxValue, skipsLeased: false, cancellationToken);
+            await foreach (var letter in letters.ConfigureAwait(false))
+            {
+                yield return letter;
+            }
+        }
+    }
+
+    /// <summary>Removes letters, except those that a consumer holds. Repeating it does no harm.</summary>
+    /// <returns>How many were removed.</returns>
+    public async Task<long> RemoveAsync(
+        LetterTopic topic, IEnumerable<long> offsets, CancellationToken cancellationToken)
+    {
+        List<LetterRange> ranges = [];
+        foreach (var offset in offsets.Distinct().Order())
+        {
+            if (ranges is [.., var last] && last.End == offset)
+            {
+                ranges[^1] = last with { End = offset + 1 };
+            }
+            else
+            {
+                ranges.Add(new(offset, offset + 1));
+            }
+        }
+
+        if (ranges.Count > 0 && !topic.IsQueue)
+        {
+            await new DeadLetterQueue(access, subscription).TrackAsync(topic.Topic, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        var removed = 0L;
+        foreach (var chunk in ranges.Chunk(LetterRange.CountMax))
+        {
+            var request = new DeadLettersRequest(subscription, topic.Topic, 0, true, chunk);
+            removed += (await AskAsync(request, cancellationToken).ConfigureAwait(false)).Count;
+        }
+
+        return removed;
+    }
+
+    /// <summary>Reads and dequeues ranges until there is a wide gap.</summary>
+    private async IAsyncEnumerable<ConsumedRecord> FetchAsync(
+        string topic, Queue<LetterRange> ranges, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var options = new ConsumeOptions
+        {
+            Topic = topic,
+            Partitions = [0],
+            From = StartPosition.AtOffset(ranges.Peek().First),
+            UntilEnd = true,
+            WhenOutOfRange = OffsetResetPolicy.Earliest,
+        };
+        var records = new TopicStream(access, options).ReadAsync(cancellationToken);
+        await foreach (var record in records.ConfigureAwait(false))
+        {
+            var offset = record.Offset.Value;
+            DropBelow(offset);
+            if (ranges.TryPeek(out var range) && range.First <= offset
+                && record.GetHeader(LetterHeaders.Subscription) == subscription)
+            {
+                yield return record;
+            }
+
+            DropBelow(offset + 1);
+            if (!ranges.TryPeek(out var next) || next.First - offset > GapOffsetsMax)
+            {
+                yield break;
+            }
+        }
+
+        // The rest was deleted meanwhile.
+        ranges.Clear();
+
+        void DropBelow(long offset)
+        {
+            while (ranges.TryPeek(out var passed) && passed.End <= offset)
+            {
+                ranges.Dequeue();
+            }
+        }
+    }
+
+    private Task<DeadLettersResponse> AskAsync(DeadLettersRequest request, CancellationToken cancellationToken) =>
+        access.AskLeaderAsync<DeadLettersRequest, DeadLettersResponse>(
+            new(request.Topic, 0), request, cancellationToken);
+}
+
+/// <summary>A topic in whose first partition dead letters wait.</summary>
+/// <param name="Topic">Its name.</param>
+/// <param name="IsQueue">Whether its own subscription tracks the letters, and not NAME.redrive.</param>
+/// <param name="IsBuffer">Whether brokers are forwarding its letters to an exchange.</param>
+internal sealed record LetterTopic(string Topic, bool IsQueue, bool IsBuffer);

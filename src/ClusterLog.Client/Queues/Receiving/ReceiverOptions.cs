@@ -1,0 +1,48 @@
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Client.Queues;
+
+/// <summary>The settings of a <see cref="Receiver"/>.</summary>
+internal sealed record ReceiverOptions
+{
+    public ReceiveMode Mode { get; init; }
+
+    /// <summary>The subscription's topic, if the caller knows it. That saves a request.</summary>
+    public string? Topic { get; init; }
+
+    /// <summary>The length of a lease; null for the subscription's.</summary>
+    public TimeSpan? Lease { get; init; }
+
+    /// <summary>The approximate maximum size of one batch. A larger record comes alone.</summary>
+    public int BytesMax { get; init; } = 1 << 20;
+
+    /// <summary>No poll starts while this many records are leased.</summary>
+    public int InFlightMax { get; init; } = int.MaxValue;
+
+    /// <summary>How many records are leased before anybody asks for them.</summary>
+    public int Prefetch { get; init; }
+
+    /// <summary>Whether the caller runs suspected poison records alone.</summary>
+    public bool Isolates { get; init; }
+
+    /// <summary>
+    /// Whether a key-ordered queue may give several records of one key, which the caller handles in order.
+    /// </summary>
+    public bool KeyBatches { get; init; }
+
+    /// <summary>
+    /// Whether <see cref="Receiver.Settle"/> discards a rejected record if there is no dead-letter topic.
+    /// </summary>
+    public bool DiscardsRejected { get; init; }
+
+    /// <summary>
+    /// Whether the queue still exists, for a caller that has a broker's metadata. The receiver then retries while
+    /// leaders do not know the queue yet, and never touches a later queue of the same name.
+    /// </summary>
+    public Func<bool>? Exists { get; init; }
+
+    /// <summary>Transient errors that end the receiver instead of being retried, such as backpressure.</summary>
+    public Func<ErrorCode, bool>? ReportsAtOnce { get; init; }
+
+    public bool IsDeleted => Exists?.Invoke() == false;
+}
