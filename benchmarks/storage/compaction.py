@@ -153,7 +153,7 @@ def compact(cluster, latest, partitions):
     watching = threading.Thread(target=watch)
     watching.start()
     reads = 0
-    while cluster.log(1).count(" was compacted up to offset ") < partitions or reads == 0:
+    while cluster.log(1).count(" up to offset ") < partitions or reads == 0:
         count = read_all(cluster, latest)
         get_some(cluster, latest, 20)
         reads += 1

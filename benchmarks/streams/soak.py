@@ -22,7 +22,7 @@ def elections(cluster):
 
 
 def suspicions(cluster):
-    return sum(cluster.log(broker).count(" is suspected after ") for broker in cluster.ids())
+    return sum(cluster.log(broker).count(" is suspected ") for broker in cluster.ids())
 
 
 def settled_elections(cluster):

@@ -214,7 +214,8 @@ class Joiner(Kind):
 
     def has_joined(self, times):
         """What the broker's log says that it was told, if it has been told that often since it was new."""
-        told = re.findall(r"has joined cluster \w+ as replica \d+", self.cluster.log(JOINER)[self.log_from:])
+        joined = r"joined cluster \w+ \(metadata replica incarnation \d+\)"
+        told = re.findall(joined, self.cluster.log(JOINER)[self.log_from:])
         return told if len(told) >= times else None
 
     def start(self):

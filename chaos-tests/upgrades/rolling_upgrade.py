@@ -177,9 +177,9 @@ def refuse(cluster, earlier, broker, level):
     data.rename(aside)
     cluster.start(broker)
     wait_for("the earlier version being kept out of the cluster",
-             lambda: f"it refuses this broker: broker {broker} speaks feature level" in cluster.log(broker), 60)
+             lambda: f" this broker: broker {broker} supports feature level" in cluster.log(broker), 60)
     cluster.kill(broker)
-    refusal = next(line for line in cluster.log(broker).splitlines() if "it refuses this broker: broker" in line)
+    refusal = next(line for line in cluster.log(broker).splitlines() if " this broker: broker" in line)
     say(f"nor is it let in without data: {refusal.strip()}")
     for path in sorted(data.rglob("*"), reverse=True):
         path.unlink() if path.is_file() else path.rmdir()

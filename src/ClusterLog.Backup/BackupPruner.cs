@@ -61,7 +61,8 @@ internal sealed class BackupPruner(BackupRepository repository, Action<string> w
             .ExceptBy(all.Select(static one => one.Id), static one => one.Id).ToList();
         if (started.Exists(one => clusters.Contains(one.ClusterId)))
         {
-            throw new InvalidDataException("A backup has started meanwhile. Prune again after it to free the space.");
+            throw new InvalidDataException(
+                "A backup started during pruning. Prune again after it finishes to free the space.");
         }
 
         var segments = isSegment[true].Where(file => started.Count == 0 || !IsShared(file)).ToList();
@@ -75,9 +76,9 @@ internal sealed class BackupPruner(BackupRepository repository, Action<string> w
         var newer = newestFirst.TakeWhile(one => one != backup).Count(one => one.ClusterId == backup.ClusterId);
         var remedy = newer == 0 ? "create a backup and prune with --keep 1" : $"prune with --keep {newer}";
         return new(
-            $"Nothing is deleted, because backup {backup.Id} is damaged: {error.Message} "
-            + "Pruning works again once it is too old to be kept. "
-            + $"To delete it and all older ones now, {remedy} --cluster-id {backup.ClusterId}.",
+            $"Nothing was deleted, because backup {backup.Id} is corrupt: {error.Message} Pruning works again once "
+            + $"that backup is too old to be kept. To delete it and all older ones now, {remedy} --cluster-id "
+            + $"{backup.ClusterId}.",
             error);
     }
 

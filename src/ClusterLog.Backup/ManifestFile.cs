@@ -56,7 +56,7 @@ internal sealed class ManifestFile(string name, byte[] bytes)
     {
         try
         {
-            return parse() ?? throw new JsonException("Found null.");
+            return parse() ?? throw new JsonException("The JSON document is null.");
         }
         catch (Exception error) when (error is JsonException or DataDirectoryException)
         {

@@ -200,7 +200,7 @@ internal sealed partial class RaftCore
     {
         if (Role == RaftRole.Leader || (!Leader.IsNone && Leader != leader))
         {
-            throw Violation($"Replica {leader} claims to lead term {Term} too");
+            throw Violation($"Replica {leader} also claims to be the leader of term {Term}");
         }
 
         if (Role != RaftRole.Follower || Leader != leader)

@@ -84,7 +84,7 @@ internal sealed partial class RaftCore
 
         if (kind == EntryKind.Configuration)
         {
-            throw Violation("A configuration was proposed other than by a change of the members");
+            throw Violation("A configuration entry was proposed outside a membership change");
         }
 
         if (offsetCount < 0 || (kind != EntryKind.Data && offsetCount != 0))

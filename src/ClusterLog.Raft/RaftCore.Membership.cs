@@ -91,13 +91,13 @@ internal sealed partial class RaftCore
         next = null;
         if (Role != RaftRole.Leader)
         {
-            refusal = $"Replica {_self} does not lead; the leader is {Leader}.";
+            refusal = $"Replica {_self} is not the leader; the leader is {Leader}.";
             return ProposeResult.NotLeader;
         }
 
         if (IsHandingOver)
         {
-            refusal = $"Leadership is being handed over to {_transferee}.";
+            refusal = $"Leadership is being transferred to {_transferee}.";
             return ProposeResult.Transferring;
         }
 
@@ -105,7 +105,7 @@ internal sealed partial class RaftCore
         // found in single-server changes in 2015); and of two changes at a time the quorums need not overlap.
         if (!IsReady)
         {
-            refusal = $"Nothing of term {Term} is committed yet: commit {Commit}, term starts at {TermStartIndex}.";
+            refusal = $"No entry of term {Term} is committed yet: commit {Commit}, term starts at {TermStartIndex}.";
             return ProposeResult.NotReady;
         }
 
@@ -260,8 +260,8 @@ internal sealed partial class RaftCore
         if (_log.LastIndex >= written && ConfigurationIndex < written)
         {
             throw new RaftInvariantException(
-                $"Replica {_self} has a log up to {_log.LastIndex} whose latest configuration is at {ConfigurationIndex}, "
-                + $"but its hard state knows one at {written}.");
+                $"The log of replica {_self} ends at {_log.LastIndex} with its latest configuration at "
+                + $"{ConfigurationIndex}, but its hard state records one at {written}.");
         }
 
         _writtenConfigurationIndex = written;

@@ -36,7 +36,8 @@ internal sealed partial class RaftCore
 
         if (snapshot.Index > Commit || _log.TermAt(snapshot.Index) != snapshot.Term)
         {
-            throw Violation($"The snapshot at {snapshot.Index} of term {snapshot.Term} is not of what is committed here");
+            throw Violation(
+                $"The snapshot at {snapshot.Index} of term {snapshot.Term} conflicts with the committed log");
         }
 
         Output.Messages.Add(new InstallSnapshotRequest(_self, member.Id, Term, snapshot));

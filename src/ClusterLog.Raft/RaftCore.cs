@@ -91,7 +91,8 @@ internal sealed partial class RaftCore
         if (hardState.Incarnation != self.Incarnation && hardState != default)
         {
             throw new RaftInvariantException(
-                $"Replica {self} was given the hard state of incarnation {hardState.Incarnation}: {hardState}.");
+                $"Replica {self} was given the hard state of incarnation {hardState.Incarnation} (term "
+                + $"{hardState.Term}, vote {hardState.Vote}).");
         }
 
         // What was compacted or applied was committed, whatever the hint says.
@@ -180,7 +181,7 @@ internal sealed partial class RaftCore
 
         if (index > _log.LastIndex)
         {
-            throw Violation($"The commit index {index} lies beyond the log: entries acknowledged here are lost");
+            throw Violation($"The commit index {index} is beyond the end of the log: acknowledged entries were lost");
         }
 
         Commit = index;

@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Damage;
 using ClusterLog.Storage.Flushing;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Storage;
@@ -60,7 +61,8 @@ internal sealed class GroupRepair
     private void Carry()
     {
         var lost = _engine.Lost.Find(Group)
-            ?? throw new InvalidOperationException($"Group {Group}: expected a lost identity before its log is made anew, found none.");
+            ?? throw new InvalidOperationException(
+                $"Cannot rebuild {GroupNames.ByDirectory(Group)}: its replica is not fenced.");
         _engine.Lost.Add(lost with { VoidBefore = _voidBefore });
         _engine.Lost.Save();
         var done = _engine.Salvage.Apply(_plan!);

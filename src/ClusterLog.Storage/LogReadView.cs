@@ -284,5 +284,7 @@ internal sealed class LogReadView
             _disk,
             segment,
             position,
-            result == RecordReadResult.Ok ? $"entry {header.Index} of group {header.Group}, segment {header.Epoch}" : problem);
+            result == RecordReadResult.Ok
+                ? $"entry {header.Index} of {GroupNames.ByDirectory(header.Group)}, segment {header.Epoch}"
+                : problem);
 }

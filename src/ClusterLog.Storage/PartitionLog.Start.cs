@@ -42,8 +42,8 @@ internal sealed partial class PartitionLog
         if (snapshot.Index > _commit || TermAt(snapshot.Index) is { } term && term != snapshot.Term)
         {
             throw new InvalidOperationException(
-                $"Group {Group}: expected a checkpoint of term {TermAt(snapshot.Index)} at or before the commit index "
-                + $"{_commit}, found one of term {snapshot.Term} at index {snapshot.Index}.");
+                $"Invalid checkpoint of {Name}: expected term {TermAt(snapshot.Index)} at or before the commit index "
+                + $"{_commit}, found term {snapshot.Term} at index {snapshot.Index}.");
         }
 
         if (snapshot.Index > (LatestCheckpoint?.Index ?? _start.Index))
@@ -72,7 +72,8 @@ internal sealed partial class PartitionLog
         if (snapshot.Index <= _commit)
         {
             throw new InvalidOperationException(
-                $"Group {Group}: expected a snapshot behind the commit index {_commit}, found one at {snapshot.Index}.");
+                $"Invalid snapshot of {Name}: expected an index after the commit index {_commit}, found "
+                + $"{snapshot.Index}.");
         }
 
         CountGone(_tailBytes);

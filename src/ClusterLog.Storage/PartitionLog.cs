@@ -38,6 +38,8 @@ internal sealed partial class PartitionLog : IRaftLog
 
     public GroupId Group => _progress.Group;
 
+    private string Name => Storage.Options.NameOf(Group);
+
     /// <summary>The directory that it is in.</summary>
     public StorageEngine Storage => _engine;
 
@@ -93,7 +95,7 @@ internal sealed partial class PartitionLog : IRaftLog
         if (first <= _commit)
         {
             throw new InvalidOperationException(
-                $"Group {Group}: expected to truncate behind the commit index {_commit}, found index {first}.");
+                $"Cannot truncate {Name}: expected an index after the commit index {_commit}, found {first}.");
         }
 
         while (_tail.Count > 0 && _tail.LastIndex >= first)
@@ -117,8 +119,8 @@ internal sealed partial class PartitionLog : IRaftLog
         if (entry.Index != LastIndex.Next || entry.BaseOffset != NextOffset || entry.Term < LastTerm)
         {
             throw new InvalidOperationException(
-                $"Group {Group}: expected index {LastIndex.Next}, base offset {NextOffset}, term {LastTerm} or later; "
-                + $"found index {entry.Index}, base offset {entry.BaseOffset}, term {entry.Term}.");
+                $"Cannot append to {Name}: expected index {LastIndex.Next}, base offset {NextOffset}, term {LastTerm} "
+                + $"or later; found index {entry.Index}, base offset {entry.BaseOffset}, term {entry.Term}.");
         }
 
         _terms.Add(entry.Index, entry.Term);

@@ -43,8 +43,9 @@ internal sealed record RecoveredHomes(
         if (left == right && left is { HasAny: true, IsLost: false })
         {
             throw new DataDirectoryException(
-                $"The data directories {one.Directory} and {other.Directory} both hold group {group} as of incarnation "
-                + $"{left.Incarnation}: expected it in one of them, so one is a copy of the other. Take the copy off the list.");
+                $"The data directories {one.Directory} and {other.Directory} both hold {GroupNames.ByDirectory(group)} "
+                + $"with incarnation {left.Incarnation}, so one is a copy of the other. Remove the copy from "
+                + "DataDirectory.");
         }
 
         return right.CompareTo(left) > 0 ? other : one;

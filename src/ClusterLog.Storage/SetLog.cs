@@ -6,33 +6,30 @@ namespace ClusterLog.Storage;
 /// <summary>Log messages about a broker's data directories together: ids 3600 to 3649.</summary>
 internal static partial class SetLog
 {
-    [LoggerMessage(
-        3600, LogLevel.Error,
-        "The data directory {Directory} cannot be opened, and is left out: what it holds comes back from other brokers, on "
-        + "the directories that remain.")]
+    [LoggerMessage(3600, LogLevel.Error,
+        "Cannot open the data directory {Directory}; continuing without it. Its replicas will be copied from other "
+        + "brokers to the remaining directories.")]
     public static partial void NotOpened(ILogger logger, string directory, Exception reason);
 
-    [LoggerMessage(
-        3601, LogLevel.Warning,
-        "The {Count} data directories were not these before (missing: {Missing}): they are known as {SetId:x16} from now on. "
-        + "Replicas of which they hold nothing come back from other brokers.")]
+    [LoggerMessage(3601, LogLevel.Warning,
+        "The set of data directories changed: {Count} are open (missing ids: {Missing}), and the set's new id is "
+        + "{SetId:x16}. Missing replicas will be copied from other brokers.")]
     public static partial void Changed(ILogger logger, int count, string missing, long setId);
 
-    [LoggerMessage(
-        3602, LogLevel.Warning,
-        "Group {Group} has come back as another, in {Home}, while {Directory} was away: what that holds of it, of incarnation "
-        + "{Incarnation}, is removed.")]
-    public static partial void Departed(ILogger logger, GroupId group, string home, string directory, uint incarnation);
+    [LoggerMessage(3602, LogLevel.Warning,
+        "Removing the outdated replica of {Partition} (incarnation {Incarnation}) from {Directory}: it was replaced in "
+        + "{Home} while that directory was unavailable")]
+    public static partial void Departed(
+        ILogger logger, GroupId Group, string partition, string home, string directory, uint incarnation);
 
-    [LoggerMessage(
-        3603, LogLevel.Critical,
-        "The data directory {Directory} has failed: its replicas stop, and nothing in it is tried again before the next start.")]
+    [LoggerMessage(3603, LogLevel.Critical,
+        "The data directory {Directory} has failed. Its replicas are stopped, and it is not used until the broker "
+        + "restarts.")]
     public static partial void Failed(ILogger logger, string directory, Exception reason);
 
-    [LoggerMessage(
-        3604, LogLevel.Error,
-        "Group {Group} cannot come back on this broker before its next start: no data directory can take it.")]
-    public static partial void NoHome(ILogger logger, GroupId group);
+    [LoggerMessage(3604, LogLevel.Error,
+        "Cannot start the replica of {Partition} until the broker restarts: no data directory is usable for it")]
+    public static partial void NoHome(ILogger logger, GroupId Group, string partition);
 
     [LoggerMessage(3620, LogLevel.Information, "The data directory {Directory} uses portable I/O.")]
     public static partial void UsesPortableIo(ILogger logger, string directory);

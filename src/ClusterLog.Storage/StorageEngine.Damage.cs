@@ -61,7 +61,7 @@ internal sealed partial class StorageEngine
             LostIdentity.Unrepaired,
             found,
             damage.LostFrom));
-        DamageLog.Found(_logger, group, found);
+        DamageLog.Found(_logger, group, Options.NameOf(group), found);
         SegmentWriter.Enqueue(new SegmentWrite(progress, Step: Lost.Save));
     }
 
@@ -95,7 +95,7 @@ internal sealed partial class StorageEngine
         }
 
         var why = Lost.Find(group)?.Damage ?? new GroupDamage(
-            SegmentSnapshot.FolderOf(group), 0, "a log of the replica that is here now", "one that another has left");
+            SegmentSnapshot.FolderOf(group), 0, "the current replica's log", "a previous replica's log");
         Lost.Add(new LostIdentity(
             group,
             Math.Max(incarnation, Math.Max(progress.Incarnation, IncarnationOf(group))),
@@ -119,7 +119,7 @@ internal sealed partial class StorageEngine
         var progress = Progress.Of(group);
         if (!progress.IsQuarantined)
         {
-            throw new InvalidOperationException($"Group {group}: expected it to be in quarantine before its log is made anew.");
+            throw new InvalidOperationException($"Cannot rebuild {Options.NameOf(group)}: it is not quarantined.");
         }
 
         if (_logs.TryRemove(group, out var old))
@@ -133,7 +133,7 @@ internal sealed partial class StorageEngine
             var log = new PartitionLog(this, progress, remade);
             _logs[group] = log;
             progress.IsQuarantined = false;
-            DamageLog.Reopened(_logger, group, log.LastIndex);
+            DamageLog.Reopened(_logger, group, Options.NameOf(group), log.LastIndex);
             reopened(log);
         }).Start();
     }

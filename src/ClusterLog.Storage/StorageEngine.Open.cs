@@ -76,7 +76,7 @@ internal sealed partial class StorageEngine
         var errors = options.Validate();
         if (errors.Count > 0)
         {
-            throw new DataDirectoryException("The storage options are out of bounds. " + string.Join(' ', errors));
+            throw new DataDirectoryException("The storage options are invalid. " + string.Join(' ', errors));
         }
     }
 }

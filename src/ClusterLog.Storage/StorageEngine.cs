@@ -168,17 +168,18 @@ internal sealed partial class StorageEngine : IAsyncDisposable
         var progress = Progress.Of(group);
         if (progress.Removed)
         {
-            throw new InvalidOperationException($"Group {group} was removed; ids are never used twice.");
+            throw new InvalidOperationException($"Cannot open {Options.NameOf(group)}: it was removed.");
         }
 
         if (progress.IsQuarantined)
         {
-            throw new InvalidOperationException($"Group {group} is damaged: its log is to be made anew, by Reopen.");
+            throw new InvalidOperationException(
+                $"Cannot open {Options.NameOf(group)}: it is corrupt and must be rebuilt first.");
         }
 
         if (_logs.ContainsKey(group))
         {
-            throw new InvalidOperationException($"The log of group {group} is open already.");
+            throw new InvalidOperationException($"Cannot open {Options.NameOf(group)}: it is already open.");
         }
 
         // What was recovered belongs to the log from now on: kept here too it would never leave memory.

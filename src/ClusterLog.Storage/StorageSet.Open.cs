@@ -38,7 +38,8 @@ internal sealed partial class StorageSet
 
         foreach (var (group, left) in recovered.Departed)
         {
-            SetLog.Departed(_logger, group, _homes[group].Directory, left.Directory, left.IncarnationOf(group));
+            var name = left.Options.NameOf(group);
+            SetLog.Departed(_logger, group, name, _homes[group].Directory, left.Directory, left.IncarnationOf(group));
             left.Remove(group);
         }
     }
@@ -198,8 +199,8 @@ internal sealed partial class StorageSet
         foreach (var same in opened.GroupBy(static engine => engine.DirectoryId).Where(static same => same.Count() > 1))
         {
             throw new DataDirectoryException(
-                $"The data directories {string.Join(" and ", same.Select(static engine => engine.Directory))} both bear the id "
-                + $"{same.Key:x16}: expected one for each, so one is a copy of the other. Take the copy off the list.");
+                $"The data directories {string.Join(" and ", same.Select(static engine => engine.Directory))} have the "
+                + $"same id {same.Key:x16}, so one is a copy of the other. Remove the copy from DataDirectory.");
         }
     }
 
@@ -211,7 +212,7 @@ internal sealed partial class StorageSet
         {
             // A broker that is new has no reason to begin with less than it was given.
             throw new DataDirectoryException(
-                $"The data directory {closed[0].Directory} cannot be opened, and the others hold nothing yet: "
+                $"The data directory {closed[0].Directory} cannot be opened, and the others are still empty: "
                 + closed[0].Reason.Message);
         }
 
@@ -220,9 +221,9 @@ internal sealed partial class StorageSet
             && !opened.Exists(static engine => engine.RecoveredGroups.Contains(GroupId.Metadata)))
         {
             throw new DataDirectoryException(
-                "The metadata is in none of the data directories that could be opened ("
+                "The metadata log is in none of the data directories that could be opened ("
                 + string.Join(", ", opened.Select(static engine => engine.Directory))
-                + "), and this broker is the only one that had it.");
+                + "), and this broker had its only replica.");
         }
     }
 

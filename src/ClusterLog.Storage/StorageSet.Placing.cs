@@ -22,7 +22,7 @@ internal sealed partial class StorageSet
             {
                 if (Choose(group) is not { } next)
                 {
-                    SetLog.NoHome(_logger, group);
+                    SetLog.NoHome(_logger, group, Engines[0].Options.NameOf(group));
                     return null;
                 }
 

@@ -43,7 +43,7 @@ public sealed class CheckTests : IDisposable
         var (clean, output, _) = await CheckAsync(directory);
         Assert.Equal(0, clean);
         Assert.StartsWith("broker 1 of cluster 'dev', directory ", output[0], StringComparison.Ordinal);
-        Assert.EndsWith(": all is well", output[^1], StringComparison.Ordinal);
+        Assert.EndsWith(": no corruption found", output[^1], StringComparison.Ordinal);
 
         var wal = Directory.GetFiles(Path.Combine(directory, "wal"), "*.wal").Order().First();
         await FlipAsync(wal, 4_100);
@@ -51,8 +51,8 @@ public sealed class CheckTests : IDisposable
         var (found, findings, _) = await CheckAsync(directory);
         Assert.Equal(1, found);
         Assert.StartsWith($"wal/{Path.GetFileName(wal)} at byte 4096: expected ", findings[1], StringComparison.Ordinal);
-        Assert.StartsWith("  it may have hit any group", findings[2], StringComparison.Ordinal);
-        Assert.EndsWith(": 1 damage", findings[^1], StringComparison.Ordinal);
+        Assert.StartsWith("  any replica may be affected", findings[2], StringComparison.Ordinal);
+        Assert.EndsWith(": 1 corruption found", findings[^1], StringComparison.Ordinal);
         Assert.Equal(damaged, Contents(directory));
         Assert.Equal(before.Keys, damaged.Keys);
     }
@@ -63,7 +63,7 @@ public sealed class CheckTests : IDisposable
         var (code, output, error) = await CheckAsync(_data);
         Assert.Equal(2, code);
         Assert.Empty(output);
-        Assert.Contains("is no data directory", Assert.Single(error), StringComparison.Ordinal);
+        Assert.Contains("is not a data directory", Assert.Single(error), StringComparison.Ordinal);
         Assert.Equal(2, (await CheckAsync(Path.Combine(_data, "nowhere"))).Code);
         (code, output, error) = await CheckAsync(_data, Path.Combine(_data, "nowhere"));
         Assert.Equal((2, 2, 2), (code, output.Count, error.Count));

@@ -78,7 +78,8 @@ public sealed class DevTests : IDisposable
         Assert.Equal(1, await samePorts.ExitCodeAsync(Cancellation));
         var address = Assert.Single(samePorts.Error);
         Assert.StartsWith("clusterlog-server: broker 1 cannot start: ", address, StringComparison.Ordinal);
-        Assert.EndsWith($"clients on 127.0.0.1:{ports}: another process does already", address, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"clients on 127.0.0.1:{ports}: the address is already in use", address, StringComparison.Ordinal);
         Assert.Empty(samePorts.Output);
     }
 

@@ -175,7 +175,7 @@ public sealed class CheckpointTests
             Assert.True(machine.Engine.HasLostIdentity(Group));
             var damage = machine.Engine.DamageOf(Group)!;
             Assert.Equal(path, damage.File);
-            Assert.Equal("the undamaged checkpoint of group 1 at index 5", damage.Expected);
+            Assert.Equal("an intact checkpoint at index 5", damage.Expected);
             var log = machine.Engine.OpenLog(Group);
             Assert.True(log.IsBlank);
             Assert.Contains(machine.Disk.Paths(""), item => item.StartsWith("damaged/", StringComparison.Ordinal));

@@ -40,7 +40,7 @@ public partial class CorruptionTests
 
         var finding = Assert.Single(findings);
         Assert.Equal((store, page + BlockHeaderBytes, Group), (finding.File, finding.Position, finding.Group));
-        Assert.StartsWith("at the next start the group's replica loses its identity", finding.Meaning, StringComparison.Ordinal);
+        Assert.StartsWith("at the next start the replica is fenced", finding.Meaning, StringComparison.Ordinal);
         var error = Assert.Throws<CorruptLogException>(() => ModelGroup.ReadAll(log));
         Assert.True((store, page + BlockHeaderBytes, Group) == (error.File, error.Offset, error.Group), $"{place}: {error.Message}");
         Entries.AssertSame(entries.Take(3), log.ColdView().ReadFromIndex(new LogIndex(1), new LogIndex(3), int.MaxValue));

@@ -22,7 +22,8 @@ public partial class CorruptionTests
         machine.Restart(powerLost: true);
         var damage = machine.Engine.DamageOf(Group)!;
         Assert.Equal((path, 8192L), (damage.File, damage.Position));
-        Assert.Equal(("the block of commit sequence 2", true), (damage.Expected, damage.Found.StartsWith("a damaged one", StringComparison.Ordinal)));
+        Assert.Equal("the block of commit sequence 2", damage.Expected);
+        Assert.StartsWith("a corrupt block", damage.Found, StringComparison.Ordinal);
         Assert.True(machine.Engine.HasLostIdentity(GroupId.Metadata));
         Assert.NotEqual(id, machine.Engine.DirectoryId);
         var log = machine.Engine.OpenLog(Group);
@@ -91,7 +92,7 @@ public partial class CorruptionTests
         machine.Restart(powerLost: false);
         var damage = machine.Engine.DamageOf(Group)!;
         Assert.Equal(path, damage.File);
-        Assert.Equal(isMissing ? "no such file" : "a damaged one", damage.Found);
+        Assert.Equal(isMissing ? "no such file" : "a corrupt header", damage.Found);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ public sealed class DirectoryCheckTests
         _machine.RunAll();
         Assert.DoesNotContain(_machine.Disk.Paths(""), path => path.StartsWith("segments/2/", StringComparison.Ordinal));
         Assert.Equal(2, Check().Groups);
-        Assert.Contains(" bytes, 2 groups: all is well", Check().Lines().Last(), StringComparison.Ordinal);
+        Assert.Contains(" bytes, 2 replicas: no corruption found", Check().Lines().Last(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,12 +65,12 @@ public sealed class DirectoryCheckTests
     }
 
     [Theory]
-    [InlineData(".log", 300, "at the next start the group's replica loses its identity")]
-    [InlineData(".log", 20, "at the next start the group's replica loses its identity")]
-    [InlineData(".ckp", 30, "at the next start the group's replica loses its identity")]
-    [InlineData(".wal", 9_000, "it may have hit any group")]
-    [InlineData(".wal", 20, "it may have hit any group")]
-    [InlineData("IDENTITY", 50, "it may have hit any group")]
+    [InlineData(".log", 300, "at the next start the replica is fenced")]
+    [InlineData(".log", 20, "at the next start the replica is fenced")]
+    [InlineData(".ckp", 30, "at the next start the replica is fenced")]
+    [InlineData(".wal", 9_000, "any replica may be affected")]
+    [InlineData(".wal", 20, "any replica may be affected")]
+    [InlineData("IDENTITY", 50, "any replica may be affected")]
     public void Run_OverDamage_SaysWhatIsWrongAndWhatItMeans(string file, int position, string meaning)
     {
         Write();

@@ -14,7 +14,8 @@ internal static partial class ScheduleLog
     [LoggerMessage(9302, LogLevel.Information, "Deleted {Count} old backups and freed {FreedBytes} bytes")]
     public static partial void BackupsPruned(this ILogger logger, int count, long freedBytes);
 
-    [LoggerMessage(9303, LogLevel.Error, "The scheduled backup failed; the last good one is {LastGood}. {Reason}")]
+    [LoggerMessage(9303, LogLevel.Error,
+        "The scheduled backup failed; the last successful one is {LastGood}. {Reason}")]
     public static partial void BackupFailed(this ILogger logger, string lastGood, string reason);
 
     [LoggerMessage(9304, LogLevel.Warning, "Scheduled backup: {Warning}")]

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Encryption;
@@ -28,12 +29,14 @@ internal static class BrokerOptionsMapping
     /// Each data directory's options. What bounds the broker's memory, its open files, and what a loss of power may cost
     /// is split evenly: which of them is used how much, no one knows.
     /// </summary>
-    public static IReadOnlyList<StorageOptions> ToDirectories(this BrokerOptions options)
+    public static IReadOnlyList<StorageOptions> ToDirectories(
+        this BrokerOptions options, Func<GroupId, string>? nameOf = null)
     {
         var count = options.DataDirectories.Count;
         return [.. options.DataDirectories.Select(directory =>
         {
             var storage = options.Storage.ToStorageOptions(directory);
+            storage.NameOf = nameOf ?? GroupNames.ByDirectory;
             storage.Encryption = options.Encryption;
             storage.TailBytesMax /= count;
             storage.SegmentFilesOpenMax = OpenFileLimit.CachedSegments(storage.SegmentFilesOpenMax) / count;

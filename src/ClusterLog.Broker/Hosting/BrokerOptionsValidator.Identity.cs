@@ -31,7 +31,7 @@ internal static partial class BrokerOptionsValidator
             options => IsClusterName(options.ClusterName)),
         new("Cluster",
             options => options.Cluster.Count == 0 ? "nothing" : options.Cluster.Count + " members",
-            _ => $"1 to {MembersMax} members as ID=HOST:PORT, separated by commas; not needed where Join is given",
+            _ => $"1 to {MembersMax} members as ID=HOST:PORT, separated by commas; not needed if Join is set",
             options => options.Cluster.Count <= MembersMax
                 && (options.Cluster.Count > 0 || options.Join.Count > 0 || HasJoined(options))),
         .. JoinRules(),
@@ -63,16 +63,16 @@ internal static partial class BrokerOptionsValidator
             _ => $"up to {MembersMax} addresses as HOST:PORT, separated by commas",
             options => options.Join.Count <= MembersMax && options.Join.All(static address => address.Port >= 1)),
         new("JoinToken",
-            options => options.JoinToken.Length == 0 ? "nothing" : $"a text of {options.JoinToken.Length} characters",
-            _ => $"{JoinToken.LengthMin} to {JoinToken.LengthMax} characters, or nothing: then nobody can join",
+            options => options.JoinToken.Length == 0 ? "nothing" : $"{options.JoinToken.Length} characters",
+            _ => $"{JoinToken.LengthMin} to {JoinToken.LengthMax} characters, or nothing to refuse new brokers",
             options => options.JoinToken.Length is 0 or (>= JoinToken.LengthMin and <= JoinToken.LengthMax)),
         new("JoinToken",
             _ => "nothing",
-            _ => "the token of the cluster that Join names",
+            _ => "the JoinToken of the cluster that Join points to",
             options => options.Join.Count == 0 || options.Cluster.Count > 0 || options.JoinToken.Length > 0),
         new("PeerAdvertised",
             options => options.PeerAdvertised?.ToString() ?? "nothing, with PeerListen " + options.PeerListen,
-            _ => "an address that other brokers can reach, since 0.0.0.0 and [::] bind every interface and name none",
+            _ => "an address that other brokers can reach; 0.0.0.0 and [::] cannot be advertised",
             options => options.Cluster.Count > 0 || !(options.PeerAdvertised ?? options.PeerListen).IsAnyAddress),
     ];
 
@@ -84,12 +84,12 @@ internal static partial class BrokerOptionsValidator
     [
         new("DataDirectory",
             Directories,
-            _ => "a path of a directory, which need not exist yet, or several, separated by commas",
+            _ => "one or more directory paths, separated by commas; they need not exist yet",
             options => options.DataDirectories.Count is >= 1 and <= DirectoriesMax
                 && options.DataDirectories.All(static path => IsDirectoryPath(path))),
         new("DataDirectory",
             Directories,
-            _ => "directories of which none is another one, or in another one",
+            _ => "distinct directories, none inside another",
             options => !options.DataDirectories.All(static path => IsDirectoryPath(path))
                 || options.DataDirectories.All(path => options.DataDirectories.Count(folder => IsIn(path, folder)) == 1)),
     ];
@@ -117,7 +117,7 @@ internal static partial class BrokerOptionsValidator
         .. GatewayRules.All(),
         new("ClientAdvertised",
             options => options.ClientAdvertised?.ToString() ?? "nothing, with ClientListen " + options.ClientListen,
-            _ => "an address that clients can reach, since 0.0.0.0 and [::] bind every interface and name none",
+            _ => "an address that clients can reach; 0.0.0.0 and [::] cannot be advertised",
             options => !(options.ClientAdvertised ?? options.ClientListen).IsAnyAddress),
         new("ClientAdvertised",
             options => options.ClientAdvertised?.ToString() ?? "nothing",
@@ -133,7 +133,7 @@ internal static partial class BrokerOptionsValidator
         new(
             key,
             options => get(options).ToString(),
-            options => $"an address that is not {otherKey}'s, which is {other(options)}",
+            options => $"an address other than that of {otherKey} ({other(options)})",
             options => get(options).Port == 0 || get(options) != other(options));
 
     private static string Members(BrokerOptions options) => string.Join(",", options.Cluster);

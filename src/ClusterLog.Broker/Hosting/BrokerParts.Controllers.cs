@@ -25,6 +25,8 @@ namespace ClusterLog.Broker.Hosting;
 /// <content>Creates the controllers: membership, repair, moves and compaction.</content>
 internal sealed partial class BrokerParts
 {
+    private readonly PartitionNames _names = new();
+
     private PeerTls? PeerTls => Options.Tls.PeerMode == TlsMode.Off ? null : new PeerTls(Certificates!);
 
     public MetadataKeeper Keeper { get; private set; } = null!;
@@ -77,7 +79,7 @@ internal sealed partial class BrokerParts
         if (Options.Cluster.Count == 1 && Storage.DamageOf(GroupId.Metadata) is { } damage)
         {
             throw new DataDirectoryException(
-                $"The metadata is damaged, and this broker is the only one that had it: {damage}.");
+                $"The metadata log is corrupt, and this broker has its only replica: {damage}.");
         }
     }
 
@@ -88,7 +90,7 @@ internal sealed partial class BrokerParts
         {
             Members = () => Mesh.Membership.Members.Keys,
         };
-        Repairer = new ReplicaRepairer(MetadataService, Storage.DirectoryId, Time, logger);
+        Repairer = new ReplicaRepairer(MetadataService, Storage.DirectoryId, Time, logger) { NameOf = _names.Of };
         Reports = new AssignmentReports(Metadata, MetadataService, Time, logger);
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
         Moves = new MoveScheduler(
@@ -104,13 +106,23 @@ internal sealed partial class BrokerParts
         Health.Repairing = () => Repairer.Waiting;
     }
 
+    private PeerOptions NewPeerOptions() =>
+        Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with
+        {
+            Admission = NewPeerAdmission(),
+            Tls = PeerTls,
+            NameOf = _names.Of,
+        };
+
     private void CreateMembership(ILoggerFactory loggers)
     {
+        var logger = loggers.CreateLogger(LogCategories.BrokerHost);
         Membership = new ClusterMembership(Options, Storage, Mesh, PeerTls, Metadata, Time, Fail);
         Replicas = new ReplicaSupervisor(Options.BrokerId, Storage, Shards, Metadata, Repairer, RandomOf, NewMachine, Fail, loggers)
         {
             BeforeReplicasChange = snapshot =>
             {
+                _names.OnSnapshot(snapshot, logger);
                 Membership.FollowMembers(snapshot);
                 Watches.OnSnapshot(snapshot);
             },
@@ -118,7 +130,7 @@ internal sealed partial class BrokerParts
         };
         var admin = new AdminBootstrap(
             Options, Metadata, MetadataService, entry => AuditBuffers[(int)AuditCategory.Change].Add(entry), Time,
-            loggers.CreateLogger(LogCategories.BrokerHost));
+            logger);
         var fence = new FenceCheck(Options.BrokerId, Storage, Mesh, PeerTls, Time);
         Registration = new BrokerRegistration(Membership, fence, Admission, Replicas, Shards, Metadata, MetadataService, Health, admin, Fail, loggers);
         Health.Lost = () => Replicas.Manager?.Lost ?? [];

@@ -188,7 +188,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Stalls = new StallMonitor(Options.StallThreshold, Metrics, Time, logger);
         Certificates = Options.Tls.IsEnabled ? new CertificateStore(Options, Time, logger) : null;
         Storage = StorageSet.Open(
-            Options.ToDirectories(),
+            Options.ToDirectories(_names.Of),
             Options.ToDirectoryIdentity(),
             isOnlyBroker: Options.Cluster.Count == 1,
             NewRandom(0),
@@ -197,7 +197,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             diskLayer);
         RequireMetadata();
         var events = new PeerEvents();
-        var peers = Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with { Admission = NewPeerAdmission(), Tls = PeerTls };
+        var peers = NewPeerOptions();
         var throttle = new ReadThrottle(
             () => WritePressure.SlowsPeers(Storage), ReadThrottle.PeerPauseMax, () => Metrics.ReadPaused("peer"), Time);
         Mesh = new PeerMesh(peers, events, Time, NewRandom(1), loggers, Payloads, throttle);
@@ -247,6 +247,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Time = Clock,
         Raft = Options.Raft.ToRaftOptions(),
         Checkpoints = Options.Storage.ToCheckpointOptions(),
+        NameOf = _names.Of,
         Logger = logger,
         OnStorageFailed = Fail,
         OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),

@@ -102,7 +102,7 @@ internal sealed class BrokerRegistration(
         if (await admission.IsReplacedAsync(() => metadata.IsCurrent, cancellationToken))
         {
             shards.Post(GroupId.Metadata, new DamageWork(GroupId.Metadata, new CorruptLogException(
-                GroupId.Metadata, StorageLayout.SegmentsFolder, 0, "this broker's replica", "one that has been replaced")));
+                GroupId.Metadata, StorageLayout.SegmentsFolder, 0, "the current replica", "a replaced replica")));
         }
     }
 }

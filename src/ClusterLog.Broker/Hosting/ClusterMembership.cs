@@ -44,7 +44,8 @@ internal sealed class ClusterMembership(
         else if (options.Join.Count == 0)
         {
             throw new DataDirectoryException(
-                $"Broker {options.BrokerId} has not joined a cluster: it needs Join, or Cluster where it is a first member.");
+                $"Broker {options.BrokerId} has not joined a cluster. Set Join, or set Cluster if it is a founding "
+                + "broker.");
         }
     }
 
@@ -100,8 +101,8 @@ internal sealed class ClusterMembership(
         {
             fail(new BrokerException(
                 ErrorCode.BrokerRemoved,
-                $"Broker {options.BrokerId} was removed from cluster '{options.ClusterName}': with an empty data directory "
-                + "it may join again"));
+                $"Broker {options.BrokerId} was removed from cluster '{options.ClusterName}': it can rejoin with an "
+                + "empty data directory"));
         }
     }
 

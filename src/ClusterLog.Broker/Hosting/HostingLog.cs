@@ -10,30 +10,36 @@ internal static partial class HostingLog
     public static partial void BrokerStarted(
         this ILogger logger, int broker, string cluster, string client, string peer, string http, string directory);
 
-    [LoggerMessage(5101, LogLevel.Information, "Broker {Broker} is stopping: handing over {Groups} groups")]
+    [LoggerMessage(5101, LogLevel.Information,
+        "Broker {Broker} is stopping: transferring leadership from {Groups} replicas")]
     public static partial void BrokerStopping(this ILogger logger, int broker, int groups);
 
     [LoggerMessage(5102, LogLevel.Information, "Broker {Broker} has stopped")]
     public static partial void BrokerStopped(this ILogger logger, int broker);
 
-    [LoggerMessage(5103, LogLevel.Critical, "Broker {Broker} cannot go on")]
+    [LoggerMessage(5103, LogLevel.Critical, "Broker {Broker} failed and must stop")]
     public static partial void BrokerFailed(this ILogger logger, int broker, Exception exception);
 
-    [LoggerMessage(5104, LogLevel.Debug, "Starting the replica of {Topic}/{Partition}, group {Group}")]
+    [LoggerMessage(5104, LogLevel.Debug, "Starting the replica of {Topic}/{Partition} (segments/{Group})")]
     public static partial void ReplicaStarted(this ILogger logger, string topic, int partition, GroupId group);
 
-    [LoggerMessage(5105, LogLevel.Information, "Removing the replica of group {Group}: its topic is deleted")]
-    public static partial void ReplicaRemoved(this ILogger logger, GroupId group);
+    [LoggerMessage(5105, LogLevel.Information, "Removing the replica of {Partition}: its topic was deleted")]
+    public static partial void ReplicaRemoved(this ILogger logger, GroupId Group, string partition);
 
-    [LoggerMessage(5107, LogLevel.Information, "Stopping replica {Replica} of group {Group}: another of this broker takes its place")]
-    public static partial void ReplicaMovedAway(this ILogger logger, ReplicaId replica, GroupId group);
+    [LoggerMessage(5107, LogLevel.Information,
+        "Stopping replica {Replica} of {Partition}: a new replica on this broker replaces it")]
+    public static partial void ReplicaMovedAway(
+        this ILogger logger, ReplicaId replica, GroupId Group, string partition);
 
-    [LoggerMessage(5106, LogLevel.Warning, "Registering broker {Broker} with the cluster failed; trying again")]
+    [LoggerMessage(5106, LogLevel.Warning, "Cannot register broker {Broker} with the cluster")]
     public static partial void RegistrationFailed(this ILogger logger, int broker, Exception exception);
 
-    [LoggerMessage(5110, LogLevel.Information, "Removing what is left here of group {Group}: {Partition} was moved to other brokers while this one was away")]
-    public static partial void ReplicaLeftBehind(this ILogger logger, GroupId group, string partition);
+    [LoggerMessage(5110, LogLevel.Information,
+        "Removing the local data of {Partition}: it moved to other brokers while this broker was down")]
+    public static partial void ReplicaLeftBehind(this ILogger logger, GroupId Group, string partition);
 
-    [LoggerMessage(5109, LogLevel.Debug, "Replica {Replica} of group {Group} has left: what the disk holds is a later one's")]
-    public static partial void ReplicaSucceeded(this ILogger logger, ReplicaId replica, GroupId group);
+    [LoggerMessage(5109, LogLevel.Debug,
+        "Not starting replica {Replica} of {Partition}: the data on disk belongs to a newer replica")]
+    public static partial void ReplicaSucceeded(
+        this ILogger logger, ReplicaId replica, GroupId Group, string partition);
 }

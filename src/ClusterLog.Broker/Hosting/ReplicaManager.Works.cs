@@ -32,7 +32,7 @@ internal sealed partial class ReplicaManager
         if (replica is { IsStopped: false })
         {
             // A quiet group would not notice: its members rely on being told.
-            replica.Stop("another replica of this broker has taken its place");
+            replica.Stop("a new replica on this broker replaced it");
             shard.Announce(new(replica.Group, replica.Term, ReplicaId.None));
         }
     }
@@ -88,7 +88,7 @@ internal sealed partial class ReplicaManager
             // metadata will come to, and must not speak in the name of one that has left.
             if (departed is null && storage.IncarnationOf(info.Group) > identity.Incarnation)
             {
-                manager._logger.ReplicaSucceeded(identity, info.Group);
+                manager._logger.ReplicaSucceeded(identity, info.Group, PartitionNames.Of(info));
                 return;
             }
 
@@ -187,8 +187,8 @@ internal sealed partial class ReplicaManager
             }
 
             return isOfEarlierDirectory && (isBlank || last < identity.Incarnation)
-                ? $"{info} was placed here by metadata entry {info.PlacedAt(identity)}, before this broker's data directories "
-                    + $"joined at entry {directorySince}, which hold nothing of that replica"
+                ? $"its data is missing:  metadata entry {info.PlacedAt(identity)} assigned {info} to this broker "
+                    + $"before its current data directories were registered at entry {directorySince}"
                 : null;
         }
     }

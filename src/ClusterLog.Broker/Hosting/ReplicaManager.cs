@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -138,7 +139,7 @@ internal sealed partial class ReplicaManager
             if (!snapshot.ByGroup.TryGetValue(group, out var partition))
             {
                 _started.Remove(group);
-                _logger.ReplicaRemoved(group);
+                _logger.ReplicaRemoved(group, PartitionNames.Of(held.Info));
                 _shards.Post(group, new RemoveWork(this, group));
             }
             else if (!ReferenceEquals(partition, held.Info) || (isCurrent && !held.IsFollowed))
@@ -155,7 +156,7 @@ internal sealed partial class ReplicaManager
         {
             // Another has taken its place, and starts over what it leaves.
             _started.Remove(partition.Group);
-            _logger.ReplicaMovedAway(held.Replica, partition.Group);
+            _logger.ReplicaMovedAway(held.Replica, partition.Group, PartitionNames.Of(partition));
             _shards.Post(partition.Group, new StopWork(partition.Group));
             return;
         }
@@ -186,7 +187,7 @@ internal sealed partial class ReplicaManager
             if (group.CompareTo(snapshot.NextGroupId) < 0 && !snapshot.ByGroup.ContainsKey(group))
             {
                 _recovered.Remove(group);
-                _logger.ReplicaRemoved(group);
+                _logger.ReplicaRemoved(group, GroupNames.ByDirectory(group));
                 _storage.Remove(group);
             }
         }

@@ -51,7 +51,7 @@ internal sealed class ReplicaSupervisor(
         return shards.AskAsync(GroupId.Metadata, shard =>
         {
             var log = storage.TryOpenLog(GroupId.Metadata)
-                ?? throw new IOException("No data directory can take the metadata before the next start.");
+                ?? throw new IOException("No data directory is usable for the metadata log until the broker restarts.");
             var replica = new Replica(shard, GroupId.Metadata, self, voters, log, metadata, randomOf(GroupId.Metadata));
             shard.Add(replica);
             metadata.Attach(shards, replica, snapshot =>
@@ -73,7 +73,7 @@ internal sealed class ReplicaSupervisor(
         if (replica.Group == GroupId.Metadata)
         {
             storage.OnceQuarantineIsDurable(replica.Group, () => fail(
-                new RestartNeededException($"The metadata's replica must be repaired by a restart of the broker: {damage}")));
+                new RestartNeededException($"Restart the broker to repair its replica of the metadata log: {damage}")));
         }
         else
         {

@@ -12,7 +12,7 @@ internal static class StartFailure
     public static string? Describe(Exception error, BrokerOptions options) => error switch
     {
         IOException { InnerException: AddressInUseException } =>
-            $"cannot listen {Listener(error.Message, options)}: another process does already",
+            $"cannot listen {Listener(error.Message, options)}: the address is already in use",
         SocketException => $"an address cannot be used: {OneLine(error.Message)} ({Addresses(options)})",
         DataDirectoryException or IOException or UnauthorizedAccessException => OneLine(error.Message),
         _ => null,

@@ -150,7 +150,7 @@ internal sealed class Configuration : IEquatable<Configuration>
 
         if (!IsJoint && (AutoLeave || _learnersNext.Length > 0))
         {
-            return "Something to be done on leaving, but nothing to leave";
+            return "Joint-consensus settings without outgoing voters";
         }
 
         foreach (var learner in _learners)
@@ -165,7 +165,7 @@ internal sealed class Configuration : IEquatable<Configuration>
         {
             if (!Quorum.Outgoing.Contains(learner) || Quorum.Incoming.Contains(learner))
             {
-                return $"Replica {learner} is to become a learner, but is not just an outgoing voter";
+                return $"Replica {learner} is a pending learner, but is not exclusively an outgoing voter";
             }
         }
 

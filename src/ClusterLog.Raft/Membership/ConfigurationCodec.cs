@@ -73,7 +73,7 @@ internal static class ConfigurationCodec
         {
             if (!TryReadSet(bytes, set, ref at, out sets[set]))
             {
-                error = $"The members of set {set} of a configuration are not in rising order, or one is nobody.";
+                error = $"Member set {set} of a configuration is not in ascending order, or contains broker id 0.";
                 return false;
             }
         }
@@ -94,17 +94,17 @@ internal static class ConfigurationCodec
     {
         if (bytes.Length < HeaderSize)
         {
-            return $"A configuration takes at least {HeaderSize} bytes, but there are {bytes.Length}.";
+            return $"A configuration needs at least {HeaderSize} bytes, found {bytes.Length}.";
         }
 
         if (bytes[0] != Version)
         {
-            return $"A configuration of version {Version} was expected, but it is of version {bytes[0]}.";
+            return $"Expected a configuration of version {Version}, found version {bytes[0]}.";
         }
 
         if (bytes[1] > AutoLeaveFlag)
         {
-            return $"A configuration has the flags {bytes[1]}, of which not all are known.";
+            return $"A configuration has unknown flags: {bytes[1]}.";
         }
 
         var members = 0;
@@ -122,7 +122,7 @@ internal static class ConfigurationCodec
         var size = HeaderSize + (members * MemberSize);
         return bytes.Length == size
             ? null
-            : $"A configuration of {members} members takes {size} bytes, but there are {bytes.Length}.";
+            : $"A configuration of {members} members needs {size} bytes, found {bytes.Length}.";
     }
 
     private static int CountOf(ReadOnlySpan<byte> bytes, int set)

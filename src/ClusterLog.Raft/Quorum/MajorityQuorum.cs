@@ -23,7 +23,7 @@ internal sealed class MajorityQuorum
         {
             if (_voters[i].IsNone || (i > 0 && _voters[i] == _voters[i - 1]))
             {
-                throw new ArgumentException($"Voter {_voters[i]} is nobody or named twice.", nameof(voters));
+                throw new ArgumentException($"Voter {_voters[i]} is invalid or listed twice.", nameof(voters));
             }
         }
     }

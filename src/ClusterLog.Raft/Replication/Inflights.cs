@@ -37,7 +37,8 @@ internal sealed class Inflights
     {
         if (Count == _messagesMax)
         {
-            throw new RaftInvariantException($"An append up to {last} was sent into a full window of {Count} messages.");
+            throw new RaftInvariantException(
+                $"An append up to {last} was sent while the window of {Count} in-flight messages was full.");
         }
 
         if (Count == _slots.Length)

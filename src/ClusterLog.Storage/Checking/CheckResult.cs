@@ -1,5 +1,6 @@
 using ClusterLog.Storage.Damage;
 using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Storage.Checking;
 
@@ -31,28 +32,31 @@ internal sealed record CheckResult(
             if (identity.Set.Members.Count > 1)
             {
                 yield return FormattableString.Invariant(
-                    $"one of {identity.Set.Members.Count} directories, known together as {identity.Set.Id:x16}");
+                    $"one of {identity.Set.Members.Count} directories in set {identity.Set.Id:x16}");
             }
         }
 
         foreach (var lost in Lost)
         {
-            yield return $"group {lost.Group}: has lost its identity already, and waits for another: {lost.Damage}";
+            yield return $"{GroupNames.ByDirectory(lost.Group)}: already fenced and waiting to be replaced: "
+                + $"{lost.Damage}";
         }
 
         foreach (var (kind, finding) in Notes.Select(note => ("note: ", note)).Concat(Findings.Select(item => ("", item))))
         {
             yield return FormattableString.Invariant(
                 $"{kind}{finding.File} at byte {finding.Position}: expected {finding.Expected}, found {finding.Found}");
-            yield return $"  {(finding.Group is { } group ? $"group {group}: " : "")}{finding.Meaning}";
+            var owner = finding.Group is { } group ? $"{GroupNames.ByDirectory(group)}: " : "";
+            yield return $"  {owner}{finding.Meaning}";
         }
 
         var found = Findings.Count switch
         {
-            0 => "all is well",
-            1 => "1 damage",
-            _ => FormattableString.Invariant($"{Findings.Count} damages"),
+            0 => "no corruption found",
+            1 => "1 corruption found",
+            _ => FormattableString.Invariant($"{Findings.Count} corruptions found"),
         };
-        yield return FormattableString.Invariant($"{Files} files, {Bytes} bytes, {Groups} {(Groups == 1 ? "group" : "groups")}: {found}");
+        yield return FormattableString.Invariant(
+            $"{Files} files, {Bytes} bytes, {Groups} {(Groups == 1 ? "replica" : "replicas")}: {found}");
     }
 }

@@ -17,15 +17,16 @@ namespace ClusterLog.Storage.Checking;
 internal sealed class DirectoryCheck
 {
     private const string AllLose =
-        "it may have hit any group: at the next start all lose their identity, keep what their segments hold, and are "
-        + "repaired from their peers";
+        "any replica may be affected: at the next start all are fenced, keep their intact segments, and are repaired "
+        + "from other brokers";
 
     private const string GroupLoses =
-        "at the next start the group's replica loses its identity, keeps what is undamaged before, and is repaired from its peers";
+        "at the next start the replica is fenced, keeps its intact prefix, and is repaired from other brokers";
 
-    private const string IndexIsCache = "nothing is lost: it is built again from the segment";
+    private const string IndexIsCache = "nothing is lost: it is rebuilt from the segment";
 
-    private const string CheckpointIsSpare = "nothing is lost: an older checkpoint, or the log, gives the same state";
+    private const string CheckpointIsSpare =
+        "nothing is lost: the state is rebuilt from an older checkpoint or the log";
 
     private readonly ReadOnlyDisk _disk;
     private readonly StorageOptions _options;
@@ -47,7 +48,7 @@ internal sealed class DirectoryCheck
     {
         if (!Directory.Exists(directory))
         {
-            throw new DataDirectoryException($"There is no directory {directory}.");
+            throw new DataDirectoryException($"The directory {directory} does not exist.");
         }
 
         var disk = LocalDisk.Create(PortableIo.IsSelected, directory, WalSyncMode.None);
@@ -93,7 +94,7 @@ internal sealed class DirectoryCheck
         if (!_disk.Exists(StorageLayout.IdentityFile))
         {
             throw new DataDirectoryException(
-                $"{_options.DataDirectory} is no data directory: it has no file {StorageLayout.IdentityFile}.");
+                $"{_options.DataDirectory} is not a data directory: it has no file {StorageLayout.IdentityFile}.");
         }
 
         return Try(() => IdentityFile.Load(_disk, _options.DataDirectory), AllLose);
@@ -209,7 +210,7 @@ internal sealed class DirectoryCheck
         {
             // Written without a sync, it may be what a crash has left.
             var expected = $"the index of segment {name.FileName}";
-            _notes.Add(new CheckFinding(path, 0, expected, "a damaged or another one", group, IndexIsCache));
+            _notes.Add(new CheckFinding(path, 0, expected, "a corrupt or mismatched index", group, IndexIsCache));
         }
 
         return index;

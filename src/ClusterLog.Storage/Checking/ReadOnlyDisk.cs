@@ -26,7 +26,7 @@ internal sealed class ReadOnlyDisk(IStorageDisk disk) : IStorageDisk
     {
         if (use == FileUse.Create)
         {
-            throw new NotSupportedException($"{path} is not created: this is a check.");
+            throw new NotSupportedException($"Cannot create {path}: a check is read-only.");
         }
 
         var file = disk.Open(path, FileUse.Read);
@@ -48,7 +48,8 @@ internal sealed class ReadOnlyDisk(IStorageDisk disk) : IStorageDisk
     {
     }
 
-    public void Rename(string from, string to) => throw new NotSupportedException($"{from} is not renamed: this is a check.");
+    public void Rename(string from, string to) => throw new NotSupportedException(
+        $"Cannot rename {from}: a check is read-only.");
 
     public void Delete(string path)
     {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Storage.Encryption;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Checkpoints;
@@ -68,7 +69,7 @@ internal static class CheckpointCodec
         var stateBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes[60..]);
         if (foundGroup != group || foundIndex != index)
         {
-            problem = $"one of group {foundGroup} at index {foundIndex}";
+            problem = $"a checkpoint of {GroupNames.ByDirectory(foundGroup)} at index {foundIndex}";
             return null;
         }
 
@@ -116,7 +117,7 @@ internal static class CheckpointCodec
 
         var stored = BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]);
         var computed = FormatVersion.Checksum(bytes);
-        return stored == computed ? "" : $"checksum {stored:x8} over bytes that give {computed:x8}";
+        return stored == computed ? "" : $"checksum {stored:x8} instead of {computed:x8}";
     }
 
     private static ulong ReadUInt64(ReadOnlySpan<byte> bytes, int position) =>

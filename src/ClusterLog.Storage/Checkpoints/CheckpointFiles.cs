@@ -68,6 +68,6 @@ internal static class CheckpointFiles
         }
 
         throw new CorruptLogException(
-            group, path, 0, $"the undamaged checkpoint of group {group} at index {index}", problem);
+            group, path, 0, $"an intact checkpoint at index {index}", problem);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class CheckpointRecovery
         (_disk, _logger) = (disk, logger);
     }
 
+    /// <summary>Names a Raft group in messages.</summary>
+    public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
+
     /// <param name="segments">What the group's segments hold, and where its log begins.</param>
     /// <param name="names">The names of the files in the group's folder.</param>
     /// <param name="leftOver">Gets the paths of files that mean nothing.</param>
@@ -97,7 +100,7 @@ internal sealed class CheckpointRecovery
         }
         catch (CorruptLogException error)
         {
-            CheckpointLog.PassedOver(_logger, error, group, index);
+            CheckpointLog.PassedOver(_logger, error, group, NameOf(group), index);
             return null;
         }
     }

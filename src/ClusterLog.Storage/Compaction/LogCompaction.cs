@@ -195,7 +195,7 @@ internal sealed class LogCompaction
             }
 
             throw new DiskFullException(
-                $"Compaction of group {_progress.Group} needs {needed} free bytes, found {_disk.FreeBytes}.");
+                $"Compaction needs {needed} free bytes, found {_disk.FreeBytes}.");
         }
     }
 

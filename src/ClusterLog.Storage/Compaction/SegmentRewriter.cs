@@ -147,7 +147,9 @@ internal sealed class SegmentRewriter
                 return header;
             }
 
-            problem = result == RecordReadResult.Ok ? $"group {header.Group}, segment {header.Epoch}" : cursor.Problem;
+            problem = result == RecordReadResult.Ok
+                ? $"segment {header.Epoch} of {GroupNames.ByDirectory(header.Group)}"
+                : cursor.Problem;
         }
         catch (IOException error)
         {

@@ -89,7 +89,7 @@ internal sealed partial class DirectoryRecovery
         var wal = new WalRecovery(_disk, _options, _logger);
         ForgetRegained(wal);
         var segments = new SegmentRecovery(_disk);
-        var checkpoints = new CheckpointRecovery(_disk, _logger);
+        var checkpoints = new CheckpointRecovery(_disk, _logger) { NameOf = _options.NameOf };
         var damaged = new Dictionary<GroupId, CorruptLogException>();
         var leftOver = new Dictionary<GroupId, List<string>>();
         var groups = new List<RecoveredGroup>();
@@ -166,7 +166,8 @@ internal sealed partial class DirectoryRecovery
     {
         var done = _salvage.Apply(plan);
         var lost = _lost.Groups[done.Segments.Group];
-        DamageLog.GroupDamaged(_logger, lost.Group, lost.Damage, lost.Incarnation, done.Segments.LastIndex);
+        DamageLog.GroupDamaged(
+            _logger, lost.Group, _options.NameOf(lost.Group), lost.Damage, lost.Incarnation, done.Segments.LastIndex);
         return GroupSalvage.ToGroup(done, lost.Incarnation);
     }
 

@@ -33,7 +33,7 @@ internal static class LostFile
         }
 
         return TryDecode(TextFile.Read(disk, StorageLayout.LostFile, long.MaxValue)) ?? throw new CorruptLogException(
-            null, StorageLayout.LostFile, 0, "the groups whose identity is lost, and their checksum", "something else");
+            null, StorageLayout.LostFile, 0, "the list of fenced replicas and its checksum", "invalid content");
     }
 
     /// <summary>Returns once the record is durable, in place of the one before.</summary>

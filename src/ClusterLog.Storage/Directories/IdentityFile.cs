@@ -27,8 +27,8 @@ internal static class IdentityFile
             if (disk.ListFiles(StorageLayout.WalFolder).Any(name => name.EndsWith(".wal", StringComparison.Ordinal)))
             {
                 throw new DataDirectoryException(
-                    $"The data directory {directory} holds a log but no file {StorageLayout.IdentityFile}: "
-                    + "it cannot be told whose it is.");
+                    $"The data directory {directory} holds a log but no file {StorageLayout.IdentityFile}, so its "
+                    + "owner is unknown.");
             }
 
             Save(disk, configured);
@@ -98,7 +98,7 @@ internal static class IdentityFile
             StorageLayout.IdentityFile,
             0,
             "the lines cluster, members, broker, directory, set and their checksum",
-            $"{bytes.Length} bytes that are not that");
+            $"{bytes.Length} bytes of invalid content");
     }
 
     // What bears a good checksum was written so.
@@ -108,8 +108,8 @@ internal static class IdentityFile
         if (lines[0] != Title && IsIntact(text))
         {
             throw new DataDirectoryException(
-                $"The data directory {directory} is of another version of the storage format: expected '{Title}', "
-                + $"found '{lines[0]}'.");
+                $"The data directory {directory} has an unsupported storage format: expected '{Title}', found "
+                + $"'{lines[0]}'.");
         }
     }
 

@@ -150,7 +150,7 @@ internal abstract class LocalDisk(string root, WalSyncMode mode, int filesOpenMa
         var count = ReadLocked(Full(LockName), owner);
         return new DataDirectoryException(
             $"The data directory {Root} is in use by another process (pid "
-            + $"{Encoding.ASCII.GetString(owner[..count]).Trim()}); a directory belongs to one process at a time.");
+            + $"{Encoding.ASCII.GetString(owner[..count]).Trim()}). Stop that process, or use another directory.");
     }
 
     private List<string> Names(string path, Func<string, string[]> list)

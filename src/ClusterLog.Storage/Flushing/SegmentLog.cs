@@ -5,19 +5,19 @@ namespace ClusterLog.Storage.Flushing;
 
 internal static partial class SegmentLog
 {
-    [LoggerMessage(3100, LogLevel.Warning, "Group {Group}: no room for a segment write; tried again each second.")]
-    public static partial void DiskFull(ILogger logger, Exception error, GroupId group);
+    [LoggerMessage(3100, LogLevel.Warning,
+        "Not enough disk space to write a segment of {Partition}; retrying every second")]
+    public static partial void DiskFull(ILogger logger, Exception error, GroupId Group, string partition);
 
-    [LoggerMessage(3101, LogLevel.Warning, "The index of segment {Path} was not saved; the next start scans it.")]
+    [LoggerMessage(3101, LogLevel.Warning,
+        "Cannot save the index of segment {Path}; the next start will scan the segment")]
     public static partial void IndexNotSaved(ILogger logger, Exception error, string path);
 
-    [LoggerMessage(
-        3500,
-        LogLevel.Information,
-        "Group {Group}: {Count} segments with {BytesBefore} bytes were compacted to {Path} with {BytesAfter} bytes.")]
+    [LoggerMessage(3500, LogLevel.Information,
+        "Compacted {Count} segments of {Partition} ({BytesBefore} bytes) into {Path} ({BytesAfter} bytes)")]
     public static partial void SegmentsReplaced(
-        ILogger logger, GroupId group, int count, long bytesBefore, string path, long bytesAfter);
+        ILogger logger, GroupId Group, string partition, int count, long bytesBefore, string path, long bytesAfter);
 
-    [LoggerMessage(3102, LogLevel.Information, "Group {Group}: its segments are deleted.")]
-    public static partial void GroupDeleted(ILogger logger, GroupId group);
+    [LoggerMessage(3102, LogLevel.Information, "Deleted the segments of {Partition}")]
+    public static partial void GroupDeleted(ILogger logger, GroupId Group, string partition);
 }

@@ -28,8 +28,8 @@ internal sealed partial class SegmentWriter
         if (snapshot.Index > progress.Segments.LastIndex)
         {
             throw new InvalidOperationException(
-                $"Group {progress.Group}: expected segments up to the checkpoint's index {snapshot.Index}, "
-                + $"found them up to {progress.Segments.LastIndex}.");
+                $"Cannot save the checkpoint of {_options.NameOf(progress.Group)} at index {snapshot.Index}: its "
+                + $"segments end at index {progress.Segments.LastIndex}.");
         }
 
         CheckpointFiles.Save(_disk, progress.Group, snapshot, makeFolder: false);
@@ -137,7 +137,7 @@ internal sealed partial class SegmentWriter
             group,
             before.Items.Take(before.Items.Count - after.Items.Count).SelectMany(item => new[] { item.Path, item.IndexPath })
                 .Concat(checkpoints.Where(item => item.Index < start.Index).Select(item => Checkpoint.PathOf(group, item.Index))));
-        CheckpointLog.StartMoved(_logger, group, start.Index);
+        CheckpointLog.StartMoved(_logger, group, _options.NameOf(group), start.Index);
     }
 
     private void Delete(GroupId group, IEnumerable<string> paths)

@@ -133,7 +133,7 @@ internal sealed partial class SegmentWriter
         }
 
         _disk.SyncDirectory(StorageLayout.SegmentsFolder);
-        SegmentLog.GroupDeleted(_logger, progress.Group);
+        SegmentLog.GroupDeleted(_logger, progress.Group, _options.NameOf(progress.Group));
         progress.OnFolderDeleted();
     }
 }

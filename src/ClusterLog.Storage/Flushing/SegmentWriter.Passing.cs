@@ -29,7 +29,8 @@ internal sealed partial class SegmentWriter
         }
         catch (DiskFullException error)
         {
-            SegmentLog.DiskFull(_logger, error, passing.Value.Progress.Group);
+            var group = passing.Value.Progress.Group;
+            SegmentLog.DiskFull(_logger, error, group, _options.NameOf(group));
             return false;
         }
 

@@ -49,6 +49,7 @@ internal sealed partial class SegmentWriter
         SegmentLog.SegmentsReplaced(
             _logger,
             progress.Group,
+            _options.NameOf(progress.Group),
             replacement.Sources.Count,
             replacement.Sources.Sum(item => item.Length),
             replacement.Result.Path,

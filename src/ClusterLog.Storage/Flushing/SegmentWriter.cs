@@ -112,7 +112,8 @@ internal sealed partial class SegmentWriter : IDisposable
         catch (DiskFullException error)
         {
             TakeAppends().ForEach(append => CutBack(append.Progress));
-            SegmentLog.DiskFull(_logger, error, _together[0].Value.Progress.Group);
+            var group = _together[0].Value.Progress.Group;
+            SegmentLog.DiskFull(_logger, error, group, _options.NameOf(group));
             _fullSince = _time.GetTimestamp();
             OutOfSpace();
             return FreeRoom();

@@ -8,7 +8,8 @@ namespace ClusterLog.Storage.Foundation;
 internal sealed class CorruptLogException : DataDirectoryException
 {
     public CorruptLogException(GroupId? group, string file, long offset, string expected, string found)
-        : base($"Corrupt log{(group is { } id ? $" of group {id}" : "")}: {file} at byte {offset}: "
+        : base(
+            $"Corrupt data{(group is { } id ? $" of {GroupNames.ByDirectory(id)}" : "")}: {file} at byte {offset}: "
             + $"expected {expected}, found {found}.")
     {
         Group = group;

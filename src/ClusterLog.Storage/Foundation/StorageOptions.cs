@@ -1,3 +1,5 @@
+using ClusterLog.Raft;
+
 namespace ClusterLog.Storage.Foundation;
 
 /// <summary>What an operator can set of one broker's storage. All are the node's, not the cluster's.</summary>
@@ -5,6 +7,9 @@ internal sealed class StorageOptions
 {
     /// <summary>The folder that holds everything; made if absent. Required.</summary>
     public string DataDirectory { get; set; } = "";
+
+    /// <summary>Names a Raft group in messages. Supplied by the broker; not a setting.</summary>
+    internal Func<GroupId, string> NameOf { get; set; } = GroupNames.ByDirectory;
 
     /// <summary>Encryption at rest. Default: off.</summary>
     public EncryptionOptions Encryption { get; set; } = new();
@@ -150,7 +155,7 @@ internal sealed class StorageOptions
         {
             if (!holds)
             {
-                errors.Add(FormattableString.Invariant($"{key}: found {found}, allowed is {allowed}."));
+                errors.Add(FormattableString.Invariant($"{key}: found {found}; allowed: {allowed}."));
             }
         }
     }

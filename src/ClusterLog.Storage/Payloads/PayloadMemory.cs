@@ -153,7 +153,7 @@ internal sealed class PayloadMemory
         else if (_poisons && block.Bytes.AsSpan().IndexOfAnyExcept(Poison) is >= 0 and var position)
         {
             throw new InvalidOperationException(
-                $"Byte {position} of a block of payloads was written after all its payloads were gone.");
+                $"Byte {position} of a payload block was written after the block was released.");
         }
 
         if (full is not null && Time.GetElapsedTime(open.OpenedAt) < QuickFill)

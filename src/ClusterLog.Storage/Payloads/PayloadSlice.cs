@@ -63,7 +63,7 @@ internal sealed class PayloadSlice : MemoryManager<byte>
         return slice is null || slice.TryShare()
             ? slice
             : throw new InvalidOperationException(
-                $"The payload of entry {entry.Index} of term {entry.Term} is gone: its memory may be another's.");
+                $"The payload of entry {entry.Index} of term {entry.Term} was used after it was released.");
     }
 
     /// <summary>Gives one share back; once for each that was taken.</summary>
@@ -74,7 +74,7 @@ internal sealed class PayloadSlice : MemoryManager<byte>
             var shares = Volatile.Read(ref _shares);
             if (shares <= 0)
             {
-                throw new InvalidOperationException("A share of a payload was given back that nobody had taken.");
+                throw new InvalidOperationException("A payload was released more often than it was retained.");
             }
 
             var left = shares == 1 ? Gone : shares - 1;
@@ -150,7 +150,7 @@ internal sealed class PayloadSlice : MemoryManager<byte>
     {
         if (IsGone)
         {
-            throw new InvalidOperationException("A payload was touched that is gone: its memory may be another's.");
+            throw new InvalidOperationException("A payload was used after it was released.");
         }
     }
 }

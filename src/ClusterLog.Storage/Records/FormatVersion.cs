@@ -41,7 +41,7 @@ internal static class FormatVersion
         if (other is { } version)
         {
             throw new DataDirectoryException(
-                $"{path} is of version {version} of the storage format, and this program reads version {known}.");
+                $"{path} has storage format version {version}, but this program reads version {known}.");
         }
     }
 }

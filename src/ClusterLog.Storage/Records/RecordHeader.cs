@@ -151,7 +151,7 @@ internal readonly record struct RecordHeader(
         var computed = Crc32C.Compute(source[CrcBytes..(SizeBytes + payloadLength)]);
         if (stored != computed)
         {
-            problem = $"checksum {stored:x8} over bytes that give {computed:x8}";
+            problem = $"checksum {stored:x8} instead of {computed:x8}";
             return RecordReadResult.Bad;
         }
 

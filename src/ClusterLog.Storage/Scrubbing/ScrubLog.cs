@@ -5,16 +5,17 @@ namespace ClusterLog.Storage.Scrubbing;
 
 internal static partial class ScrubLog
 {
-    [LoggerMessage(3320, LogLevel.Error, "Group {Group}: reading everything through has found damage.")]
-    public static partial void DamageFound(ILogger logger, Exception damage, GroupId group);
+    [LoggerMessage(3320, LogLevel.Error, "The background scrub found corruption in {Partition}")]
+    public static partial void DamageFound(ILogger logger, Exception damage, GroupId Group, string partition);
 
-    [LoggerMessage(3321, LogLevel.Warning, "The index {Path} is damaged or missing; it is written anew.")]
+    [LoggerMessage(3321, LogLevel.Warning, "The index {Path} is corrupt or missing; rebuilding it")]
     public static partial void IndexBuiltAgain(ILogger logger, string path);
 
-    [LoggerMessage(
-        3322, LogLevel.Warning, "Group {Group}: the checkpoint at index {Index} is damaged, and not needed: it is moved aside.")]
-    public static partial void CheckpointDropped(ILogger logger, Exception damage, GroupId group, LogIndex index);
+    [LoggerMessage(3322, LogLevel.Warning,
+        "The checkpoint of {Partition} at index {Index} is corrupt but not needed; moving it aside")]
+    public static partial void CheckpointDropped(
+        ILogger logger, Exception damage, GroupId Group, string partition, LogIndex index);
 
-    [LoggerMessage(3323, LogLevel.Debug, "All segments and checkpoints were read through, in {Duration}.")]
+    [LoggerMessage(3323, LogLevel.Debug, "The background scrub verified all segments and checkpoints in {Duration}")]
     public static partial void PassEnded(ILogger logger, TimeSpan duration);
 }

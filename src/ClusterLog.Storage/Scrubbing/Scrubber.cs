@@ -236,7 +236,7 @@ internal sealed partial class Scrubber
         }
 
         _counters.AddDamageFound();
-        ScrubLog.CheckpointDropped(_logger, damage, progress.Group, checkpoint.Index);
+        ScrubLog.CheckpointDropped(_logger, damage, progress.Group, _options.NameOf(progress.Group), checkpoint.Index);
         _writer.Enqueue(new SegmentWrite(progress, Step: () =>
         {
             if (SegmentWriter.TryDrop(progress, checkpoint))
@@ -248,7 +248,7 @@ internal sealed partial class Scrubber
 
     private void Tell(GroupId group, CorruptLogException damage)
     {
-        ScrubLog.DamageFound(_logger, damage, group);
+        ScrubLog.DamageFound(_logger, damage, group, _options.NameOf(group));
         _found?.Invoke(group, damage);
     }
 }

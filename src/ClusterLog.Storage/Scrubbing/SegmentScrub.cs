@@ -39,7 +39,7 @@ internal sealed class SegmentScrub : IDisposable
         }
         catch (IOException error)
         {
-            return Fail(_scan?.Position ?? 0, "bytes that can be read", error.Message);
+            return Fail(_scan?.Position ?? 0, "readable data", error.Message);
         }
     }
 
@@ -55,8 +55,8 @@ internal sealed class SegmentScrub : IDisposable
         {
             return Fail(
                 0,
-                $"a segment header of group {_segment.Group}, base index {_segment.BaseIndex}, base offset {_segment.BaseOffset}",
-                "another or a damaged one");
+                $"a segment header with base index {_segment.BaseIndex}, base offset {_segment.BaseOffset}",
+                "a corrupt or mismatched header");
         }
 
         _builder = new SegmentBuilder(expected);

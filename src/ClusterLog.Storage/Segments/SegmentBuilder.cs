@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 
 namespace ClusterLog.Storage.Segments;
@@ -70,7 +71,7 @@ internal sealed class SegmentBuilder
     {
         if (header.Type is not (RecordType.Entry or RecordType.Run) || header.Group != _group || header.Epoch != _baseIndex.Value)
         {
-            return $"{header.Type} of group {header.Group} and segment {header.Epoch}";
+            return $"{header.Type} of {GroupNames.ByDirectory(header.Group)}, segment {header.Epoch}";
         }
 
         return header.Index == LastIndex.Next && header.BaseOffset == NextOffset && header.Term >= LastTerm
@@ -79,8 +80,9 @@ internal sealed class SegmentBuilder
     }
 
     /// <summary>The next record in the words of <see cref="Refuse"/>.</summary>
-    public string Expected => $"index {LastIndex.Next}, term {LastTerm} or later, base offset {NextOffset}, "
-        + $"group {_group}, segment {_baseIndex}";
+    public string Expected =>
+        $"index {LastIndex.Next}, term {LastTerm} or later, base offset {NextOffset}, segment {_baseIndex} of "
+        + $"{GroupNames.ByDirectory(_group)}";
 
     /// <summary>Adds an entry that the segment's own file has next.</summary>
     public void Add(in RecordHeader header, ReadOnlyMemory<byte> payload, int recordBytes)

@@ -35,7 +35,7 @@ internal sealed class SegmentFile : IStorageFile
             segment.Group,
             path,
             part.Position + position - part.Start,
-            $"an undamaged entry of segment {segment.BaseIndex}, which was synced",
+            $"an intact entry of segment {segment.BaseIndex}, which was fsynced",
             disk.Exists(path) ? found : "no such file");
     }
 

@@ -75,7 +75,7 @@ internal sealed class SegmentInspector
         {
             FormatVersion.RefuseOther(path, SegmentHeader.OtherVersion(bytes[..count]), SegmentHeader.Version);
             return new SegmentInspection(null, false, new CorruptLogException(
-                group, path, 0, $"a segment header of group {group}, base index {named}", "another or a damaged one"));
+                group, path, 0, $"a segment header with base index {named}", "a corrupt or mismatched header"));
         }
 
         var saved = SegmentSidecar.TryLoad(_disk, group, named, $"{folder}/{name.IndexName}");

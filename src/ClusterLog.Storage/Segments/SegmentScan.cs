@@ -74,7 +74,7 @@ internal sealed class SegmentScan
         using var file = WalPaths.TryOpen(_disk, run.WalEpoch);
         if (file is null)
         {
-            return Damage(run, 0, $"a file that segment {_builder.BaseIndex} has entries in", "no such file");
+            return Damage(run, 0, $"a file with entries of segment {_builder.BaseIndex}", "no such file");
         }
 
         var cursor = new SegmentCursor(file, _disk.Cipher, run.Position, run.Position + run.Bytes, _chunkBytes);
@@ -84,7 +84,8 @@ internal sealed class SegmentScan
             var at = cursor.Position;
             if (Next(cursor, run, index, ref offset) is { } problem)
             {
-                var expected = $"index {index}, term {run.Term}, base offset {offset}, which segment {_builder.BaseIndex} has there";
+                var expected =
+                    $"index {index}, term {run.Term}, base offset {offset}, as segment {_builder.BaseIndex} records";
                 return Damage(run, at, expected, problem);
             }
 
@@ -113,8 +114,8 @@ internal sealed class SegmentScan
             if ((header.Type, header.Epoch, header.Group, header.Index, header.Term, header.BaseOffset)
                 != (RecordType.Entry, run.WalEpoch, run.Group, index, run.Term, offset))
             {
-                return $"index {header.Index} of group {header.Group}, term {header.Term}, base offset {header.BaseOffset}, "
-                    + $"epoch {header.Epoch}";
+                return $"index {header.Index} of {GroupNames.ByDirectory(header.Group)}, term {header.Term}, base "
+                    + $"offset {header.BaseOffset}, epoch {header.Epoch}";
             }
 
             offset += header.OffsetCount;

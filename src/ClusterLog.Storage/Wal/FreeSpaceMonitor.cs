@@ -70,7 +70,7 @@ internal sealed class FreeSpaceMonitor(
         }
         else if (before == DiskSpace.Ok)
         {
-            WalLog.Full(logger, _polled == DiskSpace.Ok ? "no space for the next WAL file" : "little free space");
+            WalLog.Full(logger, _polled == DiskSpace.Ok ? "no space for the next WAL file" : "low free space");
         }
     }
 }

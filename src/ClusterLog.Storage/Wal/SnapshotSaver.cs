@@ -1,13 +1,15 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Storage.Wal;
 
 /// <summary>Saves an installed snapshot as a checkpoint file. On a full disk it retries at most once a second.</summary>
 /// <param name="outOfSpace">Called when a save fails for lack of space.</param>
-internal sealed class SnapshotSaver(IStorageDisk disk, Action outOfSpace, TimeProvider time, ILogger logger)
+internal sealed class SnapshotSaver(
+    IStorageDisk disk, StorageOptions options, Action outOfSpace, TimeProvider time, ILogger logger)
 {
     private long? _noRoomSince;
 
@@ -27,7 +29,8 @@ internal sealed class SnapshotSaver(IStorageDisk disk, Action outOfSpace, TimePr
         }
         catch (DiskFullException error)
         {
-            CheckpointLog.NoRoomForSnapshot(logger, error, progress.Group, snapshot.Index);
+            var name = options.NameOf(progress.Group);
+            CheckpointLog.NoRoomForSnapshot(logger, error, progress.Group, name, snapshot.Index);
             _noRoomSince = time.GetTimestamp();
             outOfSpace();
             return false;

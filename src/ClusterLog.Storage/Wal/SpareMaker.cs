@@ -86,8 +86,8 @@ internal sealed class SpareMaker(
         if (disk.FreeBytes - options.WalFileBytes < keptBytes)
         {
             throw new DiskFullException(
-                $"{disk.FreeBytes} bytes are free: a WAL file takes {options.WalFileBytes}, "
-                + $"and {keptBytes} are to stay free.");
+                $"{disk.FreeBytes} bytes are free, but a WAL file needs {options.WalFileBytes} and {keptBytes} must "
+                + "stay free.");
         }
 
         using var file = disk.Open(path, FileUse.Create);

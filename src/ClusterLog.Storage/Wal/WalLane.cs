@@ -52,7 +52,7 @@ internal sealed class WalLane : IDisposable
         _groups = new WalGroups(progressOf, recovered);
         _queue = new WalQueue(_groups);
         _space = new FreeSpaceMonitor(disk, options, stores, counters, time, logger);
-        _snapshots = new SnapshotSaver(disk, () => files.ReleaseSpare(orNext: false), time, logger);
+        _snapshots = new SnapshotSaver(disk, options, () => files.ReleaseSpare(orNext: false), time, logger);
         _writer = new WalWriter(disk, options, runs, counters, time, recovered.NextSequence);
         _rotation = new WalRotation(disk, files, _writer, _groups, counters, progressOf, recovered.Files);
         _builder = new WalBlockBuilder(_writer, _groups, _rotation, runs, _snapshots, _boot);

@@ -4,10 +4,10 @@ namespace ClusterLog.Storage.Wal;
 
 internal static partial class WalLog
 {
-    [LoggerMessage(3000, LogLevel.Warning, "No room for the next WAL file; tried again each second.")]
+    [LoggerMessage(3000, LogLevel.Warning, "Not enough disk space for the next WAL file; retrying every second")]
     public static partial void NoRoomForFile(ILogger logger, Exception error);
 
-    [LoggerMessage(3001, LogLevel.Critical, "The WAL failed: nothing is written until this broker is started again.")]
+    [LoggerMessage(3001, LogLevel.Critical, "The WAL failed; nothing is written to it until the broker restarts")]
     public static partial void Failed(ILogger logger, Exception error);
 
     [LoggerMessage(3002, LogLevel.Warning, "Storage is full ({Reason}): new records are refused until there is space.")]
@@ -22,28 +22,25 @@ internal static partial class WalLog
     [LoggerMessage(3411, LogLevel.Warning, "The disk has no space left; deleting a spare WAL file to make some.")]
     public static partial void SpareReleased(ILogger logger);
 
-    [LoggerMessage(3003, LogLevel.Information, "Storage has room again: writes go on.")]
+    [LoggerMessage(3003, LogLevel.Information, "Disk space is available again; accepting new records")]
     public static partial void RoomAgain(ILogger logger);
 
-    [LoggerMessage(
-        3004, LogLevel.Warning, "WAL file {Path}: the torn write at byte {Offset} was never acknowledged and is dropped.")]
+    [LoggerMessage(3004, LogLevel.Warning,
+        "WAL file {Path}: discarding the torn write at byte {Offset}, which was never acknowledged")]
     public static partial void TornTail(ILogger logger, string path, long offset);
 
     [LoggerMessage(3005, LogLevel.Information, "WAL file {Path}: {Blocks} commits read, up to sequence {Sequence}.")]
     public static partial void FileRead(ILogger logger, string path, int blocks, ulong sequence);
 
-    [LoggerMessage(3400, LogLevel.Warning, "The WAL's last writes could not be synced when storage was closed.")]
+    [LoggerMessage(3400, LogLevel.Warning, "Cannot fsync the last WAL writes while closing storage")]
     public static partial void NotClosedCleanly(ILogger logger, Exception error);
 
-    [LoggerMessage(
-        3402,
-        LogLevel.Warning,
-        "{Path}: the file system cannot take back parts of a file. From now on all records are copied to segments.")]
+    [LoggerMessage(3402, LogLevel.Warning,
+        "{Path}: the file system cannot free parts of a file (hole punching). From now on all records are copied to "
+        + "segments.")]
     public static partial void CannotGiveBack(ILogger logger, string path);
 
-    [LoggerMessage(
-        3401,
-        LogLevel.Warning,
-        "Group {Group}: entries that were acknowledged before their sync may have been lost with the power; term {Term}.")]
-    public static partial void MayHaveLost(ILogger logger, Raft.GroupId group, Raft.Term term);
+    [LoggerMessage(3401, LogLevel.Warning,
+        "A power loss may have lost entries of {Partition} that were acknowledged before their fsync (term {Term})")]
+    public static partial void MayHaveLost(ILogger logger, Raft.GroupId Group, string partition, Raft.Term term);
 }

@@ -25,7 +25,9 @@ internal sealed partial class WalRecovery
             FormatVersion.RefuseOther(path, version, WalFileHeader.Version);
         }
 
-        var words = header is { } other ? $"one of epoch {other.Epoch} and {other.FileBytes} bytes" : "a damaged one";
+        var words = header is { } other
+            ? $"one of epoch {other.Epoch} and {other.FileBytes} bytes"
+            : "a corrupt header";
         var length = file.Length;
         file.Dispose();
         throw new CorruptLogException(

@@ -88,7 +88,7 @@ internal sealed partial class WalRecovery
                 if (_mayHaveLost && group.SyncsLater)
                 {
                     group.SuspectLoss();
-                    WalLog.MayHaveLost(_logger, id, group.HardState.Term);
+                    WalLog.MayHaveLost(_logger, id, _options.NameOf(id), group.HardState.Term);
                 }
             }
             catch (CorruptLogException error)
@@ -204,7 +204,7 @@ internal sealed partial class WalRecovery
                 WalPaths.PathOf(epoch),
                 reader.Position,
                 $"the block of commit sequence {sequence}",
-                $"a damaged one, though the block at byte {later} was written once it was synced");
+                $"a corrupt block, although the later block at byte {later} proves that it was fsynced");
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed partial class WalRecovery
         if (!epochs.Contains(listed.Epoch))
         {
             throw new CorruptLogException(
-                null, WalPaths.PathOf(listed.Epoch), 0, "a WAL file that still counts", "no such file");
+                null, WalPaths.PathOf(listed.Epoch), 0, "a WAL file that recovery needs", "no such file");
         }
 
         return Read(listed.Epoch, listed.LastSequence);
@@ -232,7 +232,7 @@ internal sealed partial class WalRecovery
                 result.Path,
                 reader.Position,
                 $"the block of commit sequence {reader.LastSequence + 1} of {lastSequence}",
-                "a damaged one");
+                "a corrupt block");
         }
 
         WalLog.FileRead(_logger, result.Path, reader.Blocks, lastSequence);
@@ -252,7 +252,8 @@ internal sealed partial class WalRecovery
                     group.OnEntry(header.TryDecrypt(payload.ToArray(), _disk.Cipher, out var plaintext)
                         ? header.ToEntry(plaintext)
                         : throw new CorruptLogException(
-                            null, file.Path, 0, $"entry {header.Index} of group {header.Group}", "a payload that fails authentication"));
+                            null, file.Path, 0, $"entry {header.Index} of {_options.NameOf(header.Group)}",
+                            "a payload that fails authentication"));
                 }
 
                 break;

@@ -112,7 +112,7 @@ public sealed class MembershipTests : IDisposable
             [.. Founders.Select(id => MemberChange.Remove(new ReplicaId(id)))], ChangeTransition.Auto);
         var refusal = Refusal(leader, all);
         Assert.Equal(ErrorCode.InvalidArgument, refusal.Code);
-        Assert.Contains("group 1", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("the partition in segments/1", refusal.Message, StringComparison.Ordinal);
     }
 
     private BrokerException Refusal(int broker, ConfigurationChange change)

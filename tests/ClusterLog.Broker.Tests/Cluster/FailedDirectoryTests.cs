@@ -128,7 +128,8 @@ public sealed class FailedDirectoryTests
         var second = (await IdentitiesAsync(cluster, broker))[GroupId.Metadata];
         await ProduceAsync(producer, "with the second disk");
         await RestartAsync(cluster, broker, other);
-        Assert.Contains("restart of the broker", (await cluster[broker].Failure.WaitAsync(Cancelled)).Message, StringComparison.Ordinal);
+        var failure = await cluster[broker].Failure.WaitAsync(Cancelled);
+        Assert.Contains("Restart the broker to repair", failure.Message, StringComparison.Ordinal);
         await RestartAsync(cluster, broker, other);
         await cluster.WaitUntilReadyAsync(Cancelled);
         await NeedThatBrokerAsync(cluster, broker, producer, "with the first disk");

@@ -5,6 +5,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -48,6 +49,9 @@ internal sealed class TestCluster : IAsyncDisposable
     public IReadOnlyCollection<int> Ids => _options.Keys;
 
     public IReadOnlyCollection<BrokerHost> Running => _running.Values;
+
+    /// <summary>The loggers of brokers that start from now on.</summary>
+    public ILoggerFactory Loggers { get; set; } = NullLoggerFactory.Instance;
 
     public BrokerHost this[int id] => _running[id];
 
@@ -103,7 +107,7 @@ internal sealed class TestCluster : IAsyncDisposable
         _running.Add(
             id,
             await BrokerHost.StartAsync(
-                _options[id], NullLoggerFactory.Instance, time, cancellationToken, _diskLayer, payloads));
+                _options[id], Loggers, time, cancellationToken, _diskLayer, payloads));
     }
 
     /// <summary>Stops a broker gracefully, or, with <paramref name="abruptly"/>, without handing anything over.</summary>

@@ -71,8 +71,9 @@ public sealed class TlsTests : IDisposable
         [
             (new(), "requires TLS"),
             (_certificates.Trust(), "no certificate"),
-            (_certificates.Trust(ca.IssueClient(TlsSettings.DefaultPeerName)), "is not a broker's"),
-            (_certificates.Trust(ca.Issue("both-usages", ["127.0.0.1", "*.clusterlog.invalid"])), "is not a broker's"),
+            (_certificates.Trust(ca.IssueClient(TlsSettings.DefaultPeerName)), "does not identify a broker"),
+            (_certificates.Trust(ca.Issue("both-usages", ["127.0.0.1", "*.clusterlog.invalid"])),
+                "does not identify a broker"),
             (_certificates.Trust(ca.IssueBroker("127.0.0.1", ["elsewhere.invalid"])), "not valid for host '127.0.0.1'"),
             (_certificates.Trust(_other.Ca.IssueBroker("foreign", ["127.0.0.1"])), "trusted root CA"),
         ];

@@ -35,7 +35,7 @@ public sealed class BrokerOptionsValidatorTests
         Assert.Contains(new OptionError("ShutdownTimeout", "1 h", "0 s to 10 min"), errors);
         Assert.Contains(
             new OptionError(
-                "PeerListen", "127.0.0.1:9400", "an address that is not ClientListen's, which is 127.0.0.1:9400"),
+                "PeerListen", "127.0.0.1:9400", "an address other than that of ClientListen (127.0.0.1:9400)"),
             errors);
     }
 

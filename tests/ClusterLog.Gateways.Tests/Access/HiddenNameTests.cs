@@ -86,11 +86,12 @@ public sealed class HiddenNameTests(AccessCluster cluster) : IClassFixture<Acces
     [Fact]
     public void HealthReason_WhenEnforcing_NamesNoPartition()
     {
-        const string Reason = "the only replica of orders/0 was here, and is lost: the partition cannot be served";
+        const string Reason =
+            "the only replica of orders/0 was on this broker and is lost: the partition is unavailable";
 
         Assert.Equal(Reason, MonitoringAccess.HideNames(Reason, AuthorizationMode.Audit));
         Assert.StartsWith(
-            "the only replica of a partition was here",
+            "the only replica of a partition was on this broker",
             MonitoringAccess.HideNames(Reason, AuthorizationMode.Enforce),
             StringComparison.Ordinal);
     }

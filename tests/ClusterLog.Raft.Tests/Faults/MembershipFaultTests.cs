@@ -114,7 +114,7 @@ public sealed class MembershipFaultTests
         var state = new HardState(new Term(1), ReplicaId.None, 0, LogIndex.Zero, new LogIndex(2));
 
         var exception = Assert.Throws<RaftInvariantException>(() => Start(Id(1), log, state));
-        Assert.Contains("knows one at 2", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("records one at 2", exception.Message, StringComparison.Ordinal);
 
         // A log that ends before it lost an unsynced tail, which is no fault.
         log.TruncateSuffix(new LogIndex(2));

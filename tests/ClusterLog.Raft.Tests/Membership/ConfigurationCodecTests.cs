@@ -38,14 +38,14 @@ public sealed class ConfigurationCodecTests
     }
 
     [Theory]
-    [InlineData(0, 2, "version 1 was expected")]
-    [InlineData(1, 2, "flags 2")]
+    [InlineData(0, 2, "version 1, found version 2")]
+    [InlineData(1, 2, "unknown flags: 2")]
     [InlineData(2, 0, "Set 0")]
     [InlineData(3, 9, "Set 0")]
-    [InlineData(10, 9, "rising order")]
-    [InlineData(10, 0, "rising order")]
+    [InlineData(10, 9, "ascending order")]
+    [InlineData(10, 0, "ascending order")]
     [InlineData(66, 2, "a voter and a learner")]
-    [InlineData(74, 2, "not just an outgoing voter")]
+    [InlineData(74, 2, "not exclusively an outgoing voter")]
     public void TryRead_DamagedByte_SaysWhatIsWrong(int position, byte value, string text)
     {
         var bytes = ConfigurationCodec.Write(Full);

@@ -32,7 +32,7 @@ public sealed class ConfigurationLoaderTests
             [
                 "--broker-id (or CLUSTERLOG__BrokerId, or BrokerId in the file): found nothing; allowed: 1 to 65,535",
                 "--cluster (or CLUSTERLOG__Cluster, or Cluster in the file): found nothing; "
-                    + "allowed: 1 to 63 members as ID=HOST:PORT, separated by commas; not needed where Join is given",
+                    + "allowed: 1 to 63 members as ID=HOST:PORT, separated by commas; not needed if Join is set",
             ],
             loaded.Errors.Select(error => error.ToString()));
     }

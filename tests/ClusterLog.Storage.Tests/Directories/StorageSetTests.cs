@@ -137,7 +137,7 @@ public sealed class StorageSetTests
         _machine.Write(_machine.Open("/a"), 1, 0);
         _machine.Copy("/a", "/b");
         var error = Assert.Throws<DataDirectoryException>(() => _machine.Reopen("/a", "/b"));
-        Assert.Contains("/a and /b both bear the id", error.Message, StringComparison.Ordinal);
+        Assert.Contains("/a and /b have the same id", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -146,7 +146,10 @@ public sealed class StorageSetTests
         _machine.Write(_machine.Open("/a"), 1, 3);
         _machine.Write(_machine.Open("/b"), 1, 3);
         var error = Assert.Throws<DataDirectoryException>(() => _machine.Reopen("/a", "/b"));
-        Assert.Contains("/a and /b both hold group 1 as of incarnation 3", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "/a and /b both hold the partition in segments/1 with incarnation 3",
+            error.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -176,7 +179,7 @@ public sealed class StorageSetTests
         for (var time = 0; time < 2; time++)
         {
             var error = Assert.Throws<DataDirectoryException>(() => _machine.Reopen("/b"));
-            Assert.Contains("this broker is the only one that had it", error.Message, StringComparison.Ordinal);
+            Assert.Contains("this broker had its only replica", error.Message, StringComparison.Ordinal);
         }
 
         Assert.Equal(set.DirectoryId, _machine.Reopen("/a", "/b").DirectoryId);
@@ -189,7 +192,7 @@ public sealed class StorageSetTests
         for (var time = 0; time < 2; time++)
         {
             var error = Assert.Throws<DataDirectoryException>(() => _machine.Reopen("/a", "/b"));
-            Assert.Contains("/b cannot be opened, and the others hold nothing yet", error.Message, StringComparison.Ordinal);
+            Assert.Contains("/b cannot be opened, and the others are still empty", error.Message, StringComparison.Ordinal);
         }
     }
 

@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.Controllers.Accounts;
 /// <summary>Log messages about the admin account: ids 4740 to 4749.</summary>
 internal static partial class AccountsLog
 {
-    [LoggerMessage(4740, LogLevel.Information, "The cluster has its first admin; {Path} is no longer read")]
+    [LoggerMessage(4740, LogLevel.Information, "Created the cluster's first admin; {Path} is no longer read")]
     public static partial void AdminBootstrapped(this ILogger logger, string path);
 
     [LoggerMessage(4741, LogLevel.Warning, "The password of user 'admin' was reset from {Path}")]

@@ -66,7 +66,7 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
         {
             // An older broker calls the tickets of others unknown, so only a holder is a reliable answer.
             return await AskOthersAsync(issuer, ticket, cancellationToken) ?? throw new PeerUnavailableException(
-                $"No broker could redeem the ticket at broker {issuer}.", outcomeUnknown: true);
+                $"No broker could redeem the ticket that broker {issuer} issued.", outcomeUnknown: true);
         }
     }
 

@@ -5,9 +5,9 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 /// <summary>Log messages about who is to lead what: ids 5900 to 5949.</summary>
 internal static partial class BalancingLog
 {
-    [LoggerMessage(5900, LogLevel.Information, "Partitions that each broker is to lead: {Counts}")]
+    [LoggerMessage(5900, LogLevel.Information, "Planned number of partition leaders per broker: {Counts}")]
     public static partial void LeadersPlanned(this ILogger logger, string counts);
 
-    [LoggerMessage(5901, LogLevel.Error, "Leaders are not balanced by this broker any more until it is started again")]
+    [LoggerMessage(5901, LogLevel.Error, "Leader balancing failed and has stopped. Restart this broker.")]
     public static partial void BalancingEnded(this ILogger logger, Exception exception);
 }

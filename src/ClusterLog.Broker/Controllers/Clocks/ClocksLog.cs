@@ -11,6 +11,7 @@ internal static partial class ClocksLog
     [LoggerMessage(4121, LogLevel.Information, "The clock agrees with the cluster again")]
     public static partial void ClockRecovered(this ILogger logger);
 
-    [LoggerMessage(4122, LogLevel.Error, "Clock comparison has failed; age limits and expiry wait for a restart")]
+    [LoggerMessage(4122, LogLevel.Error,
+        "Clock comparison failed. Age limits and expiry are suspended until this broker restarts.")]
     public static partial void ClockMonitorFailed(this ILogger logger, Exception exception);
 }

@@ -138,7 +138,7 @@ internal sealed partial class Compactor : IAsyncDisposable
         }
         catch (SegmentReplacedException)
         {
-            PutOff(chosen, "Its log was cut meanwhile.");
+            PutOff(chosen, "Its segments changed during compaction.");
         }
     }
 
@@ -215,7 +215,7 @@ internal sealed partial class Compactor : IAsyncDisposable
             shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
         if (stable == 0 || (step == CompactionStep.Compact && stable <= earlier.To))
         {
-            PutOff(partition, "An open transaction or a backup holds it back, or its replica is still starting.");
+            PutOff(partition, "An open transaction or a backup blocks it, or its replica is still starting.");
             return;
         }
 
@@ -228,7 +228,7 @@ internal sealed partial class Compactor : IAsyncDisposable
             : outcome.Remaining.First < Math.Min(horizon, earlier.To));
         if (isCut)
         {
-            PutOff(partition, "Its log was cut meanwhile.");
+            PutOff(partition, "Its segments changed during compaction.");
             return;
         }
 

@@ -29,7 +29,8 @@ internal static class KeyCheck
             {
                 return new(
                     ErrorCode.KeyRequired,
-                    $"the topic is compacted and keeps records by their keys; record {i} of {reader.Header.RecordCount} has none");
+                    $"the topic is compacted, so every record needs a key; record {i} of {reader.Header.RecordCount} "
+                    + "has none");
             }
 
             if (!DeadLetter.Fits(record, reader.Encoded.Length, recordBytesMax))

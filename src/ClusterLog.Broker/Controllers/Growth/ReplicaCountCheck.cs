@@ -17,7 +17,7 @@ internal static class ReplicaCountCheck
         var facts = await probe.AskLeadersAsync(growing, cancellationToken);
         var added = growing.Sum(partition => facts.TryGetValue(new(topic.Name, partition.Partition), out var known)
             ? known.DiskBytes * (replicas - partition.Replicas.Length)
-            : throw new BrokerException(ErrorCode.LeaderNotAvailable, $"The leader of {partition} does not answer."));
+            : throw new BrokerException(ErrorCode.LeaderNotAvailable, $"The leader of {partition} did not respond."));
         if (account.RefuseGrowth(added) is { } refusal)
         {
             throw new BrokerException(ErrorCode.TenantLimitExceeded, refusal);

@@ -93,7 +93,9 @@ internal static class ResizeRules
         if (partitions.FirstOrDefault(partition => !facts.ContainsKey(new(partition.Topic, partition.Partition))) is { } missing)
         {
             throw snapshot.FeatureLevel >= FeatureLevel.Safeguards
-                ? new BrokerException(ErrorCode.LeaderNotAvailable, $"{refused}: its keys must be checked, and no leader of {missing} answers.")
+                ? new BrokerException(
+                    ErrorCode.LeaderNotAvailable,
+                    $"{refused}: its keys must be checked, but the leader of {missing} did not respond.")
                 : new BrokerException(
                     ErrorCode.FeatureLevelTooLow,
                     $"{refused}: the keys of {missing} cannot be checked below feature level {FeatureLevel.Safeguards}. Upgrade all brokers first.");

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Joining;
@@ -47,31 +48,35 @@ internal sealed class JoinDoor(
     {
         if (join.ProtocolVersion != PeerHello.CurrentVersion)
         {
-            return Final($"broker {options.BrokerId} speaks version {PeerHello.CurrentVersion} of the peer protocol, "
-                + $"broker {join.Broker.BrokerId} speaks version {join.ProtocolVersion}");
+            return Final(
+                $"broker {options.BrokerId} uses peer protocol version {PeerHello.CurrentVersion}, but broker "
+                + $"{join.Broker.BrokerId} uses version {join.ProtocolVersion}");
         }
 
         if (join.ClusterName != options.ClusterName)
         {
-            return Final($"broker {options.BrokerId} belongs to cluster '{options.ClusterName}', "
-                + $"broker {join.Broker.BrokerId} is to join cluster '{join.ClusterName}'");
+            return Final(
+                $"broker {options.BrokerId} belongs to cluster '{options.ClusterName}', but broker "
+                + $"{join.Broker.BrokerId} is configured for cluster '{PrintableText.Shorten(join.ClusterName)}'");
         }
 
         if (token.Length == 0)
         {
-            return Final($"broker {options.BrokerId} lets nobody join: it has no JoinToken");
+            return Final($"broker {options.BrokerId} does not accept new brokers: it has no JoinToken");
         }
 
         var expected = JoinToken.Prove(
             token, join.ClusterName, join.Broker.BrokerId, join.Broker.DirectoryId, join.Broker.PeerAddress);
         if (!JoinToken.IsSame(join.Proof.Span, expected))
         {
-            return Final($"the JoinToken of broker {join.Broker.BrokerId} is not that of broker {options.BrokerId}");
+            return Final(
+                $"the JoinToken of broker {join.Broker.BrokerId} does not match that of broker {options.BrokerId}");
         }
 
         return group.Snapshot.ClusterId == 0
-            ? new PeerRefused($"the cluster of broker {options.BrokerId} has no id yet: it gets one once all of its first "
-                + "members have been there, and run a version in which brokers can join")
+            ? new PeerRefused(
+                $"the cluster of broker {options.BrokerId} has no id yet: it gets one once all founding brokers have "
+                + "started with a version that supports joining")
             : null;
     }
 

@@ -66,7 +66,8 @@ internal sealed class Joiner : IDisposable
                     return new JoinedNote(
                         joined.ClusterId, _self.DirectoryId, joined.Incarnation, joined.Founders, joined.Members);
                 case PeerRefused { IsFinal: true } refused:
-                    throw new JoinRefusedException($"The broker at {address} does not let broker {_self.BrokerId} join: {refused.Reason}.");
+                    throw new JoinRefusedException(
+                        $"The broker at {address} refused to let broker {_self.BrokerId} join: {refused.Reason}.");
                 case PeerRefused refused:
                     Note(address, refused.Reason);
                     break;
@@ -99,7 +100,7 @@ internal sealed class Joiner : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return "it did not answer in time";
+            return "the request timed out";
         }
     }
 

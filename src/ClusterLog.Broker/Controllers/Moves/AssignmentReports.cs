@@ -15,7 +15,9 @@ internal sealed class AssignmentReports(IMetadataGroup group, MetadataService me
 
     protected override MetadataCommand Report(GroupId group, LogIndex at) => new ReachAssignmentCommand(group, at);
 
-    protected override void OnReported(GroupId group, LogIndex at) => logger.AssignmentReported(group, at);
+    protected override void OnReported(GroupId group, LogIndex at) =>
+        logger.AssignmentReported(group, NameOf(group), at);
 
-    protected override void OnRefused(GroupId group, LogIndex at, string reason) => logger.ReportRetried(group, at, reason);
+    protected override void OnRefused(GroupId group, LogIndex at, string reason) =>
+        logger.ReportRetried(group, NameOf(group), at, reason);
 }

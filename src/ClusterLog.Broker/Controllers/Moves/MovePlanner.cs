@@ -86,9 +86,9 @@ internal static class MovePlanner
         var count = snapshot.Topics[partition.Topic].ReplicaCount;
         return Urgency(snapshot, partition, gone, isUnfit) switch
         {
-            0 => $"brokers {Names(partition, gone.Contains)} are gone",
+            0 => $"brokers {Names(partition, gone.Contains)} have been down for Replication.ReplaceAfter",
             2 => $"brokers {Names(partition, isUnfit)} are being drained",
-            _ => $"its topic is to have {count} replicas",
+            _ => $"its topic is configured for {count} replicas",
         };
     }
 

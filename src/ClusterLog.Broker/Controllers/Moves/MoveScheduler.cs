@@ -82,6 +82,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
                     Expected = move.Partition.AssignedAt,
                     AskedAt = _time.GetUtcNow().ToUnixTimeMilliseconds(),
                 },
+                $"move {PartitionNames.Of(move.Partition)}",
                 cancellationToken);
         }
 
@@ -91,7 +92,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
             && !MovePlanner.IsAnythingUnfit(snapshot, gone))
         {
             _logger.Rebalanced();
-            await ProposeAsync(new SetRebalancingCommand(false), cancellationToken);
+            await ProposeAsync(new SetRebalancingCommand(false), "finish the rebalance", cancellationToken);
         }
     }
 
@@ -102,7 +103,10 @@ internal sealed class MoveScheduler : IAsyncDisposable
         foreach (var (topic, replicas) in lacking)
         {
             _logger.ReplicaCountRaised(topic.Name, topic.ReplicaCount, replicas);
-            await ProposeAsync(new SetReplicaCountCommand(topic.Name, replicas) { Guard = TopicGuard.Of(topic.Name, topic.Id) }, cancellationToken);
+            await ProposeAsync(
+                new SetReplicaCountCommand(topic.Name, replicas) { Guard = TopicGuard.Of(topic.Name, topic.Id) },
+                $"raise the replica count of topic '{topic.Name}'",
+                cancellationToken);
         }
 
         return lacking.Length > 0;
@@ -135,7 +139,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
         return gone;
     }
 
-    private async Task ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
+    private async Task ProposeAsync(MetadataCommand command, string action, CancellationToken cancellationToken)
     {
         try
         {
@@ -144,7 +148,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
         catch (BrokerException error)
         {
             // The next round sees what has become of it, and decides anew.
-            _logger.MoveNotBegun($"{command}", error.Message);
+            _logger.MoveNotBegun(action, error.Message);
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class RebalancePlan
                     break;
                 }
 
-                Replace(partition, worst, best, "it is in fewer racks than it could be");
+                Replace(partition, worst, best, "its replicas can be spread over more racks");
             }
         }
     }
@@ -79,7 +79,7 @@ internal sealed class RebalancePlan
             {
                 if (_partitions.Find(partition => CanGo(partition, byLoad[full], byLoad[empty])) is { } partition)
                 {
-                    Replace(partition, byLoad[full], byLoad[empty], "brokers are to hold equally many replicas");
+                    Replace(partition, byLoad[full], byLoad[empty], "balancing the number of replicas per broker");
                     return true;
                 }
             }

@@ -42,7 +42,7 @@ internal sealed class CatalogPeers(IMetadataGroup metadata, IPeerRequests peers,
         var (_, version, wantsActivity, newTopic) = (reader.ReadInt32(), new LogIndex(reader.ReadUInt64()), reader.ReadBoolean(), reader.ReadString());
         if (!reader.Ok)
         {
-            throw new InvalidDataException($"A peer's catalog question cannot be read. {reader.Error}");
+            throw new InvalidDataException($"Cannot decode another broker's catalog request. {reader.Error}");
         }
 
         using var timeout = new CancellationTokenSource(AnswerTimeout, time);

@@ -138,12 +138,12 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
 
         if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
         {
-            return (ErrorCode.UnknownTopic, "there is no such topic");
+            return (ErrorCode.UnknownTopic, "the topic does not exist");
         }
 
         if (await BuildAsync(dead) is not { } letter)
         {
-            return (ErrorCode.OffsetOutOfRange, "the record is deleted");
+            return (ErrorCode.OffsetOutOfRange, "the record was deleted");
         }
 
         return await AppendAsync(target.Group, letter, cancellationToken);

@@ -72,7 +72,7 @@ internal sealed class LeasedLetters(
         var offsets = WireList.ReadLongs(ref reader);
         if (!reader.Ok)
         {
-            throw new InvalidDataException($"A peer's question about dead letters cannot be read. {reader.Error}");
+            throw new InvalidDataException($"Cannot decode another broker's dead-letter request. {reader.Error}");
         }
 
         var found = await ReadAsync(group, subscription, source, [.. offsets]);
@@ -108,7 +108,8 @@ internal sealed class LeasedLetters(
             : await peers.RequestAsync(leader, request, AnswerTimeout, cancellationToken);
         var reader = new WireReader(response);
         var pairs = WireList.ReadLongs(ref reader);
-        return reader.Ok ? pairs : throw new BrokerException(ErrorCode.Internal, $"Malformed answer. {reader.Error}");
+        return reader.Ok ? pairs : throw new BrokerException(
+            ErrorCode.Internal, $"Cannot decode another broker's dead-letter response. {reader.Error}");
     }
 
     private async Task<HashSet<(long Offset, long Fingerprint)>> ReadAsync(

@@ -36,7 +36,7 @@ internal sealed class LetterBox(
     {
         if (!metadata().ByGroup.TryGetValue(group, out var partition))
         {
-            return (ErrorCode.UnknownPartition, $"There is no partition of group {group}.");
+            return (ErrorCode.UnknownPartition, "The dead-letter partition does not exist in this broker's metadata.");
         }
 
         if (refuse(partition) is { } refusal)
@@ -74,7 +74,8 @@ internal sealed class LetterBox(
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
     {
         var (group, letter) = LetterQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException($"A dead letter of {request.Length} bytes from a peer cannot be read.");
+            ?? throw new InvalidDataException(
+                $"Cannot decode a dead letter of {request.Length} bytes from another broker.");
         var (error, message) = await AppendAsync(group, letter);
         return LetterQuestion.EncodeResponse(error, message);
     }

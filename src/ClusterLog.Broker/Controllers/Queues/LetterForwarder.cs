@@ -70,7 +70,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
 
             if (!opened.IsValid || batch.Error is not null)
             {
-                throw new InvalidDataException($"The letters below offset {entry.NextOffset} cannot be read.");
+                throw new InvalidDataException($"The dead letters below offset {entry.NextOffset} cannot be read.");
             }
         }
 
@@ -157,7 +157,8 @@ internal sealed class LetterForwarder : IAsyncDisposable
             offset = end;
         }
 
-        return buffer.Forwarding.Refusal ?? (isHeld ? $"A consumer holds letters of '{entry.Key.Resource}'." : null);
+        return buffer.Forwarding.Refusal
+            ?? (isHeld ? $"A consumer holds dead letters of '{entry.Key.Resource}'." : null);
     }
 
     private sealed record Buffer(

@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Wal;
 
 namespace ClusterLog.Broker.Controllers.Recovery;
@@ -53,7 +54,7 @@ internal static class RecoveryWriter
             log = storage.TryOpenLog(group);
         }
 
-        return log ?? throw new IOException($"No data directory can take group {group}.");
+        return log ?? throw new IOException($"No data directory is usable for {GroupNames.ByDirectory(group)}.");
     }
 
     private static GroupWrite Remaining(PartitionLog log, GroupRecovery group, uint incarnation)

@@ -6,6 +6,7 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Controllers.Recovery;
@@ -148,5 +149,7 @@ internal static class SurvivorInspector
     }
 
     private static RecoveryException Unreadable(StoredLog log, LogEntry entry, string? error) =>
-        new($"Entry {entry.Index} of group {log.Group} is not a command that this version knows: {error}");
+        new(
+            $"Entry {entry.Index} of {GroupNames.ByDirectory(log.Group)} is not a command that this version knows: "
+            + $"{error}");
 }

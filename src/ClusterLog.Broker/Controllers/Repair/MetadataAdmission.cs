@@ -115,7 +115,7 @@ internal sealed partial class MetadataAdmission
     public ReadOnlyMemory<byte> Answer(ReplicaId peer, ReadOnlyMemory<byte> request)
     {
         var directory = FoundingQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException($"The question of broker {peer.Value} whether the cluster exists cannot be read.");
+            ?? throw new InvalidDataException($"Cannot decode the cluster discovery request from broker {peer.Value}.");
         var founders = _storage.Founders;
         var answer = founders is not null && founders.TryGetValue(peer.Value, out var noted) && noted == directory
                 ? FoundingAnswer.FoundedWithYou

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Repair;
@@ -24,6 +25,9 @@ internal sealed class ReplicaRepairer : IAsyncDisposable
         _lost = new MetadataErrands<ReplicaId>(AskAsync, time);
     }
 
+    /// <summary>Names a Raft group in messages.</summary>
+    public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
+
     /// <summary>Replicas that are lost, and for which the metadata has not given another yet.</summary>
     public int Waiting => _lost.Waiting;
 
@@ -32,7 +36,7 @@ internal sealed class ReplicaRepairer : IAsyncDisposable
     {
         if (_lost.Add(group, replica))
         {
-            _logger.IdentityLost(replica, group, reason);
+            _logger.IdentityLost(replica, group, NameOf(group), reason);
         }
     }
 
@@ -43,12 +47,12 @@ internal sealed class ReplicaRepairer : IAsyncDisposable
         try
         {
             await _metadata.ReplaceReplicaAsync(new ReplaceReplicaCommand(group, lost, _directoryId), cancellationToken);
-            _logger.IdentityReplaced(lost, group);
+            _logger.IdentityReplaced(lost, group, NameOf(group));
             return true;
         }
         catch (BrokerException error) when (error.Code != ErrorCode.UnknownTopic)
         {
-            _logger.ReplacingRetried(lost, group, error.Message);
+            _logger.ReplacingRetried(lost, group, NameOf(group), error.Message);
             return false;
         }
         catch (BrokerException)

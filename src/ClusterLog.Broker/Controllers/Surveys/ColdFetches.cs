@@ -47,7 +47,7 @@ internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposabl
             shards.Post(partition.Group, new DamageWork(partition.Group, damage));
             throw new BrokerException(
                 ErrorCode.StorageFailed,
-                $"The log of {partition} is damaged on this broker: {damage.Message}");
+                $"The log of {partition} is corrupt on this broker: {damage.Message}");
         }
         finally
         {

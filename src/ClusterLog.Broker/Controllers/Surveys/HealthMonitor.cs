@@ -114,17 +114,18 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             $"the data directory {closed.Directory} could not be opened: {closed.Reason.Message}"),
         .. _storage.Engines.Where(static engine => engine.Failure is not null).Select(engine =>
             $"the data directory {engine.Directory} has failed: {engine.Failure!.Message}"
-            + (_storage.HomeOf(GroupId.Metadata) == engine ? "; the metadata's replica was in it, so restart the broker" : "")),
+            + (_storage.HomeOf(GroupId.Metadata) == engine ? "; it held the metadata log, so restart the broker" : "")),
         .. _storage.Engines.Where(static engine => engine.State == StorageState.Full).Select(static engine =>
             $"the disk of data directory {engine.Directory} is full: records are refused"),
         .. _storage.Engines.Where(static engine => engine.IsStalled).Select(static engine =>
             $"the disk of data directory {engine.Directory} is not responding to writes"),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
-            $"the only replica of {partition} was here, and is lost: the partition cannot be served"),
+            $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
         .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. IsSettled && Replicas.WithoutLeader > 0
-            ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} groups have had no leader for {WithoutLeaderFor.TotalSeconds:F0} s"]
+            ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
+                + $"{WithoutLeaderFor.TotalSeconds:F0} s"]
             : Array.Empty<string>(),
     ];
 
@@ -161,11 +162,13 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             reasons.AddRange(Warnings);
             Add(IsStopping, "the broker is stopping");
             Add(!IsRegistered, "the broker is not registered with the cluster yet");
-            Add(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} groups have no leader");
+            Add(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} replicas have no leader");
             Add(replicas.CatchingUp > 0, $"{replicas.CatchingUp} of {replicas.Groups} replicas are catching up");
-            Add(CatchUp.Behind > 0, $"{CatchUp.Behind} replicas have not caught up with their leaders since the start");
+            Add(
+                CatchUp.Behind > 0,
+                $"{CatchUp.Behind} replicas have not caught up with their leaders since the broker started");
             Add(_outOfSync > 0, $"{_outOfSync} replicas are not in sync: do not stop another broker");
-            Add(Repairing() > 0, $"{Repairing()} replicas have lost what they had promised, and are being replaced");
+            Add(Repairing() > 0, $"{Repairing()} replicas have lost data and are being replaced");
             Add(replicas.Failed > 0, $"{replicas.Failed} of {replicas.Groups} replicas have stopped");
             return reasons;
 

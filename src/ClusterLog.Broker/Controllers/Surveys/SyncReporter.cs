@@ -66,7 +66,7 @@ internal sealed class SyncReporter : IAsyncDisposable
     public ReadOnlyMemory<byte> OnReport(ReplicaId peer, ReadOnlyMemory<byte> request)
     {
         var report = SyncReport.Decode(request)
-            ?? throw new InvalidDataException($"The replica report of broker {peer.Value} cannot be read.");
+            ?? throw new InvalidDataException($"Cannot decode the replica report from broker {peer.Value}.");
         Table.Update(peer.Value, report);
         if (report.Tenants is { } rows)
         {

@@ -270,7 +270,7 @@ internal sealed class SegmentUploader(
             // Any leader of a later term may have deleted the object as an orphan.
             if (partition.Replica.Term != plan.Term)
             {
-                proposal.Fail(ErrorCode.NotLeader, $"Term {plan.Term} of {plan.Address} has ended.");
+                proposal.Fail(ErrorCode.NotLeader, $"The leadership of {plan.Address} changed after term {plan.Term}.");
                 return;
             }
 

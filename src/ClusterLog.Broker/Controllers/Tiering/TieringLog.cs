@@ -13,6 +13,6 @@ internal static partial class TieringLog
     public static partial void StoreAvailable(this ILogger logger);
 
     [LoggerMessage(4987, LogLevel.Information,
-        "Tiered storage: {Partition} has a new data key; {Objects} objects are to be rewritten")]
+        "Tiered storage: {Partition} has a new data key; {Objects} objects will be rewritten")]
     public static partial void DataKeyReplaced(this ILogger logger, object partition, int objects);
 }

@@ -42,14 +42,15 @@ internal sealed class LogPartWork(PartitionInfo address, LogIndex from, long off
     {
         if (shard.Find(address.Group) is not { IsReadyToServe: true, Machine: Partition partition } replica)
         {
-            throw new BrokerException(ErrorCode.NotLeader, $"{address} is not led here.");
+            throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {address}.");
         }
 
         if (offset < partition.FirstWorkOffset || offset >= partition.HighWatermark)
         {
             throw new BrokerException(
                 ErrorCode.OffsetOutOfRange,
-                $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; asked for {offset}.");
+                $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; offset "
+                + $"{offset} was requested.");
         }
 
         if (partition.RemoteAt(offset) is not null)

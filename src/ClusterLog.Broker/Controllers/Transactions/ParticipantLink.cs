@@ -44,7 +44,9 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return new(ErrorCode.LeaderNotAvailable, $"The leader of group {group} did not answer: {error.Message}");
+            return new(
+                ErrorCode.LeaderNotAvailable,
+                $"The leader of {PartitionNames.Of(group, known)} did not respond: {error.Message}");
         }
     }
 

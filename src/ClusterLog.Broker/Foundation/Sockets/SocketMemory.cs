@@ -74,7 +74,7 @@ internal sealed class SocketMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
             // Given back twice it would be rented twice.
             if (!block.IsRented)
             {
-                throw new InvalidOperationException("A block of socket memory was given back twice.");
+                throw new InvalidOperationException("A socket memory block was released twice.");
             }
 
             block.IsRented = false;

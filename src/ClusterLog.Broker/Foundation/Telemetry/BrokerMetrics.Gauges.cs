@@ -15,10 +15,12 @@ internal sealed partial class BrokerMetrics
     public void Observe(Func<BrokerGauges> read, TimeProvider time)
     {
         var gauges = new GaugeCache(read, time);
-        Gauge("groups", "{group}", "Raft groups with a local replica, including metadata.", () => gauges.Read().Groups);
-        Gauge("groups.led", "{group}", "Raft groups led by this broker.", () => gauges.Read().GroupsLed);
         Gauge(
-            "groups.without_leader", "{group}", "Raft groups with no known leader.",
+            "groups", "{group}", "Replicas on this broker, including the metadata log and coordinators.",
+            () => gauges.Read().Groups);
+        Gauge("groups.led", "{group}", "Replicas on this broker that are leaders.", () => gauges.Read().GroupsLed);
+        Gauge(
+            "groups.without_leader", "{group}", "Replicas on this broker with no known leader.",
             () => gauges.Read().GroupsWithoutLeader);
         Gauge(
             "groups.failed", "{group}", "Replicas stopped by a data failure.",
@@ -79,25 +81,26 @@ internal sealed partial class BrokerMetrics
             "groups.catching_up", "{group}", "Replicas on this broker that are not in sync.",
             () => gauges.Read().GroupsCatchingUp);
         Gauge(
-            "groups.under_replicated", "{group}", "Raft groups led here with a replica that is not in sync.",
+            "groups.under_replicated", "{group}",
+            "Partitions led here, including internal logs, with a replica that is not in sync.",
             () => gauges.Read().Lag.UnderReplicated);
         _meter.CreateObservableGauge(
             Prefix + "groups.without_leader_for",
             () => gauges.Read().WithoutLeaderSeconds,
             "s",
-            "Time for which some Raft group has had no known leader.");
+            "Time for which some replica on this broker has had no known leader.");
         _meter.CreateObservableGauge(
             Prefix + "follower.lag",
             () => gauges.Read().Lag.EntriesByBroker.Select(static lag =>
                 new Measurement<long>(lag.Value, new KeyValuePair<string, object?>("peer", lag.Key))),
             "{entry}",
-            "Maximum follower lag in Raft groups led here, by peer.");
+            "Maximum follower lag in partitions led here, by peer.");
         _meter.CreateObservableGauge(
             Prefix + "follower.lag_size",
             () => gauges.Read().Lag.BytesByBroker.Select(static lag =>
                 new Measurement<long>(lag.Value, new KeyValuePair<string, object?>("peer", lag.Key))),
             "By",
-            "Estimated maximum follower lag in Raft groups led here, by peer.");
+            "Estimated maximum follower lag in partitions led here, by peer.");
     }
 
     private void ObserveProcess(GaugeCache gauges)

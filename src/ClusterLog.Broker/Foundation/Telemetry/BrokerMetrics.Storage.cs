@@ -15,7 +15,7 @@ internal sealed partial class BrokerMetrics
         Total(
             "wal.writes", "{write}", "Fsynced writes to the write-ahead log.", () => gauges.Read().WalWrites);
         Total(
-            "wal.records", "{record}", "Entries and Raft group state records written to the write-ahead log.",
+            "wal.records", "{record}", "Entries and Raft state records written to the write-ahead log.",
             () => gauges.Read().WalRecords);
         Gauge("wal.queue", "By", "Bytes queued for the write-ahead log.", () => gauges.Read().WalQueueBytes);
         Gauge(
@@ -27,7 +27,7 @@ internal sealed partial class BrokerMetrics
         Total("scrub.bytes", "By", "Bytes verified by the background scrub.", () => gauges.Read().ScrubbedBytes);
         Total("damage.found", "{damage}", "Corruptions detected in stored data.", () => gauges.Read().DamageFound);
         Gauge(
-            "groups.damaged", "{group}", "Corrupt local replicas awaiting a new identity.",
+            "groups.damaged", "{group}", "Corrupt local replicas that are waiting to be replaced.",
             () => gauges.Read().GroupsDamaged);
         Gauge("tail.size", "By", "Memory that caches the newest records.", () => gauges.Read().TailBytes);
         Gauge("tiered.size", "By", "Bytes in the object store, of partitions led here.", () => gauges.Read().Survey.RemoteBytes);

@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// <summary>Log messages of metrics: ids 5990 to 5999.</summary>
 internal static partial class TelemetryLog
 {
-    [LoggerMessage(5990, LogLevel.Warning, "Sizes of topics and lags of groups could not be found out for the metrics")]
+    [LoggerMessage(5990, LogLevel.Warning, "Cannot collect topic sizes and consumer lag for the metrics")]
     public static partial void SurveyFailed(this ILogger logger, Exception error);
 
     [LoggerMessage(5991, LogLevel.Information, "Stall: {Cause} took {LongestMs} ms at {LongestAt:O} (longest of {Count}, {TotalMs} ms in total)")]

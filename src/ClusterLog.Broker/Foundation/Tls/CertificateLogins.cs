@@ -32,7 +32,7 @@ internal sealed class CertificateLogins(CertificateStore certificates)
         var reason = names.Count == 0
             ? $"Tls.Login.UserFrom is {_settings.UserFrom.ToString().ToLowerInvariant()}, and finds no name in it"
             : $"Tls.Login.UserRules find no user for {CertificateChecks.Quote(string.Join(", ", names))}";
-        return login with { Refusal = $"{CertificateChecks.Name(certificate)} is not a user's: {reason}" };
+        return login with { Refusal = $"{CertificateChecks.Name(certificate)} does not identify a user: {reason}" };
     }
 
     private (string? User, List<string> Names) UserOf(X509Certificate2 certificate)

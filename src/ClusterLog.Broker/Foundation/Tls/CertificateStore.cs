@@ -91,7 +91,8 @@ internal sealed class CertificateStore : IAsyncDisposable
                 ? name.EndsWith(pattern[1..], StringComparison.OrdinalIgnoreCase)
                 : name.Equals(pattern, StringComparison.OrdinalIgnoreCase)))
             ? null
-            : $"{CertificateChecks.Name(certificate)} is not a broker's: none of its subject alternative names is in Tls.PeerNames";
+            : $"{CertificateChecks.Name(certificate)} does not identify a broker: none of its subject alternative "
+                + "names is in Tls.PeerNames";
     }
 
     public void Reload()

@@ -38,7 +38,7 @@ internal sealed class PeerTls(CertificateStore certificates)
         null => AllowsPlaintext ? null : "the connection is plaintext, and the peer port requires TLS (Tls.PeerMode)",
         { Presented: { } peer } =>
             Check(peer, isJoining) ?? (host is null ? null : CertificateChecks.CheckHost(peer.Certificate, host)),
-        _ => "no certificate was presented, and the peer port requires a broker's",
+        _ => "no certificate was presented, and the peer port requires a broker certificate",
     };
 
     private string? Check(PresentedCertificate peer, bool isJoining)

@@ -34,7 +34,7 @@ internal interface IPeerEvents
     /// Does not throw, but for being cancelled.
     /// </summary>
     Task<object> OnJoinAsync(PeerJoin join, CancellationToken cancellationToken) =>
-        Task.FromResult<object>(new PeerRefused("this broker takes nobody in"));
+        Task.FromResult<object>(new PeerRefused("this broker does not accept new brokers"));
 
     /// <summary>
     /// The peer asks for something; the answer goes back over the same connection. What is thrown reaches the asker as

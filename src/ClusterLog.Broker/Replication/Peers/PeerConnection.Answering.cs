@@ -20,7 +20,8 @@ internal sealed partial class PeerConnection
             }
         }
 
-        TrySendControl(new PeerResponse(request.CorrelationId, $"{max} requests are in work, which is the most", default));
+        TrySendControl(new PeerResponse(
+            request.CorrelationId, $"too many requests are in progress (limit {max})", default));
     }
 
     private async Task AnswerAsync(long key, PeerRequest request)
@@ -33,7 +34,7 @@ internal sealed partial class PeerConnection
         catch (Exception e)
         {
             // Whatever went wrong, the asker is told; it must not wait for its timeout.
-            Respond(new PeerResponse(request.CorrelationId, $"{e.GetType().Name}: {e.Message}", default));
+            Respond(new PeerResponse(request.CorrelationId, e.Message, default));
         }
         finally
         {
@@ -48,7 +49,8 @@ internal sealed partial class PeerConnection
     {
         if (PeerFrameWriter.SizeBound(response) > _mesh.Options.PeerFrameBytesMax)
         {
-            response = response with { Error = $"an answer of {response.Body.Length} bytes fits no frame", Body = default };
+            var error = $"the response of {response.Body.Length} bytes exceeds the maximum frame size";
+            response = response with { Error = error, Body = default };
         }
 
         // Without room, or connection, the asker's timeout or the connection's end tells it.

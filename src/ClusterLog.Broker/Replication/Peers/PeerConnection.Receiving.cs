@@ -30,7 +30,7 @@ internal sealed partial class PeerConnection
         catch (Exception e) when (e is ConnectionResetException or ConnectionAbortedException or IOException
             or SocketException or OperationCanceledException)
         {
-            Abort($"the connection broke: {e.Message}");
+            Abort($"the connection failed: {e.Message}");
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed partial class PeerConnection
     private void Take(ref ReadOnlySequence<byte> buffer, bool isLast)
     {
         _detector.OnReceived();
-        if ((TakeFrames(ref buffer) ?? (isLast ? "it closed the connection" : null)) is { } reason)
+        if ((TakeFrames(ref buffer) ?? (isLast ? "the peer closed the connection" : null)) is { } reason)
         {
             Abort(reason);
         }
@@ -104,8 +104,8 @@ internal sealed partial class PeerConnection
                 {
                     FrameStatus.NeedMoreData => null,
                     FrameStatus.TooLarge =>
-                        $"it sent a frame of more than the {_mesh.Options.PeerFrameBytesMax} bytes that are accepted",
-                    _ => "it sent a length that no frame has, or that was damaged on the way",
+                        $"the peer sent a frame larger than the limit of {_mesh.Options.PeerFrameBytesMax} bytes",
+                    _ => "the peer sent an invalid frame length, or it was corrupted in transit",
                 };
             }
 
@@ -124,7 +124,7 @@ internal sealed partial class PeerConnection
         if (_hasChecksums && !PeerFrameChecksum.TryTakeOff(ref frame))
         {
             PayloadSlice.Discard(frame.First);
-            return "what it sent was damaged on the way: a frame does not fit its checksum";
+            return "a frame was corrupted in transit: checksum mismatch";
         }
 
         var content = PeerFrameReader.Read(frame, Peer, _self, out var group, out var error, _spares);
@@ -157,9 +157,9 @@ internal sealed partial class PeerConnection
                 _requests.Complete(_name, response);
                 return null;
             case PeerRefused refused:
-                return $"it refuses this broker: {refused.Reason}";
+                return $"the peer refused this broker: {refused.Reason}";
             default:
-                return $"it sent a frame that cannot be read: {error ?? "a Hello, which comes once, first"}";
+                return $"the peer sent an invalid frame: {error ?? "a second Hello"}";
         }
     }
 

@@ -14,12 +14,12 @@ internal sealed partial class PeerConnection
         try
         {
             await ProcessSendingAsync();
-            Abort("it takes nothing more");
+            Abort("the peer stopped accepting data");
         }
         catch (Exception e)
         {
             // A frame that cannot be encoded is a fault of ours; what leads here from the transport is a lost connection.
-            Abort($"sending to it failed: {e.Message}");
+            Abort($"sending failed: {e.Message}");
         }
     }
 

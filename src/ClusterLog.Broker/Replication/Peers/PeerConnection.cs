@@ -85,7 +85,7 @@ internal sealed partial class PeerConnection : IDisposable
         {
             // The broker's own handlers must not throw: if one does, this is where it is seen, and the peer is let go.
             PeerLog.HandlerFailed(_logger, Peer, e);
-            Abort($"a handler of its messages failed: {e.Message}");
+            Abort($"handling a message failed: {e.Message}");
         }
         finally
         {
@@ -149,7 +149,8 @@ internal sealed partial class PeerConnection : IDisposable
         else if (size > _mesh.Options.PeerFrameBytesMax)
         {
             _counters.CountDroppedOutboundFull();
-            PeerLog.FrameTooLarge(_logger, message.GetType().Name, group, Peer, size, _mesh.Options.PeerFrameBytesMax);
+            var (name, max) = (_mesh.Options.NameOf(group), _mesh.Options.PeerFrameBytesMax);
+            PeerLog.FrameTooLarge(_logger, message.GetType().Name, group, name, Peer, size, max);
         }
         else if (!_outbound.TryAdd(OutboundFrame.Of(group, message, size), isControl: false))
         {
@@ -170,7 +171,7 @@ internal sealed partial class PeerConnection : IDisposable
             var piece = leaders.Skip(first).Take(LeadersPerFrame).ToArray();
             if (!TrySendControl(new PeerLeaders(piece)))
             {
-                Abort($"it takes no leader announcements: {OutboundBytes} bytes wait for it");
+                Abort($"the send queue is too full for leader announcements ({OutboundBytes} bytes)");
                 return;
             }
         }
@@ -202,7 +203,8 @@ internal sealed partial class PeerConnection : IDisposable
             if (PeerFrameWriter.SizeBound(request) > _mesh.Options.PeerFrameBytesMax || !TrySendControl(request))
             {
                 throw new PeerUnavailableException(
-                    $"No room for a request of {body.Length} bytes to {_name}.", outcomeUnknown: false);
+                    $"The send queue to {_name} is too full for a request of {body.Length} bytes.",
+                    outcomeUnknown: false);
             }
 
             return await answer.WaitAsync(timeout, _mesh.Time, cancellationToken);
@@ -210,7 +212,7 @@ internal sealed partial class PeerConnection : IDisposable
         catch (TimeoutException)
         {
             throw new PeerUnavailableException(
-                $"{_name} did not answer within {timeout.TotalMilliseconds} ms.", outcomeUnknown: true);
+                $"{_name} did not respond within {timeout.TotalMilliseconds} ms.", outcomeUnknown: true);
         }
         finally
         {
@@ -226,7 +228,7 @@ internal sealed partial class PeerConnection : IDisposable
         var silence = _detector.Silence;
         if (silence >= _mesh.Options.SilenceMax && !isLate)
         {
-            Abort($"no byte came from it for {silence.TotalMilliseconds:F0} ms");
+            Abort($"nothing was received for {silence.TotalMilliseconds:F0} ms");
         }
         else if (_outbound.Bytes == 0)
         {

@@ -34,7 +34,7 @@ internal static class PeerFrameReader
         var known = raftFields > 0 ? raftFields : FieldCount(type);
         if (reader.Ok && known == 0)
         {
-            reader.Fail("a known type of frame", $"type {(byte)type}");
+            reader.Fail("a known frame type", $"type {(byte)type}");
         }
         else if (reader.Ok && count < known)
         {

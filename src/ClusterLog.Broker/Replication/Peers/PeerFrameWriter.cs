@@ -182,7 +182,7 @@ internal sealed class PeerFrameWriter : IDisposable
                 writer.Write(joined.Members);
                 break;
             default:
-                throw new ArgumentException($"No frame carries {content.GetType().Name}.", nameof(content));
+                throw new ArgumentException($"{content.GetType().Name} has no peer frame type.", nameof(content));
         }
     }
 

@@ -31,8 +31,8 @@ internal static class PeerHandshake
         await ReceiveAsync(connection, cancellationToken) switch
         {
             PeerHello hello => hello,
-            PeerRefused refused => throw new PeerHandshakeException($"it refuses this broker: {refused.Reason}"),
-            var other => throw new PeerHandshakeException($"expected a Hello, found {other.GetType().Name}"),
+            PeerRefused refused => throw new PeerHandshakeException($"the peer refused this broker: {refused.Reason}"),
+            _ => throw new PeerHandshakeException("expected a Hello, found another type of frame"),
         };
 
     /// <summary>Waits for the other side's first words, and leaves what follows them in the input.</summary>
@@ -55,12 +55,14 @@ internal static class PeerHandshake
             if (status != FrameStatus.NeedMoreData)
             {
                 throw new PeerHandshakeException(
-                    isTls ? "it uses TLS, and Tls.PeerMode is off on this broker" : "what it sent is not the protocol between brokers");
+                    isTls
+                        ? "the peer uses TLS, but Tls.PeerMode is off on this broker"
+                        : "the peer does not use the broker-to-broker protocol");
             }
 
             if (result.IsCompleted || result.IsCanceled)
             {
-                throw new PeerHandshakeException("it closed the connection before it said who it is");
+                throw new PeerHandshakeException("the peer closed the connection during the handshake");
             }
         }
     }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -60,14 +61,14 @@ internal sealed record PeerHello(
     {
         if (ProtocolVersion != own.ProtocolVersion)
         {
-            return $"broker {own.BrokerId} speaks version {own.ProtocolVersion} of the peer protocol, "
-                + $"broker {BrokerId} speaks version {ProtocolVersion}";
+            return $"broker {own.BrokerId} uses peer protocol version {own.ProtocolVersion}, but broker {BrokerId} "
+                + $"uses version {ProtocolVersion}";
         }
 
         if (ClusterName != own.ClusterName)
         {
-            return $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}', "
-                + $"broker {BrokerId} belongs to cluster '{ClusterName}'";
+            return $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}', broker {BrokerId} belongs to "
+                + $"cluster '{PrintableText.Shorten(ClusterName)}'";
         }
 
         if (membership.IsFenced(BrokerId, ClusterId, DirectoryId))
@@ -87,8 +88,8 @@ internal sealed record PeerHello(
 
         if (FounderIds.Length > 0 && own.FounderIds.Length > 0 && FounderIds != own.FounderIds)
         {
-            return $"broker {own.BrokerId} has a cluster founded by brokers {own.FounderIds}, "
-                + $"broker {BrokerId} has one founded by brokers {FounderIds}";
+            return $"the cluster of broker {own.BrokerId} was founded by brokers {own.FounderIds}, but that of broker "
+                + $"{BrokerId} by brokers {FounderIds}";
         }
 
         return ReasonByMembership(own, membership) ?? ReasonByDirection(own.BrokerId, dialedId);
@@ -96,8 +97,8 @@ internal sealed record PeerHello(
 
     /// <summary>The refusal for a broker of another cluster with the same name; null if the ids are equal or one is unknown.</summary>
     public string? ReasonByCluster(PeerHello own) => ClusterId != 0 && own.ClusterId != 0 && ClusterId != own.ClusterId
-        ? $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}' with id {own.ClusterId:x16}, "
-            + $"broker {BrokerId} to another of that name, with id {ClusterId:x16}"
+        ? $"broker {own.BrokerId} belongs to cluster '{own.ClusterName}' with id {own.ClusterId:x16}, but broker "
+            + $"{BrokerId} to another cluster of that name, with id {ClusterId:x16}"
         : null;
 
     /// <summary>Why a broker of these levels cannot be in the cluster as it is by now, in words; null when it can.</summary>
@@ -105,17 +106,17 @@ internal sealed record PeerHello(
     {
         var level = membership.LevelRequired;
         return !Levels.Contains(level)
-                ? $"broker {BrokerId} speaks {Levels}, and cluster '{ClusterName}' is at feature level {level}, from which it does "
-                + $"not go back: broker {BrokerId} needs a version that speaks that"
+                ? $"broker {BrokerId} supports {Levels}, but cluster '{ClusterName}' is at feature level {level}, "
+                    + $"which cannot be lowered: upgrade broker {BrokerId}"
             : !own.Levels.Contains(ClusterLevel)
-                ? $"broker {own.BrokerId} speaks {own.Levels}, and cluster '{ClusterName}' is at feature level {ClusterLevel}, from "
-                + $"which it does not go back: broker {own.BrokerId} needs a version that speaks that"
+                ? $"broker {own.BrokerId} supports {own.Levels}, but cluster '{ClusterName}' is at feature level "
+                    + $"{ClusterLevel}, which cannot be lowered: upgrade broker {own.BrokerId}"
             : null;
     }
 
     /// <summary>Why a broker that was removed is refused, in words.</summary>
     public static string RemovedFrom(string clusterName, int brokerId) =>
-        $"broker {brokerId} was removed from cluster '{clusterName}': with an empty data directory it may join again";
+        $"broker {brokerId} was removed from cluster '{clusterName}': it can rejoin with an empty data directory";
 
     private string? ReasonByMembership(PeerHello own, PeerMembership membership)
     {
@@ -126,18 +127,22 @@ internal sealed record PeerHello(
 
         return membership.Members.ContainsKey(BrokerId)
             ? null
-            : $"broker {own.BrokerId} has a cluster of brokers {PeerMembership.Join(membership.Members.Keys)}, "
-                + $"to which broker {BrokerId} has not been added";
+            : $"broker {BrokerId} is not a member of the cluster of broker {own.BrokerId}, whose members are "
+                + $"{PeerMembership.Join(membership.Members.Keys)}";
     }
 
     private string? ReasonByDirection(int ownId, int? dialedId)
     {
         if (dialedId is { } expected)
         {
-            return BrokerId == expected ? null : $"broker {expected} was dialed, broker {BrokerId} answered";
+            return BrokerId == expected
+                ? null
+                : $"expected broker {expected} at this address, but broker {BrokerId} answered";
         }
 
         // One connection per pair: the lower id dials.
-        return BrokerId < ownId ? null : $"broker {ownId} dials broker {BrokerId}, and is not dialed by it";
+        return BrokerId < ownId
+            ? null
+            : $"broker {BrokerId} must not connect to broker {ownId}: the lower id opens the connection";
     }
 }

@@ -71,10 +71,10 @@ internal sealed class PeerLink
 
             if (other.Incarnation != connection.Incarnation && other.EndReason is null)
             {
-                return $"a broker with the id {Peer} is connected already, from {other.RemoteEndPoint}";
+                return $"a broker with id {Peer} is already connected, from {other.RemoteEndPoint}";
             }
 
-            other.Abort("it has connected anew");
+            other.Abort("the peer reconnected");
             await other.Ended.WaitAsync(cancellationToken);
         }
     }

@@ -13,28 +13,30 @@ internal static partial class PeerLog
     [LoggerMessage(4001, LogLevel.Warning, "Connection to broker {Peer} ended: {Reason}")]
     public static partial void Disconnected(ILogger logger, ReplicaId peer, string reason);
 
-    [LoggerMessage(4002, LogLevel.Warning, "Broker {Peer} cannot be reached at {Address}: {Reason}. It is tried again, "
-        + "and this is not repeated until the reason changes")]
+    [LoggerMessage(4002, LogLevel.Warning,
+        "Cannot reach broker {Peer} at {Address}: {Reason}. Retrying; logged again only if the reason changes.")]
     public static partial void NotReached(ILogger logger, ReplicaId peer, PeerAddress address, string reason);
 
-    [LoggerMessage(4003, LogLevel.Warning, "Connection from {EndPoint} refused: {Reason}. This is not repeated for the "
-        + "same reason")]
+    [LoggerMessage(4003, LogLevel.Warning,
+        "Connection from {EndPoint} refused: {Reason}. Repeats are logged at debug level.")]
     public static partial void Refused(ILogger logger, string endPoint, string reason);
 
     [LoggerMessage(4004, LogLevel.Debug, "Connection from {EndPoint} refused: {Reason}")]
     public static partial void RefusedAgain(ILogger logger, string endPoint, string reason);
 
-    [LoggerMessage(4005, LogLevel.Error, "A handler of the messages of broker {Peer} failed; the connection is closed")]
+    [LoggerMessage(4005, LogLevel.Error, "Handling a message from broker {Peer} failed; closing the connection")]
     public static partial void HandlerFailed(ILogger logger, ReplicaId peer, Exception exception);
 
-    [LoggerMessage(4006, LogLevel.Error, "{Message} of group {Group} to broker {Peer} is dropped: it takes up to {Size} "
-        + "bytes, a frame {Max}")]
+    [LoggerMessage(4006, LogLevel.Error,
+        "Dropped a replication message ({Message}) of {Partition} to broker {Peer}: it needs up to {Size} bytes, and "
+        + "Limits.PeerFrameBytesMax is {Max}")]
     public static partial void FrameTooLarge(
-        ILogger logger, string message, GroupId group, ReplicaId peer, long size, int max);
+        ILogger logger, string message, GroupId Group, string partition, ReplicaId peer, long size, int max);
 
-    [LoggerMessage(4007, LogLevel.Error, "The loop to broker {Peer} failed and begins anew")]
+    [LoggerMessage(4007, LogLevel.Error, "The connection loop for broker {Peer} failed; restarting it")]
     public static partial void DialLoopFailed(ILogger logger, ReplicaId peer, Exception exception);
 
-    [LoggerMessage(4008, LogLevel.Information, "Broker {Peer} is suspected after {SilenceMs} ms of silence")]
+    [LoggerMessage(4008, LogLevel.Information,
+        "Broker {Peer} is suspected to be down: nothing received for {SilenceMs} ms")]
     public static partial void Suspected(ILogger logger, ReplicaId peer, long silenceMs);
 }

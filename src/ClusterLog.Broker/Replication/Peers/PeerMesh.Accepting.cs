@@ -73,7 +73,7 @@ internal sealed partial class PeerMesh
         if (Interlocked.Increment(ref _handshakes) > _options.HandshakesMax)
         {
             Interlocked.Decrement(ref _handshakes);
-            throw new PeerHandshakeException($"{_options.HandshakesMax} handshakes are under way, which is the most");
+            throw new PeerHandshakeException($"too many handshakes are in progress (limit {_options.HandshakesMax})");
         }
 
         try
@@ -105,7 +105,7 @@ internal sealed partial class PeerMesh
             }
 
             var hello = first as PeerHello
-                ?? throw new PeerHandshakeException($"expected a Hello, found {first.GetType().Name}");
+                ?? throw new PeerHandshakeException("expected a Hello, found another type of frame");
             var reason = Judge(hello, dialedId: null);
             if (reason is null && links.ById.TryGetValue(hello.BrokerId, out var link))
             {
@@ -170,7 +170,7 @@ internal sealed partial class PeerMesh
         catch (Exception e)
         {
             link.Detach(peer);
-            peer.Abandon($"the handshake broke: {e.Message}");
+            peer.Abandon($"the handshake failed: {e.Message}");
             throw;
         }
     }

@@ -64,7 +64,7 @@ internal sealed partial class PeerMesh
             || (e is OperationCanceledException && !_stopping.IsCancellationRequested))
         {
             var reason = e is OperationCanceledException
-                ? $"no connection and handshake within {_options.HandshakeTimeout.TotalMilliseconds} ms"
+                ? $"connecting timed out after {_options.HandshakeTimeout.TotalMilliseconds} ms"
                 : e.Message;
             if (link.NoteFailure(reason))
             {

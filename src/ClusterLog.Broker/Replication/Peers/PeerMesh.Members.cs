@@ -97,7 +97,7 @@ internal sealed partial class PeerMesh
         foreach (var link in gone)
         {
             link.Left.Cancel();
-            link.Current?.Abort("it has left the cluster");
+            link.Current?.Abort("the peer left the cluster");
         }
     }
 

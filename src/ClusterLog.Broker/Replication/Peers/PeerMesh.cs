@@ -63,7 +63,8 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
     {
         if (_isStarted)
         {
-            throw new InvalidOperationException($"The mesh of broker {_options.BrokerId} has been started already.");
+            throw new InvalidOperationException(
+                $"The peer connections of broker {_options.BrokerId} are already started.");
         }
 
         lock (_linksLock)

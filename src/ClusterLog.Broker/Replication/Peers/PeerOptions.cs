@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Replication.Peers;
 
@@ -9,6 +11,9 @@ internal sealed record PeerOptions
 {
     /// <summary>This broker's id; one of <see cref="Cluster"/>.</summary>
     public required int BrokerId { get; init; }
+
+    /// <summary>Names a Raft group in messages.</summary>
+    public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
 
     /// <summary>The cluster's name; brokers of another name are refused. The same on every broker.</summary>
     public required string ClusterName { get; init; }

@@ -25,7 +25,7 @@ internal sealed class PeerRequestTable
             if (_waiting.Count >= _countMax)
             {
                 throw new PeerUnavailableException(
-                    $"{peer} has {_countMax} requests to answer, which is as many as may wait.", outcomeUnknown: false);
+                    $"Too many requests to {peer} are pending (limit {_countMax}).", outcomeUnknown: false);
             }
 
             var source = new TaskCompletionSource<ReadOnlyMemory<byte>>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -62,7 +62,7 @@ internal sealed class PeerRequestTable
         return response.Error is null
             ? source.TrySetResult(response.Body)
             : source.TrySetException(new PeerUnavailableException(
-                $"{peer} could not answer: {response.Error}", outcomeUnknown: true));
+                $"The request failed on {peer}: {response.Error}", outcomeUnknown: true));
     }
 
     /// <summary>Fails what waits and refuses what comes.</summary>
@@ -79,7 +79,7 @@ internal sealed class PeerRequestTable
         foreach (var source in waiting)
         {
             source.TrySetException(new PeerUnavailableException(
-                $"The connection to {peer} was lost before it answered: {reason}.", outcomeUnknown: true));
+                $"The connection to {peer} was lost before it responded: {reason}.", outcomeUnknown: true));
         }
     }
 }

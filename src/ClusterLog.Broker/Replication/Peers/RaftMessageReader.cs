@@ -129,7 +129,7 @@ internal static class RaftMessageReader
         if (reader.Ok && !isPossible)
         {
             reader.Fail(
-                "a snapshot whose index, terms and offset belong together",
+                "a snapshot with a consistent index, terms and offset",
                 $"index {index} of term {snapshotTerm} in a message of term {term}, offset {nextOffset}, "
                 + $"configuration of index {configuration?.Index.ToString() ?? "none"}");
         }
@@ -192,7 +192,7 @@ internal static class RaftMessageReader
             || baseOffset > long.MaxValue - offsetCount || (offsetCount > 0) != (kind == EntryKind.Data)))
         {
             reader.Fail(
-                "an entry whose kind and offsets belong together",
+                "an entry with a consistent kind and offsets",
                 $"kind {(byte)kind} with {offsetCount} offsets from {baseOffset}");
         }
 

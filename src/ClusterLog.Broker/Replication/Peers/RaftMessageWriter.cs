@@ -95,7 +95,7 @@ internal static class RaftMessageWriter
                 writer.Write(response.Granted);
                 break;
             default:
-                throw new ArgumentException($"No frame carries {message.GetType().Name}.", nameof(message));
+                throw new ArgumentException($"{message.GetType().Name} has no peer frame type.", nameof(message));
         }
     }
 }

@@ -22,8 +22,8 @@ internal sealed class SnapshotJoiner
         if (part.TotalBytes != _state.Length || part.Position != _filled
             || !part.Bytes.TryCopyTo(_state.AsMemory(_filled)))
         {
-            return $"it sent {part.Bytes.Length} bytes at position {part.Position} of a snapshot of {part.TotalBytes} "
-                + $"bytes; expected position {_filled} of {_state.Length}";
+            return $"the peer sent {part.Bytes.Length} bytes at position {part.Position} of a snapshot of "
+                + $"{part.TotalBytes} bytes; expected position {_filled} of {_state.Length}";
         }
 
         _filled += part.Bytes.Length;

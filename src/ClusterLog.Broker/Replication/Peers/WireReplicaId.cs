@@ -17,7 +17,7 @@ internal static class WireReplicaId
         var number = reader.ReadUInt64();
         if (reader.Ok && (uint)number > int.MaxValue)
         {
-            reader.Fail($"a broker's id of at most {int.MaxValue}", $"{(uint)number}");
+            reader.Fail($"a broker id of at most {int.MaxValue}", $"{(uint)number}");
         }
 
         return reader.Ok ? new ReplicaId((int)number, (uint)(number >> 32)) : default;

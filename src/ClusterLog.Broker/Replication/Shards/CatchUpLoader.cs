@@ -32,7 +32,7 @@ internal static class CatchUpLoader
             catch (Exception exception)
             {
                 // The follower goes without for now: an empty answer makes the core ask again at a later tick.
-                replica.Services.Logger.LoadFailed(replica.Group, request.First, request.Peer, exception);
+                replica.Services.Logger.LoadFailed(replica.Group, replica.Name, request.First, request.Peer, exception);
             }
 
             budget?.Return(request.BytesMax - entries.Sum(static entry => (long)entry.SizeBytes));
@@ -65,7 +65,7 @@ internal static class CatchUpLoader
             catch (Exception exception)
             {
                 // The member goes without for now: no answer makes the core ask again at a later tick.
-                replica.Services.Logger.LoadFailed(replica.Group, checkpoint.Index, peer, exception);
+                replica.Services.Logger.LoadFailed(replica.Group, replica.Name, checkpoint.Index, peer, exception);
             }
 
             replica.Post(new SnapshotLoadedWork(replica, core, peer, snapshot));

@@ -27,7 +27,7 @@ internal sealed class ChangeMembersWork(GroupId group, ConfigurationChange chang
     {
         if (shard.Find(group) is not { } replica)
         {
-            Fail(ErrorCode.NotLeader, $"This broker holds no replica of group {group}.");
+            Fail(ErrorCode.NotLeader, $"This broker has no replica of {shard.Services.NameOf(group)}.");
             return;
         }
 
@@ -37,7 +37,7 @@ internal sealed class ChangeMembersWork(GroupId group, ConfigurationChange chang
 
     /// <inheritdoc/>
     public void Abandon() =>
-        Fail(CodeWhenOutcomeUnknown, $"Group {group} stopped on this broker before the change was known to be committed.");
+        Fail(CodeWhenOutcomeUnknown, "The replica stopped on this broker before the change was known to be committed.");
 
     protected override void OnCompleted() => _done.TrySetResult();
 

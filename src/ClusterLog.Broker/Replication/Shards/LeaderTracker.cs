@@ -21,7 +21,7 @@ internal sealed class LeaderTracker(Replica replica, RaftCore core, ProposalQueu
     {
         NoteLeader();
         var leads = core.Role == RaftRole.Leader;
-        replica.Services.Logger.LeaderChanged(replica.Group, core.Leader, core.Term, core.Role);
+        replica.Services.Logger.LeaderChanged(replica.Group, replica.Name, core.Leader, core.Term, core.Role);
         replica.Services.Leaders.Update(replica.Group, core.Term, replica.HasCaughtUp ? core.Leader : ReplicaId.None);
         if (leads && !_wasLeader)
         {

@@ -44,7 +44,7 @@ internal sealed class LeaderWork<TMachine, TResult>(GroupId group, Func<TMachine
         }
     }
 
-    public void Abandon() => Fail(ErrorCode.NotLeader, $"This broker does not lead group {group}.");
+    public void Abandon() => Fail(ErrorCode.NotLeader, "This broker is not the leader, or is not ready to serve yet.");
 
     protected override void OnCompleted()
     {

@@ -69,7 +69,8 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
         var hadCaughtUp = HasCaughtUp;
         replica.Machine.Restore(snapshot);
         ResumeAfter(snapshot);
-        replica.Services.Logger.SnapshotInstalled(replica.Group, snapshot.Index, snapshot.Term, snapshot.State.Length);
+        replica.Services.Logger.SnapshotInstalled(
+            replica.Group, replica.Name, snapshot.Index, snapshot.Term, snapshot.State.Length);
         _installs++;
         _isReadingCold = false;
         Checkpoints.OnSnapshotInstalled();
@@ -116,7 +117,7 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
             if (entry.Index != Applied.Next)
             {
                 throw new InvalidOperationException(
-                    $"Group {replica.Group}: entry {entry.Index} cannot be applied, the next to apply is {Applied.Next}.");
+                    $"Cannot apply entry {entry.Index} of {replica.Name}: expected entry {Applied.Next}.");
             }
 
             replica.Machine.Apply(entry);

@@ -99,7 +99,8 @@ internal sealed class MembershipReconciler(Replica replica, RaftCore core)
         }
 
         _hasChanged = true;
-        replica.Services.Logger.MembersChanging(replica.Group, before, string.Join(", ", _assigned), change);
+        replica.Services.Logger.MembersChanging(
+            replica.Group, replica.Name, before, string.Join(", ", _assigned), change);
         return true;
     }
 
@@ -135,7 +136,8 @@ internal sealed class MembershipReconciler(Replica replica, RaftCore core)
         if (_hasChanged)
         {
             _hasChanged = false;
-            replica.Services.Logger.MembersReached(replica.Group, replica.Configuration, core.ConfigurationIndex);
+            replica.Services.Logger.MembersReached(
+                replica.Group, replica.Name, replica.Configuration, core.ConfigurationIndex);
         }
 
         replica.Services.OnAssignmentReached(replica.Group, _assignedAt);

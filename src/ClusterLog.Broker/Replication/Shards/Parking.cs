@@ -48,7 +48,8 @@ internal sealed class Parking<TWaiting>(Action<TWaiting> serve)
             else if (request.ParkedUntilMilliseconds <= nowMilliseconds)
             {
                 _parked.Dequeue();
-                request.Fail(ErrorCode.LeaderNotAvailable, $"{what} has had no leader that serves for {MillisecondsMax} ms.");
+                request.Fail(
+                    ErrorCode.LeaderNotAvailable, $"{what} has had no available leader for {MillisecondsMax} ms.");
             }
             else
             {

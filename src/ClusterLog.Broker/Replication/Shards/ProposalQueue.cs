@@ -50,7 +50,7 @@ internal sealed class ProposalQueue
             {
                 proposal.Fail(
                     ErrorCode.NotLeader,
-                    $"Entry {proposal.Index} of term {proposal.Term} was replaced by a new leader's; nothing was appended.");
+                    $"A new leader replaced entry {proposal.Index} of term {proposal.Term}; nothing was appended.");
             }
 
             proposal.LetGo();
@@ -109,7 +109,7 @@ internal sealed class ProposalQueue
             {
                 proposal.Fail(
                     ErrorCode.RequestTimedOut,
-                    $"Entry {proposal.Index} was not committed in time; it may still be.");
+                    $"Entry {proposal.Index} was not committed in time; it may still be committed.");
             }
         }
     }

@@ -41,6 +41,7 @@ internal sealed partial class Replica
     {
         _shard = shard;
         Group = group;
+        Name = shard.Services.NameOf(group);
         Identity = identity;
         Machine = machine;
         Log = log;
@@ -71,6 +72,9 @@ internal sealed partial class Replica
     }
 
     public GroupId Group { get; }
+
+    /// <summary>The group's name in messages, such as "orders/0".</summary>
+    public string Name { get; }
 
     /// <summary>Which of the group's replicas this is. A replica that lost its disk comes back as another.</summary>
     public ReplicaId Identity { get; }
@@ -146,7 +150,7 @@ internal sealed partial class Replica
     {
         if (!IsStopped)
         {
-            _shard.Services.Logger.ReplicaFailed(Group, Applied, Commit, Term, reason);
+            _shard.Services.Logger.ReplicaFailed(Group, Name, Applied, Commit, Term, reason);
             Stop(reason.Message);
             _shard.Announce(new(Group, Term, ReplicaId.None));
             if (ToDamage(reason) is { } damage)
@@ -163,9 +167,9 @@ internal sealed partial class Replica
     {
         if (!IsStopped)
         {
-            _shard.Services.Logger.ReplicaLeft(Identity, Group);
+            _shard.Services.Logger.ReplicaLeft(Identity, Group, Name);
             HasLeft = true;
-            Stop("the partition has moved away from this broker");
+            Stop("the partition moved to other brokers");
 
             // A quiet group would not notice: its members rely on being told.
             _shard.Announce(new(Group, Term, ReplicaId.None));
@@ -182,7 +186,7 @@ internal sealed partial class Replica
         _shard.Touch(this);
         StoppedBecause = reason;
         _leaderTracker.NoteLeader();
-        _requests.FailAll(ErrorCode.StorageFailed, $"The replica of group {Group} has stopped: {reason}");
+        _requests.FailAll(ErrorCode.StorageFailed, $"The replica of {Name} has stopped: {reason}");
         Machine.OnStopped();
 
         // Others go on, and nobody will say again who leads them.
@@ -233,7 +237,7 @@ internal sealed partial class Replica
 
         // It kept its power, but what it committed is the group's no more: it comes back as another, without that.
         RaftInvariantException { LostIndex.Value: > 0 } lost when Machine.MayHaveLost => new CorruptLogException(
-            Group, StorageLayout.SegmentsFolder, 0, $"entry {lost.LostIndex} as the leader has it", "another, committed")
+            Group, StorageLayout.SegmentsFolder, 0, $"the leader's entry {lost.LostIndex}", "another committed entry")
         {
             LostFrom = lost.LostIndex,
         },

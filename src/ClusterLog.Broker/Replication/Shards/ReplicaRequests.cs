@@ -36,10 +36,11 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
             case ProposeResult.Busy:
                 proposal.Fail(
                     ErrorCode.TooManyRequests,
-                    $"Group {replica.Group} has {replica.Services.Raft.UncommittedBytesMax} bytes that wait for a majority's disks.");
+                    $"Too much data of {replica.Name} is waiting for replication (limit "
+                    + $"{replica.Services.Raft.UncommittedBytesMax} bytes).");
                 break;
             default:
-                proposal.Fail(ErrorCode.NotLeader, $"Group {replica.Group} is led by broker {replica.Leader} in term {replica.Term}.");
+                proposal.Fail(ErrorCode.NotLeader, DescribeLeader());
                 break;
         }
     }
@@ -71,7 +72,7 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
             ProposeResult.ChangeInProgress => ErrorCode.TooManyRequests,
             _ => ErrorCode.InvalidArgument,
         };
-        proposal.Fail(code, $"The members of group {replica.Group} were not changed by \"{change}\": {refusal}");
+        proposal.Fail(code, $"Cannot change the replicas of {replica.Name} ({change}): {refusal}");
     }
 
     /// <summary>
@@ -82,7 +83,7 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
     {
         if (replica.IsStopped)
         {
-            read.Fail(ErrorCode.StorageFailed, $"The replica of group {replica.Group} has stopped: {replica.StoppedBecause}");
+            read.Fail(ErrorCode.StorageFailed, $"The replica of {replica.Name} has stopped: {replica.StoppedBecause}");
             return;
         }
 
@@ -94,15 +95,18 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
                 (_reads ??= new ReadQueue()).Add(context, read);
                 break;
             case ReadRequestResult.NotReady:
-                read.Fail(ErrorCode.LeaderNotAvailable, $"Group {replica.Group} has just elected this broker in term {replica.Term}.");
+                read.Fail(
+                    ErrorCode.LeaderNotAvailable,
+                    $"The new leader of {replica.Name} in term {replica.Term} is not ready yet.");
                 break;
             case ReadRequestResult.Busy:
                 read.Fail(
                     ErrorCode.TooManyRequests,
-                    $"Group {replica.Group} has {replica.Services.Raft.ReadsWaitingMax} reads that wait for a majority.");
+                    $"Too many reads of {replica.Name} are waiting for a majority (limit "
+                    + $"{replica.Services.Raft.ReadsWaitingMax}).");
                 break;
             default:
-                read.Fail(ErrorCode.NotLeader, $"Group {replica.Group} is led by broker {replica.Leader} in term {replica.Term}.");
+                read.Fail(ErrorCode.NotLeader, DescribeLeader());
                 break;
         }
     }
@@ -116,7 +120,8 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
 
         foreach (var context in output.FailedReads)
         {
-            _reads?.OnFailed(context, $"Group {replica.Group} has lost its leader, or does not hear of it; now in term {replica.Term}.");
+            _reads?.OnFailed(
+                context, $"The leader of {replica.Name} changed or is unreachable (now term {replica.Term}).");
         }
     }
 
@@ -135,11 +140,16 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
         _reads?.FailAll(code, message);
     }
 
+    private string DescribeLeader() => replica.Leader.IsNone
+        ? $"No leader of {replica.Name} is known in term {replica.Term}."
+        : $"The leader of {replica.Name} is broker {replica.Leader.Value} in term {replica.Term}.";
+
     private bool RefuseStopped(Proposal proposal)
     {
         if (replica.IsStopped)
         {
-            proposal.Fail(ErrorCode.StorageFailed, $"The replica of group {replica.Group} has stopped: {replica.StoppedBecause}");
+            proposal.Fail(
+                ErrorCode.StorageFailed, $"The replica of {replica.Name} has stopped: {replica.StoppedBecause}");
         }
 
         return replica.IsStopped;

@@ -89,7 +89,7 @@ internal sealed partial class Shard
     public void Remove(Replica replica)
     {
         Forget(replica);
-        replica.Stop("the group was removed");
+        replica.Stop("the partition was deleted");
         Services.Leaders.Forget(replica.Group);
     }
 

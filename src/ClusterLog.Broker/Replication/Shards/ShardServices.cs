@@ -5,6 +5,7 @@ using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Replication.Shards;
@@ -44,6 +45,9 @@ internal sealed class ShardServices
 
     /// <summary>Gives the cluster's feature level, as far as this broker has heard.</summary>
     public Func<int> FeatureLevel { get; init; } = static () => Foundation.Features.FeatureLevel.First;
+
+    /// <summary>Names a Raft group in messages.</summary>
+    public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
 
     public required ILogger Logger { get; init; }
 

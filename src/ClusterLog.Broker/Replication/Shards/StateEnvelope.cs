@@ -49,8 +49,8 @@ internal static class StateEnvelope
         return found == version
             ? body
             : throw new InvalidDataException(
-                $"Captured state: expected kind '{(char)kind}' in version {version}, "
-                + $"found kind '{(char)kind}' in version {found}.");
+                $"Checkpoint state: expected kind '{(char)kind}' in version {version}, found kind '{(char)kind}' in "
+                + $"version {found}.");
     }
 
     /// <summary>The body of a state of this kind, and its version.</summary>
@@ -61,20 +61,23 @@ internal static class StateEnvelope
         if (bytes.Length < HeaderBytes)
         {
             throw new InvalidDataException(
-                $"Captured state of kind '{(char)kind}': expected at least {HeaderBytes} bytes, found {bytes.Length}.");
+                $"Checkpoint state of kind '{(char)kind}': expected at least {HeaderBytes} bytes, found "
+                + $"{bytes.Length}.");
         }
 
         var (expected, found) = (BinaryPrimitives.ReadUInt32LittleEndian(bytes[ChecksumAt..]), ChecksumOf(bytes));
         if (expected != found)
         {
             throw new InvalidDataException(
-                $"Captured state of kind '{(char)kind}', {bytes.Length} bytes: expected checksum {expected:x8}, found {found:x8}.");
+                $"Checkpoint state of kind '{(char)kind}', {bytes.Length} bytes: expected checksum {expected:x8}, "
+                + $"found {found:x8}.");
         }
 
         if (bytes[0] != kind)
         {
             throw new InvalidDataException(
-                $"Captured state: expected kind '{(char)kind}', found kind '{(char)bytes[0]}' in version {bytes[1]}.");
+                $"Checkpoint state: expected kind '{(char)kind}', found kind '{(char)bytes[0]}' in version "
+                + $"{bytes[1]}.");
         }
 
         version = bytes[1];

@@ -5,16 +5,20 @@ namespace ClusterLog.Broker.State.Groups;
 /// <summary>Log messages of consumer groups: ids 5700 to 5719.</summary>
 internal static partial class GroupsLog
 {
-    [LoggerMessage(5700, LogLevel.Information, "Group {Group}: the sessions of {Count} members have ended, and their partitions go to others: {Members}")]
+    [LoggerMessage(5700, LogLevel.Information,
+        "Group {Group}: the sessions of {Count} members expired; reassigning their partitions: {Members}")]
     public static partial void SessionsEnded(this ILogger logger, string group, int count, string members);
 
-    [LoggerMessage(5701, LogLevel.Information, "Group {Group} is forgotten, with its offsets: nobody has used it for {Retention}")]
+    [LoggerMessage(5701, LogLevel.Information, "Deleted group {Group} and its offsets: it was unused for {Retention}")]
     public static partial void GroupForgotten(this ILogger logger, string group, TimeSpan retention);
 
-    [LoggerMessage(5702, LogLevel.Warning, "Group {Group} does not consume {Topics} topics that it subscribes to: it may have {Partitions} partitions, by Groups.OffsetsMax and what its coordinator can hold, and a plan of {Bytes} bytes")]
+    [LoggerMessage(5702, LogLevel.Warning,
+        "Group {Group} does not consume {Topics} of its subscribed topics: it is limited to {Partitions} partitions "
+        + "(by Groups.OffsetsMax and its coordinator's capacity) and an assignment of {Bytes} bytes")]
     public static partial void TopicsLeftOut(this ILogger logger, string group, int topics, int partitions, long bytes);
 
-    [LoggerMessage(5703, LogLevel.Information, "The cluster has {Coordinators} coordinators of consumer groups, on {Replicas} brokers each")]
+    [LoggerMessage(5703, LogLevel.Information,
+        "The cluster has {Coordinators} consumer group coordinators with {Replicas} replicas each")]
     public static partial void CoordinatorsMade(this ILogger logger, int coordinators, int replicas);
 
     [LoggerMessage(

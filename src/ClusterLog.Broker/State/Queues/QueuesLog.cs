@@ -6,18 +6,26 @@ namespace ClusterLog.Broker.State.Queues;
 /// <summary>Log messages of queues: ids 5720 to 5739.</summary>
 internal static partial class QueuesLog
 {
-    [LoggerMessage(5720, LogLevel.Warning, "Dead letter {Letter} of subscription {Subscription} from {Partition} does not get into topic {Topic}. It is tried again, and those behind it wait: {Reason}")]
+    [LoggerMessage(5720, LogLevel.Warning,
+        "Cannot write dead letter {Letter} of subscription {Subscription} from {Partition} to topic {Topic}. Retrying; "
+        + "later dead letters wait: {Reason}")]
     public static partial void LetterDelayed(
         this ILogger logger, long letter, string subscription, PartitionInfo partition, string topic, string reason, Exception? exception);
 
-    [LoggerMessage(5721, LogLevel.Warning, "Subscription {Subscription} does not get on in {Partition} at offset {Offset}. It is tried again, and its workers wait: {Reason}")]
+    [LoggerMessage(5721, LogLevel.Warning,
+        "Subscription {Subscription} is blocked at offset {Offset} of {Partition}. Retrying; its workers wait: "
+        + "{Reason}")]
     public static partial void SortingDelayed(
         this ILogger logger, string subscription, PartitionInfo partition, long offset, string reason, Exception exception);
 
-    [LoggerMessage(5722, LogLevel.Error, "Subscription {Subscription} gets records of {Partition} without regard to their keys, headers, priorities and times, since they cannot be read: {Problem}")]
+    [LoggerMessage(5722, LogLevel.Error,
+        "Subscription {Subscription} delivers records of {Partition} ignoring their keys, headers, priorities and "
+        + "times, because the records cannot be decoded: {Problem}")]
     public static partial void RecordsUnreadable(this ILogger logger, string subscription, PartitionInfo partition, string problem);
 
-    [LoggerMessage(5723, LogLevel.Warning, "{Path} cannot be used. No record is lost, but the log is read again for delayed ones, which may come late: {Reason}")]
+    [LoggerMessage(5723, LogLevel.Warning,
+        "Cannot use {Path}. No records are lost, but delayed records are reloaded from the log and may be delivered "
+        + "late: {Reason}")]
     public static partial void TimetableLost(this ILogger logger, string path, string reason);
 
     [LoggerMessage(5730, LogLevel.Warning,

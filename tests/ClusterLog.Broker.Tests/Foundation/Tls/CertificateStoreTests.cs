@@ -125,7 +125,7 @@ public sealed class CertificateStoreTests : IDisposable
 
         var error = await Assert.ThrowsAsync<TlsException>(() => new PeerTls(store).ConnectAsync(address, Cancel));
 
-        Assert.Contains("is not a broker's", error.Message);
+        Assert.Contains("does not identify a broker", error.Message);
         await accepting;
     }
 

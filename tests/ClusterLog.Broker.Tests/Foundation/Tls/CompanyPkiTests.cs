@@ -110,7 +110,7 @@ public sealed class CompanyPkiTests : IDisposable
 
         Assert.Equal("eu-prod.billing-api", Map("spiffe://shop/ns/eu-prod/sa/billing-api").User);
         Assert.Equal(
-            "certificate 'a.invalid, spiffe://b/c' is not a user's: "
+            "certificate 'a.invalid, spiffe://b/c' does not identify a user: "
             + "Tls.Login.UserRules find no user for 'spiffe://b/c'",
             Map("a.invalid", "spiffe://b/c").Refusal);
 

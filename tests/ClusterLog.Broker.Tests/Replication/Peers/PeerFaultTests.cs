@@ -27,7 +27,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
         { 2, "other", "1,2,3", 1, "cluster 'other'" },
         { 2, "test", "1,2", 1, "brokers 1,2" },
         { 2, "test", "1,2,3", 2, "two brokers have the id 2" },
-        { 2, "test", "1,2,3", 3, "dials broker 3" },
+        { 2, "test", "1,2,3", 3, "broker 3 must not connect to broker 2" },
         { 2, "test", "1,2,3", 9, "broker 9" },
         { 1, "test", "1,2,3", 1, "version 1" },
     };
@@ -103,10 +103,10 @@ public sealed class PeerFaultTests : IAsyncLifetime
         {
             ("0200000091ff", "16 bits"),
             ("020000009163", "type 99"),
-            ("0100000000", "no frame has"),
-            ("ffffffff9102", "bytes that are accepted"),
+            ("0100000000", "invalid frame length"),
+            ("ffffffff9102", "larger than the limit"),
             ("0500000094140105c0", "9 fields"),
-            ("0b000000" + "960001a163a3312c320109", "a Hello"),
+            ("0b000000" + "960001a163a3312c320109", "a second Hello"),
         })
         {
             using var peer = await GreetAsync(node);
@@ -189,7 +189,8 @@ public sealed class PeerFaultTests : IAsyncLifetime
             return !node.Mesh.IsConnected(new(1));
         });
         Assert.Equal("down 1", await node.Events.NextLinkAsync());
-        await EventuallyAsync(() => node.Mesh.Status[0].LastFailure?.Contains("no byte came", StringComparison.Ordinal) == true);
+        await EventuallyAsync(
+            () => node.Mesh.Status[0].LastFailure?.Contains("nothing was received", StringComparison.Ordinal) == true);
     }
 
     [Fact]
@@ -271,7 +272,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
             using var second = RawPeer.Dial(node.Port);
             await second.SendAsync(HelloOfFirst(incarnation: 2));
             var refused = Assert.IsType<PeerRefused>(await second.ReceiveAsync());
-            Assert.Contains("id 1 is connected already", refused.Reason, StringComparison.Ordinal);
+            Assert.Contains("id 1 is already connected", refused.Reason, StringComparison.Ordinal);
             await first.SendAsync(new HeartbeatResponse(default, default, new(6)));
             Assert.Equal(new Term(6), (await node.Events.NextMessageAsync()).Message.Term);
         }
@@ -317,8 +318,8 @@ public sealed class PeerFaultTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(1, "damaged on the way")]
-    [InlineData(PeerFrameChecksum.PrefixBytes + 1, "does not fit its checksum")]
+    [InlineData(1, "corrupted in transit")]
+    [InlineData(PeerFrameChecksum.PrefixBytes + 1, "checksum mismatch")]
     public async Task Frame_DamagedOnItsWay_ClosesItsConnection(int at, string told)
     {
         var node = await StartSecondOfThreeAsync();

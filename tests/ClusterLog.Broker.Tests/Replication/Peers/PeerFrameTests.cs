@@ -101,10 +101,12 @@ public sealed class PeerFrameTests
     [InlineData("9163", "type 99")]
     [InlineData("910201", "1 more bytes")]
     [InlineData("9216cd", "8 fields")]
-    [InlineData("9a19010003" + "05" + "06" + "06" + "00" + "c0" + "c400", "belong together")]
-    [InlineData("9a19010003" + "05" + "00" + "04" + "00" + "c0" + "c400", "belong together")]
-    [InlineData("9a19010003" + "05" + "06" + "04" + "ff" + "c0" + "c400", "belong together")]
-    [InlineData("9a19010003" + "05" + "06" + "04" + "00" + "9207c412010001000000000000000100000000000000" + "c400", "belong together")]
+    [InlineData("9a19010003" + "05" + "06" + "06" + "00" + "c0" + "c400", "consistent")]
+    [InlineData("9a19010003" + "05" + "00" + "04" + "00" + "c0" + "c400", "consistent")]
+    [InlineData("9a19010003" + "05" + "06" + "04" + "ff" + "c0" + "c400", "consistent")]
+    [InlineData(
+        "9a19010003" + "05" + "06" + "04" + "00" + "9207c412010001000000000000000100000000000000" + "c400",
+        "consistent")]
     [InlineData("9a19010003" + "05" + "06" + "04" + "00" + "9202c401" + "01" + "c400", "a configuration")]
     [InlineData("9a19010003" + "05" + "06" + "04" + "00" + "9102" + "c400", "2 fields")]
     public void Read_FrameThatBreaksARule_SaysWhich(string hex, string expected)

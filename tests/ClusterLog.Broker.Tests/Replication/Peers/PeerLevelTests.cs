@@ -26,7 +26,7 @@ public sealed class PeerLevelTests : IAsyncLifetime
         Raise(_nodes[1]);
         Assert.Equal("down 1", await _nodes[1].Events.NextLinkAsync());
         await EventuallyAsync(() => _nodes[0].Mesh.Status[0].LastFailure is { } failure
-            && failure.Contains("it refuses this broker: broker 1 speaks feature level 1", StringComparison.Ordinal)
+            && failure.Contains("refused this broker: broker 1 supports feature level 1", StringComparison.Ordinal)
             && failure.Contains("is at feature level 2", StringComparison.Ordinal));
         Assert.Contains(_nodes[1].Events.Hellos, hello => hello.BrokerId == 1 && hello.Levels == FeatureLevels.Unannounced);
         Assert.True(_nodes[1].Mesh.IsConnected(new ReplicaId(3)));

@@ -115,7 +115,7 @@ public sealed class MetadataSnapshotCodecTests
     [InlineData("9501020190" + "92" + "95a16101010090" + "95a16101010090", "'a' twice")]
     [InlineData("9501020190" + "91" + "95a161010100" + "91" + "940201" + "91019101", "group 2 of a/0")]
     [InlineData("9501030190" + "91" + "95a161010100" + "92" + "940201" + "91019101" + "940201" + "91019101", "group 2 of a/1")]
-    [InlineData("9501020190" + "91" + "95a161010100" + "91" + "940101" + "91" + "ceffffffff" + "90", "a broker's id")]
+    [InlineData("9501020190" + "91" + "95a161010100" + "91" + "940101" + "91" + "ceffffffff" + "90", "a broker id")]
     public void Decode_OfABodyThatBreaksARule_SaysWhich(string body, string expected)
     {
         var error = Assert.Throws<InvalidDataException>(() => MetadataSnapshotCodec.Decode(Sealed(body)));

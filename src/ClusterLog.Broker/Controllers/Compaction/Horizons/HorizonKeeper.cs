@@ -53,7 +53,8 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReplicaId peer, ReadOnlyMemory<byte> request)
     {
         var groups = CleanQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException($"The question of broker {peer.Value} about clean replicas cannot be read.");
+            ?? throw new InvalidDataException(
+                $"Cannot decode the compaction progress request from broker {peer.Value}.");
         var answers = await Task.WhenAll(groups.Select(group => LookAsync<CleanAnswer?>(
             group, partition => new CleanAnswer(group, partition.Replica.Identity, partition.Tombstones.CleanTo))));
         return CleanQuestion.EncodeResponse(answers.OfType<CleanAnswer>().ToArray());

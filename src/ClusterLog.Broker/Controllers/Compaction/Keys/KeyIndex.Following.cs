@@ -106,7 +106,9 @@ internal sealed partial class KeyIndex
             var isOther = found.From == position && found.Term is { } term && term != _store.TermOf(group);
             if (found.IsAhead || isOther)
             {
-                throw new InvalidDataException(_store.Damage ?? $"It was brought to entry {position} of group {group}, which the log does not have.");
+                throw new InvalidDataException(
+                    _store.Damage
+                    ?? $"The key index does not match {GroupNames.ByDirectory(group)} at entry {position}.");
             }
 
             if (Apply(group, found, position) < found.Applied)

@@ -90,7 +90,7 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
             throw _stopping.IsCancellationRequested
                 ? new BrokerException(ErrorCode.ShuttingDown, $"Broker {_broker} is stopping.")
                 : new BrokerException(
-                    ErrorCode.TooManyRequests, $"{_options.QuestionsMax} questions wait for the index of keys.", 50);
+                    ErrorCode.TooManyRequests, $"Too many key lookups wait (limit {_options.QuestionsMax}).", 50);
         }
 
         Wake();
@@ -105,7 +105,8 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
                 ErrorCode.RequestTimedOut,
                 Problem is { } problem
                     ? $"On broker {_broker}, {problem}"
-                    : $"The index of keys has not come to entry {from} of group {group} in time.");
+                    : $"The key index on broker {_broker} did not catch up with entry {from} of the partition in "
+                        + "time.");
         }
     }
 

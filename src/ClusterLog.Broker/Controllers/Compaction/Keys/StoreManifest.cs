@@ -90,7 +90,7 @@ internal sealed class StoreManifest(string folder, KeyStoreLayout layout, bool i
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) != Version
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != Crc32C.Compute(bytes.AsSpan(16)))
         {
-            throw new InvalidDataException($"{_path} is damaged, or of another version.");
+            throw new InvalidDataException($"{_path} is corrupt or has an unsupported version.");
         }
 
         var expected = Encoding.UTF8.GetString(
@@ -102,7 +102,8 @@ internal sealed class StoreManifest(string folder, KeyStoreLayout layout, bool i
         }
 
         var (saved, current) = expected.Split('\n').Zip(found.Split('\n')).FirstOrDefault(static lines => lines.First != lines.Second);
-        throw new InvalidDataException($"The checkpoint was saved with '{saved}'; now there is '{current}'.");
+        throw new InvalidDataException(
+            $"The key index checkpoint does not match: expected '{saved}', found '{current}'.");
     }
 
     private string List() => string.Create(

@@ -12,8 +12,9 @@ internal sealed class DurabilityReports(IMetadataGroup group, MetadataService me
 
     protected override MetadataCommand Report(GroupId group, LogIndex at) => new ReachDurabilityCommand(group, at);
 
-    protected override void OnReported(GroupId group, LogIndex at) => SettingsLog.DurabilityReported(logger, group, at);
+    protected override void OnReported(GroupId group, LogIndex at) =>
+        SettingsLog.DurabilityReported(logger, group, NameOf(group), at);
 
     protected override void OnRefused(GroupId group, LogIndex at, string reason) =>
-        SettingsLog.DurabilityReportRetried(logger, group, at, reason);
+        SettingsLog.DurabilityReportRetried(logger, group, NameOf(group), at, reason);
 }

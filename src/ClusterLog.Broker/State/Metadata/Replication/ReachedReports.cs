@@ -42,6 +42,8 @@ internal abstract class ReachedReports : IAsyncDisposable
     /// <summary>It could not be told, and will be again.</summary>
     protected abstract void OnRefused(GroupId group, LogIndex at, string reason);
 
+    protected string NameOf(GroupId group) => PartitionNames.Of(group, _group.Snapshot);
+
     private bool IsOpen(GroupId group, LogIndex at) =>
         _group.Snapshot.ByGroup.TryGetValue(group, out var partition) && IsAwaited(partition, at);
 
