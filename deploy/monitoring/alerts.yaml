@@ -8,7 +8,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Broker {{ $labels.instance }} does not answer.
+          summary: Broker {{ $labels.instance }} is unreachable.
           runbook: docs/operations/alerts.md#clusterlogbrokerdown
 
       - alert: ClusterLogNoLeader
@@ -23,7 +23,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} lack a replica."
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated."
           runbook: docs/operations/alerts.md#clusterlogunderreplicated
 
       - alert: ClusterLogReplicaFailed
@@ -52,7 +52,7 @@ groups:
         expr: clusterlog_broker_directory_state == 1
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.directory }} on {{ $labels.instance }} is full, and refuses records.
+          summary: The disk of {{ $labels.directory }} on {{ $labels.instance }} is full; new records are refused.
           runbook: docs/operations/alerts.md#clusterlogdiskfull
 
       - alert: ClusterLogDiskFillsUp
@@ -70,7 +70,7 @@ groups:
             or (clusterlog_broker_damage_found_total > 0 unless clusterlog_broker_damage_found_total offset 1h)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has found damaged data on its disk."
+          summary: "{{ $labels.instance }} found corrupt data on its disk."
           runbook: docs/operations/alerts.md#clusterlogdamagefound
 
       - alert: ClusterLogRepairStuck
@@ -78,7 +78,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} damaged replicas on {{ $labels.instance }} have not been repaired."
+          summary: "{{ $value }} corrupt replicas on {{ $labels.instance }} have not been repaired."
           runbook: docs/operations/alerts.md#clusterlogrepairstuck
 
       - alert: ClusterLogPeerDisconnected
@@ -109,7 +109,7 @@ groups:
         expr: sum by (job) (increase(clusterlog_broker_queue_trimmed_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: Retention has deleted records of a subscription's topic that no worker had done.
+          summary: Retention deleted records that a subscription had not processed yet.
           runbook: docs/operations/alerts.md#clusterlogworkdeleted
 
       - alert: ClusterLogFault
@@ -134,7 +134,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: One produce request in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
+          summary: The p99 produce latency is {{ $value | humanizeDuration }} on {{ $labels.instance }}.
           runbook: docs/operations/alerts.md#clusterlogproduceslow
 
       - alert: ClusterLogDiskSlow
@@ -230,7 +230,7 @@ groups:
         for: 30m
         labels: {severity: critical}
         annotations:
-          summary: The cluster has no good scheduled backup from the last two intervals.
+          summary: The cluster has no successful scheduled backup from the last two intervals.
           runbook: docs/operations/alerts.md#clusterlogbackupold
 
       - alert: ClusterLogBackupFailing
