@@ -49,7 +49,7 @@ public sealed class TopicTests
     {
         using var runner = new CommandRunner();
         Assert.Equal(ExitCode.Usage, await runner.RunAsync("topic", "create", "o", "--config", "a=1", "--config", "a=2"));
-        Assert.Contains("found 'a' more often", runner.Error, StringComparison.Ordinal);
+        Assert.Contains("sets 'a' more than once", runner.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -33,13 +34,15 @@ internal static class SettingsOption
             var at = token.Value.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0)
             {
-                result.AddError($"{optionName} must be NAME=VALUE, such as {example}; found '{token.Value}'.");
+                result.AddError(
+                    $"{optionName} must be NAME=VALUE, such as {example}; "
+                    + $"found '{PrintableText.Shorten(token.Value)}'.");
                 return null;
             }
 
             if (!settings.TryAdd(token.Value[..at], token.Value[(at + 1)..]))
             {
-                result.AddError($"{optionName} names each setting once; found '{token.Value[..at]}' more often.");
+                result.AddError($"{optionName} sets '{PrintableText.Shorten(token.Value[..at])}' more than once.");
                 return null;
             }
         }
