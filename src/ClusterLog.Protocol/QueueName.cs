@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol;
 
@@ -45,5 +46,6 @@ public sealed record QueueName(string Name, string VirtualHost = QueueNames.Defa
 
     private static string Check(string text, string what) => Encoding.UTF8.GetByteCount(text) is > 0 and <= BytesMax
         ? text
-        : throw new ArgumentException($"A {what} must have 1 to {BytesMax} bytes; found '{text}'.");
+        : throw new ArgumentException(
+            $"A {what} must have 1 to {BytesMax} bytes; found '{PrintableText.Shorten(text)}'.");
 }

@@ -6,6 +6,10 @@ namespace ClusterLog.Protocol;
 /// <summary>Validates topic names. A valid name is also safe to use as a directory or metric name.</summary>
 public static class TopicName
 {
+    /// <summary>A sentence for errors about an invalid name.</summary>
+    internal static readonly string Rule =
+        $"Use 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', and not '.' or '..' alone.";
+
     private static readonly SearchValues<char> Allowed =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-");
 

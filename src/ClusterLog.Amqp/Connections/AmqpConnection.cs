@@ -174,7 +174,7 @@ internal sealed class AmqpConnection(
                 : !lease.Caller.Session.IsValid || lease.Ended.IsCancellationRequested ? "the login has expired or was revoked"
                 : seconds > 0 && IsOver(_readingSince, TimeSpan.FromSeconds(2 * seconds)) ? "missed heartbeats from client"
                 : isStalled && disconnected.IsCancellationRequested ? "the client has disconnected"
-                : IsOver(state.Outbox.WritingSince, state.Options.WriteTimeout) ? "the client does not read"
+                : IsOver(state.Outbox.WritingSince, state.Options.WriteTimeout) ? "the client is not reading"
                 : null;
             if (failure is not null)
             {

@@ -96,7 +96,7 @@ internal abstract class FramedConnection
         var limits = Services.Options.Limits;
         if (IsOver(now, Replies.FlushingSince, limits.WriteTimeout))
         {
-            Abort("write_timeout", $"The client has not read its replies for {limits.WriteTimeout}.");
+            Abort("write_timeout", $"The client has not read its responses for {limits.WriteTimeout}.");
         }
         else if (Login?.CheckRevoked() == true)
         {
@@ -104,11 +104,14 @@ internal abstract class FramedConnection
         }
         else if (!IsEstablished && IsOver(now, _connectedAt, limits.HandshakeTimeout))
         {
-            Abort("handshake_timeout", $"No {(HasShakenHands ? "login" : "handshake")} came within {limits.HandshakeTimeout}.");
+            Abort(
+                "handshake_timeout",
+                $"The client did not complete the {(HasShakenHands ? "login" : "handshake")} within "
+                + $"{limits.HandshakeTimeout}.");
         }
         else if (IsOver(now, Interlocked.Read(ref _partialFrameSince), limits.FrameTimeout))
         {
-            Abort("frame_timeout", $"A frame was begun and not completed within {limits.FrameTimeout}.");
+            Abort("frame_timeout", $"The client did not finish sending a frame within {limits.FrameTimeout}.");
         }
         else if (Caller.ReportedTime?.IsOutdated(Services.Clock) == true)
         {
@@ -116,7 +119,7 @@ internal abstract class FramedConnection
         }
         else if (Window.IsEmpty && IsOver(now, Interlocked.Read(ref _lastFrameAt), limits.IdleTimeout))
         {
-            Abort("idle", $"No request came for {limits.IdleTimeout}.");
+            Abort("idle", $"The connection was idle for {limits.IdleTimeout}.");
         }
     }
 
@@ -242,7 +245,10 @@ internal abstract class FramedConnection
 
         if (!Services.BytesBuffered.TryReplace(_partialFrameBytes, bytes))
         {
-            Abort("buffers_full", $"Frames half received and replies not taken exceed {Services.Options.Limits.BytesBufferedMax} bytes.");
+            Abort(
+                "buffers_full",
+                "Partial requests and unread responses exceed Limits.BytesBufferedMax "
+                + $"({Services.Options.Limits.BytesBufferedMax} bytes).");
             return false;
         }
 
@@ -254,8 +260,11 @@ internal abstract class FramedConnection
     private void Refuse(FrameStatus status, int frameBytesMax)
     {
         var (code, message) = status == FrameStatus.TooLarge
-            ? (ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes{(IsEstablished ? "" : HasShakenHands ? " before login" : " before the handshake")}; the one announced is longer.")
-            : (ErrorCode.MalformedRequest, "A frame of 0 bytes was announced; every request has at least one.");
+            ? (
+                ErrorCode.FrameTooLarge,
+                $"The frame exceeds the maximum of {frameBytesMax} "
+                + $"bytes{(IsEstablished ? "" : HasShakenHands ? " before login" : " before the handshake")}.")
+            : (ErrorCode.MalformedRequest, "The frame length is 0; a request has at least 1 byte.");
         Services.Metrics.ConnectionClosedByBroker(status == FrameStatus.TooLarge ? "frame_too_large" : "malformed");
         Refuse(code, message);
     }
@@ -278,7 +287,7 @@ internal abstract class FramedConnection
         {
             // A reply that cannot be encoded: the client must not wait for it, nor for those after it.
             Services.Logger.ReplyFaulted(Name, exception);
-            Abort("fault", "A reply could not be written.");
+            Abort("fault", "A response could not be written.");
         }
     }
 

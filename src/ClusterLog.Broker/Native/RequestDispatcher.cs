@@ -49,7 +49,9 @@ internal sealed class RequestDispatcher : IClientProtocol
         var request = ClientRequest.Of(connection, header, _services.Time.GetTimestamp());
         if (!isRequest)
         {
-            request.Fail(ErrorCode.MalformedRequest, $"A request is an array of api, version and correlation id: {reader.Error}");
+            request.Fail(
+                ErrorCode.MalformedRequest,
+                $"The request header must be an array of API, version and correlation id. {reader.Error}");
             return false;
         }
 
@@ -69,7 +71,8 @@ internal sealed class RequestDispatcher : IClientProtocol
         {
             request.Fail(
                 ErrorCode.TooManyConnections,
-                $"This broker takes at most {_services.Options.Limits.ConnectionsMax} connections, or as many as its open-file limit allows.",
+                $"This broker has reached its connection limit: {_services.Options.Limits.ConnectionsMax} "
+                + "(Limits.ConnectionsMax), or fewer if its open-file limit is lower.",
                 retryAfterMs: 1000);
             return false;
         }
@@ -83,7 +86,10 @@ internal sealed class RequestDispatcher : IClientProtocol
         var known = ApiRegistry.Check(header.Api, header.Version);
         if (known != ErrorCode.None)
         {
-            request.Fail(known, $"Api {(int)header.Api} version {header.Version} is not served here; the handshake lists what is.");
+            request.Fail(
+                known,
+                $"This broker does not support API {(int)header.Api} version {header.Version}. The handshake response "
+                + "lists the supported versions.");
             return true;
         }
 

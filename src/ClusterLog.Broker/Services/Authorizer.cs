@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services;
 
@@ -57,7 +58,9 @@ internal readonly struct Authorizer(ServiceRequest request)
         catch (BrokerException error) when (error.Code == ErrorCode.AccessDenied && patterns != subscription)
         {
             throw new BrokerException(
-                error.Code, $"{request.Caller.Principal} needs Read on the topics of subscription '{subscription}'.");
+                error.Code,
+                $"{request.Caller.Principal} needs Read on the topics of subscription "
+                + $"'{PrintableText.Shorten(subscription)}'.");
         }
     }
 

@@ -151,7 +151,8 @@ internal sealed class ClientServices
         if (!Metadata.HasCaughtUp)
         {
             throw new BrokerException(
-                ErrorCode.MetadataNotAvailable, $"Broker {Options.BrokerId} has just started and does not know the topics yet.", StartRetryMs);
+                ErrorCode.MetadataNotAvailable,
+                $"Broker {Options.BrokerId} has just started and is still loading the topics.", StartRetryMs);
         }
     }
 

@@ -86,7 +86,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
         {
             throw new BrokerException(
                 ErrorCode.TooManyRequests,
-                $"Clients have not taken {services.BytesBuffered.Taken} bytes of this broker's replies; the limit BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
+                $"The broker buffers {services.BytesBuffered.Taken} bytes that clients have not read; "
+                + $"Limits.BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
                 BusyRetryMs);
         }
 
@@ -143,7 +144,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
             default:
                 // A fault of ours: the client hears that there was one, the log says which.
                 LogFault(exception);
-                Fail(ErrorCode.Internal, $"The broker met a fault of its own while serving {ApiName}.");
+                Fail(ErrorCode.Internal, $"An internal error occurred while serving {ApiName}. See the broker's log.");
                 break;
         }
     }

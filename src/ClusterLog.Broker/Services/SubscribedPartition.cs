@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services;
 
@@ -54,13 +55,16 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         }
 
         return RefuseUntilCaughtUp(services) ?? new BrokerException(
-            ErrorCode.UnknownSubscription, $"Topic \"{topic}\" has no subscription \"{subscription}\" that this broker knows of.");
+            ErrorCode.UnknownSubscription,
+            $"Topic \"{PrintableText.Shorten(topic)}\" has no subscription \"{PrintableText.Shorten(subscription)}\" "
+            + "on this broker.");
     }
 
     /// <summary>Null once this broker can say that a subscription does not exist: workers give up when they hear that.</summary>
     public static BrokerException? RefuseUntilCaughtUp(ClientServices services) => services.Metadata.HasCaughtUp
         ? null
-        : new BrokerException(ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the subscriptions yet.");
+        : new BrokerException(
+            ErrorCode.MetadataNotAvailable, "This broker has just started and is still loading the subscriptions.");
 
     /// <summary>As <see cref="TryFind"/>.</summary>
     /// <exception cref="BrokerException">Why nothing can be done here.</exception>

@@ -63,7 +63,7 @@ internal static class WriteCheck
         var (waiting, limit) = (WritePressure.BytesInMemory(home), WritePressure.BytesMax(home));
         return new BrokerException(
             ErrorCode.TooManyRequests,
-            $"{waiting} bytes wait for the disk of broker {broker}; the limit is {limit}.",
+            $"{waiting} bytes are waiting to be written to the disk of broker {broker}; the limit is {limit}.",
             BusyRetryMs);
     }
 

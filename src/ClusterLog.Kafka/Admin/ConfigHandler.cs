@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Admin;
 
@@ -83,7 +84,10 @@ internal sealed class ConfigHandler(ClientServices services)
         (_, ConfigOperation.Delete, _) => null,
         (TopicConfigs.CleanupPolicy, ConfigOperation.Append, { } list) => string.Join(',', Split(TopicConfigs.CleanupOf(config)).Union(Split(list))),
         (TopicConfigs.CleanupPolicy, ConfigOperation.Subtract, { } list) => string.Join(',', Split(TopicConfigs.CleanupOf(config)).Except(Split(list))),
-        _ => throw new KafkaErrorException(KafkaError.InvalidConfig, $"Operation {change.Operation} on {change.Name} lacks a value or needs a list setting."),
+        _ => throw new KafkaErrorException(
+            KafkaError.InvalidConfig,
+            $"Operation {change.Operation} on {PrintableText.Shorten(change.Name)} lacks a value or needs a list "
+            + "setting."),
     };
 
     private static string[] Split(string list) => list.Split(',', StringSplitOptions.TrimEntries);

@@ -67,7 +67,7 @@ internal sealed class MetadataHandler(ClientServices services)
     {
         var all = services.Metadata.Snapshot.Brokers;
         var isCutOff = 2 * all.Keys.Count(IsUp) <= all.Count;
-        request.CloseReason = isCutOff ? "This broker does not reach a majority of the cluster." : null;
+        request.CloseReason = isCutOff ? "This broker cannot reach a majority of the cluster." : null;
         return
         [
             .. from broker in all.Values

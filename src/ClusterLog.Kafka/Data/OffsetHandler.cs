@@ -6,6 +6,7 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Data;
 
@@ -69,6 +70,9 @@ internal sealed class OffsetHandler(ClientServices services)
         var found = wanted.Timestamp == MaxTimestamp
             ? await _offsets.FindNewestAsync(call, wanted.Topic, wanted.Partition)
             : (await _offsets.ListAsync(call, [wanted]))[0];
-        return found.Error == ErrorCode.None ? found : throw new BrokerException(found.Error, $"{wanted.Topic}/{wanted.Partition} is not served here.");
+        return found.Error == ErrorCode.None
+            ? found
+            : throw new BrokerException(
+                found.Error, $"This broker does not serve {PrintableText.Shorten(wanted.Topic)}/{wanted.Partition}.");
     }
 }

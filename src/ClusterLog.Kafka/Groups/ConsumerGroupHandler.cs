@@ -2,6 +2,7 @@ using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Groups;
 
@@ -39,7 +40,9 @@ internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
         { MemberEpoch: 0 } and ({ RebalanceMs: < 0 } or { Topics: null, Regex: null } or { Owned.Length: > 0 }) =>
             throw Invalid("A joining member needs a rebalance timeout and a subscription, and must own no partitions."),
         { Assignor: not (null or Assignor) } =>
-            throw new KafkaErrorException(KafkaError.UnsupportedAssignor, $"Assignor '{body.Assignor}' is not supported. Use '{Assignor}'."),
+            throw new KafkaErrorException(
+                KafkaError.UnsupportedAssignor,
+                $"Assignor '{PrintableText.Shorten(body.Assignor)}' is not supported. Use '{Assignor}'."),
         _ => new(
             body.Group, body.MemberId, body.MemberEpoch, body.InstanceId, body.Rack, body.RebalanceMs, body.Topics, body.Regex,
             body.Owned?.SelectMany(static topic => topic.Partitions, static (topic, partition) => (topic.TopicId, partition)).ToHashSet()),

@@ -139,7 +139,8 @@ internal sealed class DeliveryBlock
         var rest = batch[Math.Min(header.DeliveriesAt, batch.Length)..];
         if (!BinaryPrimitives.TryReadUInt32LittleEndian(rest, out var blockBytes) || blockBytes > rest.Length - LengthBytes)
         {
-            problem = $"a delivery block of {blockBytes} bytes behind its length expected, {rest.Length} bytes found in all";
+            problem = $"the delivery block is truncated: its length is {blockBytes} bytes, "
+                + $"but only {rest.Length} remain, including the length field";
             return false;
         }
 
@@ -264,7 +265,7 @@ internal sealed class DeliveryBlock
         var produced = reader.ReadInt32();
         if (reader.Ok && produced != 0 && produced <= recordCount)
         {
-            reader.Fail($"more than {recordCount} records that were produced, or 0", $"{produced}");
+            reader.Fail($"a produced record count of 0 or more than {recordCount}", $"{produced}");
         }
 
         return produced;

@@ -66,7 +66,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
     {
         if (IsCompressed)
         {
-            throw new InvalidOperationException("The records are compressed already.");
+            throw new InvalidOperationException("The records are already compressed.");
         }
 
         if (Count == 0)
@@ -132,7 +132,8 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
         var output = ArrayPool<byte>.Shared.Rent(_recordsAt + _plainBytes);
         if (!RecordCompression.TryDecompress(_compression, Records, output.AsSpan(_recordsAt, _plainBytes)))
         {
-            throw new InvalidOperationException($"{_plainBytes} bytes compressed with {_compression} do not come back.");
+            throw new InvalidOperationException(
+                $"Cannot decompress the {_plainBytes} bytes that were compressed with {_compression}.");
         }
 
         Replace(output, _plainBytes);
@@ -150,7 +151,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
     {
         if (Count == 0)
         {
-            throw new InvalidOperationException("A batch has at least 1 record, and this has none.");
+            throw new InvalidOperationException("A batch must have at least 1 record.");
         }
 
         if (_deliveries is not null)

@@ -110,7 +110,8 @@ internal ref struct RecordBatchReader
         {
             if (_position < Records.Length)
             {
-                Error = $"Batch at offset {Header.BaseOffset}: {Records.Length - _position} bytes after its {_read} records.";
+                Error = $"Batch at offset {Header.BaseOffset}: "
+                    + $"{Records.Length - _position} unexpected bytes after its {_read} records.";
             }
 
             return false;
@@ -152,7 +153,8 @@ internal ref struct RecordBatchReader
         {
             return new(
                 ErrorCode.InvalidBatch,
-                $"the records are no {compression} block of the {header.PlainBytes} bytes that the header gives them");
+                $"the records do not decompress with {compression} to the {header.PlainBytes} bytes that the header "
+                + "declares");
         }
 
         records = plain;

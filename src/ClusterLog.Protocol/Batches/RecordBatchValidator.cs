@@ -53,7 +53,7 @@ internal static class RecordBatchValidator
     {
         if (!RecordBatchHeader.TryRead(batch, out header))
         {
-            return Invalid($"a header has {RecordBatchHeader.Size} bytes, and this batch has {batch.Length} in all");
+            return Invalid($"the batch has {batch.Length} bytes, but its header alone needs {RecordBatchHeader.Size}");
         }
 
         if (header.Length != batch.Length)
@@ -71,7 +71,9 @@ internal static class RecordBatchValidator
         var crc = RecordBatchHeader.ComputeCrc(batch);
         return crc == header.Crc
             ? BatchValidation.Valid
-            : new(ErrorCode.CorruptBatch, $"the header says CRC32C {header.Crc:x8}, and the bytes have {crc:x8}");
+            : new(
+                ErrorCode.CorruptBatch,
+                $"checksum mismatch: the header has CRC32C {header.Crc:x8}, and the contents have {crc:x8}");
     }
 
     private static BatchValidation? CheckAttributes(in RecordBatchHeader header)
@@ -89,7 +91,7 @@ internal static class RecordBatchValidator
 
         if (attributes.RecordFormat != 0)
         {
-            return Invalid($"record format {attributes.RecordFormat} is not known");
+            return Invalid($"record format {attributes.RecordFormat} is unknown");
         }
 
         if ((attributes.IsControl && !(attributes.IsCompacted && header.RecordCount == 0)) || attributes.IsTransactional)
@@ -106,7 +108,7 @@ internal static class RecordBatchValidator
     {
         if (!RecordCompression.IsKnown(header.Attributes.Compression))
         {
-            return Invalid($"compression {(int)header.Attributes.Compression} is not known");
+            return Invalid($"compression {(int)header.Attributes.Compression} is unknown");
         }
 
         var (plainMin, plainMax) = !header.IsCompressed ? (0, 0)
@@ -114,15 +116,15 @@ internal static class RecordBatchValidator
             : (1, ProtocolLimits.DecompressedBytesMax);
         return header.PlainBytes < plainMin || header.PlainBytes > plainMax
             ? Invalid(
-                $"with compression {(int)header.Attributes.Compression} the header gives the records {plainMin} to {plainMax} "
-                + $"bytes once they are decompressed, found {header.PlainBytes}")
+                $"with compression {(int)header.Attributes.Compression}, the uncompressed size in the header must be "
+                + $"{plainMin} to {plainMax} bytes; found {header.PlainBytes}")
             : null;
     }
 
     // Brokers read the block for every queue: nobody is to meet a bad one later.
     private static BatchValidation? CheckDeliveries(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
         !DeliveryBlock.TryRead(batch, header, out var block, out var problem) ? Invalid(problem)
-        : block.ProducedCount > 0 ? Invalid("a client may not say that records were left out")
+        : block.ProducedCount > 0 ? Invalid("a client may not set the produced record count of the delivery block")
         : null;
 
     private static BatchValidation? CheckCounts(in RecordBatchHeader header, int recordBytesMax)
@@ -130,22 +132,25 @@ internal static class RecordBatchValidator
         var count = header.RecordCount;
         if (count < 1)
         {
-            return Invalid($"a batch has at least 1 record, and this says {count}");
+            return Invalid($"a batch must have at least 1 record; found {count}");
         }
 
         if (header.LastOffsetDelta != count - 1)
         {
-            return Invalid($"{count} records end at delta {count - 1}, the header says {header.LastOffsetDelta}");
+            return Invalid(
+                $"the last offset delta of {count} records must be {count - 1}; found {header.LastOffsetDelta}");
         }
 
         var recordsBytes = header.RecordsBytes;
         if (recordsBytes < (long)count * RecordBytesMin)
         {
-            return Invalid($"{count} records have at least {(long)count * RecordBytesMin} bytes, found {recordsBytes}");
+            return Invalid($"{count} records need at least {(long)count * RecordBytesMin} bytes; found {recordsBytes}");
         }
 
         return recordsBytes > (long)count * recordBytesMax
-            ? new(ErrorCode.RecordTooLarge, $"a record has at most {recordBytesMax} bytes; {count} have {recordsBytes}")
+            ? new(
+                ErrorCode.RecordTooLarge,
+                $"a record can have at most {recordBytesMax} bytes; found {recordsBytes} bytes in {count} records")
             : null;
     }
 
@@ -153,26 +158,30 @@ internal static class RecordBatchValidator
     {
         if (header.Length < CompactedBatch.RecordsAt)
         {
-            return Invalid($"a compacted batch has at least {CompactedBatch.RecordsAt} bytes, and this has {header.Length}");
+            return Invalid(
+                $"a compacted batch must have at least {CompactedBatch.RecordsAt} bytes; found {header.Length}");
         }
 
         var (count, offsets) = (header.RecordCount, header.OffsetCount);
         if (count < 0 || offsets < 1 || count > offsets)
         {
-            return Invalid($"a compacted batch of {offsets} offsets holds 0 to as many records, and this says {count}");
+            return Invalid($"a compacted batch of {offsets} offsets must have 0 to {offsets} records; found {count}");
         }
 
         var recordsBytes = header.RecordsBytes;
         if (recordsBytes < (long)count * CompactedBatch.RecordBytesMin)
         {
             return Invalid(
-                $"{count} records have at least {(long)count * CompactedBatch.RecordBytesMin} bytes, found {recordsBytes}");
+                $"{count} records need at least {(long)count * CompactedBatch.RecordBytesMin} bytes; found "
+                + $"{recordsBytes}");
         }
 
         // It may have been compressed, however many records it had.
         var original = CompactedBatch.OriginalLength(batch);
         return original <= RecordBatchHeader.Size
-            ? Invalid($"the batch had more than {RecordBatchHeader.Size} bytes as it was produced, and this says {original}")
+            ? Invalid(
+                $"the original length of a compacted batch must exceed {RecordBatchHeader.Size} bytes; found "
+                + $"{original}")
             : null;
     }
 
@@ -183,7 +192,9 @@ internal static class RecordBatchValidator
         var isWithout = id == -1 && epoch == -1 && sequence == -1;
         return isWith || isWithout
             ? null
-            : Invalid($"producer id, epoch and sequence are all 0 or more or all -1, found {id}, {epoch}, {sequence}");
+            : Invalid(
+                $"producer id, epoch and sequence must all be 0 or more, or all be -1; found {id}, {epoch}, "
+                + $"{sequence}");
     }
 
     private static BatchValidation Invalid(string message) => new(ErrorCode.InvalidBatch, message);

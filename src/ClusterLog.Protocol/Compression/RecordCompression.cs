@@ -25,7 +25,7 @@ internal static class RecordCompression
             CompressionType.Zstd => ZstdFrame.TryCompress(records, block, out written),
             CompressionType.Brotli => BrotliEncoder.TryCompress(
                 records, block, out written, BrotliQuality, BrotliWindowBits),
-            _ => throw new ArgumentOutOfRangeException(nameof(compression), compression, "It is not known."),
+            _ => throw new ArgumentOutOfRangeException(nameof(compression), compression, "Unknown compression type."),
         };
 
     /// <summary>False unless the block holds exactly as many bytes as there is room for.</summary>
@@ -38,6 +38,6 @@ internal static class RecordCompression
             CompressionType.Zstd => ZstdFrame.TryDecompress(block, records),
             CompressionType.Brotli => BrotliDecoder.TryDecompress(block, records, out var written)
                 && written == records.Length,
-            _ => throw new ArgumentOutOfRangeException(nameof(compression), compression, "It is not known."),
+            _ => throw new ArgumentOutOfRangeException(nameof(compression), compression, "Unknown compression type."),
         };
 }

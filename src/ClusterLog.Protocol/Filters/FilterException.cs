@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Text;
+
 namespace ClusterLog.Protocol.Filters;
 
 /// <summary>
@@ -12,5 +14,5 @@ internal sealed class FilterException(string message) : FormatException(message)
     /// <param name="expected">In words.</param>
     /// <param name="found">In words.</param>
     public static FilterException At(string setting, int at, string expected, string found) =>
-        new($"{setting} must have {expected} at character {at + 1}; found {found}");
+        new($"{setting} must have {expected} at character {at + 1}; found {PrintableText.Shorten(found)}");
 }

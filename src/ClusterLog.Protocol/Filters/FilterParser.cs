@@ -91,7 +91,7 @@ internal sealed class FilterParser
     private FilterCondition ReadTest()
     {
         var isName = _token.Kind == FilterTokenKind.Name || (_token.Kind == FilterTokenKind.Word && !Keywords.Contains(_token.Text));
-        var name = isName ? Take().Text : throw Expected("a header's name, NOT or '('");
+        var name = isName ? Take().Text : throw Expected("a header name, NOT or '('");
         if (TryTake("IS"))
         {
             var isPresence = TryTake("NOT");
@@ -142,11 +142,13 @@ internal sealed class FilterParser
             var given = ReadText();
             escape = given.Text.EnumerateRunes().ToArray() is [var only]
                 ? only
-                : throw Expected("one character to escape with", given);
+                : throw Expected("a single escape character", given);
         }
 
         return new Likeness(
-            name, Likeness.ReadPattern(pattern.Text, escape) ?? throw Expected("a pattern that goes on after its last escape", pattern));
+            name,
+            Likeness.ReadPattern(pattern.Text, escape)
+                ?? throw Expected("a pattern that does not end in its escape character", pattern));
     }
 
     private Comparison ReadComparison(string name)
@@ -164,7 +166,7 @@ internal sealed class FilterParser
         if (accepted == Comparisons.None)
         {
             throw Expected(_token.Text is "-" or "." or ":"
-                ? "double quotes around names with other characters than letters, digits, _ and $"
+                ? "double quotes around a name with characters other than letters, digits, _ and $"
                 : "=, <>, <, <=, >, >=, IN, BETWEEN, LIKE or IS");
         }
 
@@ -185,10 +187,12 @@ internal sealed class FilterParser
             return number;
         }
 
-        throw Expected("a text in single quotes or a number");
+        throw Expected("a string in single quotes or a number");
     }
 
-    private FilterToken ReadText() => _token.Kind == FilterTokenKind.Text ? Take() : throw Expected("a text in single quotes");
+    private FilterToken ReadText() => _token.Kind == FilterTokenKind.Text
+        ? Take()
+        : throw Expected("a string in single quotes");
 
     private FilterToken Take()
     {

@@ -69,14 +69,15 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
         ImmutableInterlocked.TryAdd(ref _resolved, QueueNames.PrefixOf(host), new(string.Empty, host));
         if (isAll && host == QueueNames.DefaultVirtualHost)
         {
-            throw new ArgumentException("'*' cannot be limited to the virtual host '/'. Name no virtual host for all.");
+            throw new ArgumentException(
+                "'*' cannot be limited to the virtual host '/'. Omit the virtual host to match all queues.");
         }
 
         return isAll || prefix is "." or ".." || TopicName.IsValid(prefix)
             ? acl with { ResourceName = QueueNames.PrefixOf(host) + prefix, IsPrefix = true }
             : throw new ArgumentException(
-                $"The prefix '{prefix}' would match nothing: a prefix can only have letters, digits, '.', '_' and '-'. "
-                + "Add a rule for each queue, or for the virtual host.");
+                $"The prefix '{PrintableText.Shorten(prefix)}' would match nothing: a prefix can only have letters, "
+                + "digits, '.', '_' and '-'. Add a rule for each queue, or for the virtual host.");
     }
 
     /// <summary>The given name; null if it is the stored name, or is not known.</summary>

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Routing;
 
@@ -52,7 +53,7 @@ internal static class BindingArgumentJson
         catch (Exception error) when (error is FormatException or InvalidOperationException or KeyNotFoundException)
         {
             throw new ArgumentException(
-                $"The argument '{name}' must be a string, a 64-bit number, a boolean, null, "
+                $"The argument '{PrintableText.Shorten(name)}' must be a string, a 64-bit number, a boolean, null, "
                 + "or an object with an AMQP field 'type' and a 'base64' value of that type.",
                 error);
         }

@@ -69,7 +69,7 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
         ReadOnlyMemory<byte> Take(int count)
         {
             var taken = (uint)count <= rest.Length
-                ? rest[..count] : throw new FormatException("an argument is cut off");
+                ? rest[..count] : throw new FormatException("an argument is truncated");
             rest = rest[count..];
             return taken;
         }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Routing;
 
@@ -87,7 +88,9 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
 
     internal override void Validate()
     {
-        Require(Type is "direct" or "fanout" or "topic" or "headers", $"unknown exchange type '{Type}'");
+        Require(
+            Type is "direct" or "fanout" or "topic" or "headers",
+            $"unknown exchange type '{PrintableText.Shorten(Type)}'");
         Require(Name.Length > 0 && AmqpValues.IsShort(Name), "the name of an exchange must have 1 to 255 bytes");
         Require(VirtualHost.Length > 0 && AmqpValues.IsShort(VirtualHost), "a virtual host must have 1 to 255 bytes");
         Require(!Name.StartsWith("amq.", StringComparison.Ordinal), "the prefix 'amq.' is reserved");

@@ -155,7 +155,10 @@ public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, st
                 or ("FilterPolicyScope", "MessageAttributes" or "MessageBody", _)
                 or ("FilterPolicy" or "RedrivePolicy", _, _)
                 or ("DeliveryPolicy", _, null);
-            Require(isValid, $"the attribute {attribute.Key} is not supported, or not with this value or protocol");
+            Require(
+                isValid,
+                $"the attribute {PrintableText.Shorten(attribute.Key)} is not supported, or not with this value or "
+                + "protocol");
         }
     }
 
@@ -177,7 +180,7 @@ public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, st
 
         Require(
             Protocol is "http" or "https" && !SnsValue.IsFifo(Topic),
-            $"this topic does not support the protocol '{Protocol}'");
+            $"this topic does not support the protocol '{PrintableText.Shorten(Protocol)}'");
         Require(
             Uri.TryCreate(Endpoint, UriKind.Absolute, out var url) && url.Scheme == Protocol,
             $"the endpoint must be an {Protocol} URL");

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Routing;
 
@@ -67,7 +68,9 @@ public sealed record SnsTopicDefinition(string Name) : RouteDefinition
                 or ("ContentBasedDeduplication", "" or "false", false)
                 or ("FifoThroughputScope", "Topic" or "MessageGroup", true);
             Require(
-                isValid, $"the attribute {attribute.Key} is not supported, or not with this value or type of topic");
+                isValid,
+                $"the attribute {PrintableText.Shorten(attribute.Key)} is not supported, or not with this value or "
+                + "type of topic");
         }
     }
 }

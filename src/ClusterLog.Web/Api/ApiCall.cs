@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Api;
 
@@ -25,5 +26,6 @@ internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, Cancellatio
 
     public StartPosition Position(string text) => StartPositionParser.TryParse(text, ClusterNow, out var position)
         ? position
-        : throw new ArgumentException($"'{text}' is not a position. Expected {StartPositionParser.Expected}.");
+        : throw new ArgumentException(
+            $"'{PrintableText.Shorten(text)}' is not a position. Expected {StartPositionParser.Expected}.");
 }

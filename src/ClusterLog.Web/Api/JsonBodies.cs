@@ -2,6 +2,7 @@ using System.Text;
 using System.Threading.RateLimiting;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ClusterLog.Web.Api;
@@ -70,7 +71,9 @@ internal sealed class JsonBodies : IDisposable
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
-            throw new BadHttpRequestException($"The charset '{name}' is not supported. Send UTF-8.", StatusCodes.Status415UnsupportedMediaType);
+            throw new BadHttpRequestException(
+                $"The charset '{PrintableText.Shorten(name)}' is not supported. Send UTF-8.",
+                StatusCodes.Status415UnsupportedMediaType);
         }
     }
 

@@ -4,6 +4,7 @@ using ClusterLog.Client.Queues;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 
@@ -27,11 +28,11 @@ internal static class QueueRoutes
         var queue = api.MapGroup("/subscriptions/{subscription}").WithTags("Queues");
         queue.MapPost("/receive", ReceiveAsync).Named("receive", "Lease records");
         queue.MapPost("/ack", static (ApiCall call, string subscription, AckBody body) => SettleAsync(call, subscription, body.Receipts, SettleVerb.Ack))
-            .Named("ack", "Mark records as done").Produces<BatchResponse<Settled>>();
+            .Named("ack", "Acknowledge records").Produces<BatchResponse<Settled>>();
         queue.MapPost("/nack", NackAsync).Named("nack", "Fail, release or reject records").Produces<BatchResponse<Settled>>();
         queue.MapPost("/extend", static (ApiCall call, string subscription, ExtendBody body) =>
                 SettleAsync(call, subscription, body.Receipts, SettleVerb.Extend, Lease(body.LeaseMs)))
-            .Named("extend", "Keep leases for a time from now").Produces<BatchResponse<Settled>>();
+            .Named("extend", "Extend leases to a time from now").Produces<BatchResponse<Settled>>();
     }
 
     private static int Lease(int leaseMs) => Require.Range(leaseMs, 0, LeaseMsMax, nameof(leaseMs));
@@ -61,7 +62,8 @@ internal static class QueueRoutes
     private static async Task<IResult> SettleAsync(ApiCall call, string subscription, string[] receipts, SettleVerb verb, int delayMs = 0, string reason = "")
     {
         var records = Require.Items(receipts, nameof(receipts)).Select((receipt, i) =>
-            Receipt.Parse(subscription, receipt) ?? throw new ArgumentException($"receipts[{i}] is not a receipt of subscription '{subscription}'."));
+            Receipt.Parse(subscription, receipt) ?? throw new ArgumentException(
+                $"receipts[{i}] is not a receipt of subscription '{PrintableText.Shorten(subscription)}'."));
 
         // One call each, so that each has its own error.
         var calls = records.Select(record => new SettleCall([record], verb, delayMs, reason)).ToList();

@@ -3,6 +3,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Api;
 
@@ -93,7 +94,10 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
         }
 
         int? own = scope == All ? null : (int)Number(scope);
-        partition = (partition ?? own) == own ? own : throw new ArgumentException($"The cursor is for partition '{scope}', not {partition}.");
+        partition = (partition ?? own) == own
+            ? own
+            : throw new ArgumentException(
+                $"The cursor is for partition '{PrintableText.Shorten(scope)}', not {partition}.");
         return new(topic, topicId, own, [.. parts[2..].Select(Number)]) { RecoveredAs = recoveredAs };
 
         static long Number(string digits) => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : throw Invalid();

@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Safety;
 
@@ -19,7 +20,9 @@ internal sealed class BrowserGuard(RequestDelegate next, WebOptions options)
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         if (!IsAllowedHost(new HostString($"{request.Headers.Host}").Host.TrimEnd('.')))
         {
-            throw Forbidden($"The host '{request.Headers.Host}' is not allowed. Add its name to the setting Web.AllowedHosts.");
+            throw Forbidden(
+                $"The host '{PrintableText.Shorten(request.Headers.Host.ToString())}' is not allowed. Add its name to "
+                + "the setting Web.AllowedHosts.");
         }
 
         return IsSameOrigin(request) ? next(context) : throw Forbidden("Requests from other web sites are not allowed.");

@@ -77,7 +77,7 @@ public sealed class JoinTests
             twin, NullLoggerFactory.Instance, TimeProvider.System, Cancel))
         {
             var refusal = Assert.IsType<JoinRefusedException>(await second.Failure.WaitAsync(Cancel));
-            Assert.Contains("which is connected", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains("in use by the connected broker", refusal.Message, StringComparison.Ordinal);
         }
 
         await cluster.StopBrokerAsync(2);

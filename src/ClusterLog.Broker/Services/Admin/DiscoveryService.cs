@@ -72,7 +72,8 @@ internal sealed class DiscoveryService(ClientServices services)
             {
                 throw new BrokerException(
                     ErrorCode.TooManyRequests,
-                    $"What clients make this broker keep has reached the limit BytesBufferedMax, {services.Options.Limits.BytesBufferedMax} bytes.",
+                    "The broker's buffers for clients are full (Limits.BytesBufferedMax is "
+                    + $"{services.Options.Limits.BytesBufferedMax} bytes).",
                     BusyRetryMs);
             }
 

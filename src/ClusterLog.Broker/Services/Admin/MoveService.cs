@@ -32,7 +32,10 @@ internal sealed class MoveService(ClientServices services)
                 AskedAt = services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             };
         var snapshot = await services.MetadataService.ChangeAsync(
-            command, $"{partition} is assigned", services.AdminTimeout(timeoutMs), request.Caller.Closed);
+            command,
+            $"The new assignment of {partition} is committed",
+            services.AdminTimeout(timeoutMs),
+            request.Caller.Closed);
         var assigned = snapshot.ByGroup.GetValueOrDefault(partition.Group) ?? partition;
         return (Brokers(assigned), assigned.IsMoving);
     }
@@ -61,7 +64,10 @@ internal sealed class MoveService(ClientServices services)
 
         var snapshot = execute
             ? await services.MetadataService.ChangeAsync(
-                new SetRebalancingCommand(true), "The rebalancing has begun", services.AdminTimeout(timeoutMs), request.Caller.Closed)
+                new SetRebalancingCommand(true),
+                "The rebalance has started",
+                services.AdminTimeout(timeoutMs),
+                request.Caller.Closed)
             : services.Metadata.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
         var moves = RebalancePlan.Compute(snapshot, reachable, fitnessOf: services.Health!.Sync.Table.FitnessOf);
@@ -84,7 +90,7 @@ internal sealed class MoveService(ClientServices services)
             await ReserveReplicasAsync(name, replicas, request.Caller.Closed);
             await services.MetadataService.ChangeAsync(
                 new SetReplicaCountCommand(name, replicas) { Guard = TopicGuard.Of(name, topicId) },
-                $"Topic '{name}' is to have {replicas} replicas of each partition",
+                $"The replica count of topic '{name}' is set to {replicas}",
                 timeout,
                 request.Caller.Closed);
         }
@@ -106,7 +112,9 @@ internal sealed class MoveService(ClientServices services)
         var snapshot = services.Metadata.Snapshot;
         if (!services.Health!.Sync.Tenants.TryFindLimited(snapshot, name, out var account))
         {
-            throw new BrokerException(ErrorCode.MetadataNotAvailable, $"The tenant of '{name}' is not measured yet.");
+            throw new BrokerException(
+                ErrorCode.MetadataNotAvailable,
+                $"This broker has not yet measured the stored bytes of the tenant of '{name}'. Retry shortly.");
         }
 
         // The command itself refuses an unknown topic and an impossible count.

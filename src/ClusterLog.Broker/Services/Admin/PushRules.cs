@@ -3,6 +3,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -23,7 +24,7 @@ internal static class PushRules
             ? "The push target is malformed."
             : !user.IsAnonymous && !snapshot.Security.Users.ContainsKey(user.Name) ? $"{user} needs an account to own a push subscription."
             : DestinationList.Parse(request.Services.Options.Push.AllowedDestinations)?.MayAllow(url.IdnHost, url.Port) != true
-            ? $"{url.Host}:{url.Port} is not in the brokers' Push.AllowedDestinations."
+            ? $"{PrintableText.Shorten(url.Host)}:{url.Port} is not in the brokers' Push.AllowedDestinations."
             : null;
         if (error is not null)
         {

@@ -4,6 +4,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -49,7 +50,8 @@ internal static class QueueEntryRules
         catch (JsonException error)
         {
             throw new BrokerException(
-                ErrorCode.InvalidArgument, $"The catalog entry {entry.Key} is invalid, at {error.Path ?? "$"}.");
+                ErrorCode.InvalidArgument,
+                $"The value of catalog entry {entry.Key} is invalid at {PrintableText.Shorten(error.Path ?? "$")}.");
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class RedriveRules
         FeatureGate.Require(FeatureLevel.QueueModel, "a redrive job", services.Metadata);
         if (services.Options.RunRedrive is null)
         {
-            throw new BrokerException(ErrorCode.FeatureLevelTooLow, "This broker's host runs no redrive jobs.");
+            throw new BrokerException(ErrorCode.FeatureLevelTooLow, "Redrive jobs are not available on this broker.");
         }
 
         var job = StoredRedrive.Of(entry)

@@ -6,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -71,7 +72,7 @@ internal sealed class RouteRules
 
     // Whoever planned the update on a state in which it existed plans again.
     private static BrokerException Missing(string what, string resource) =>
-        new(ErrorCode.CatalogConflict, $"The {what} '{resource}' does not exist.");
+        new(ErrorCode.CatalogConflict, $"The {what} '{PrintableText.Shorten(resource)}' does not exist.");
 
     private CatalogChange Check(CatalogChange change)
     {

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -18,7 +19,9 @@ internal static class SubscribedTopics
         {
             if (!snapshot.Subscriptions.TryGetValue(subscription, out var known))
             {
-                return new BrokerException(ErrorCode.UnknownSubscription, $"Subscription '{subscription}' does not exist.");
+                return new BrokerException(
+                    ErrorCode.UnknownSubscription,
+                    $"Subscription '{PrintableText.Shorten(subscription)}' does not exist.");
             }
 
             topics = snapshot.TopicsOf(known);
@@ -27,7 +30,9 @@ internal static class SubscribedTopics
 
         if (TopicPatterns.Refuse(subscription) is { } problem)
         {
-            return new BrokerException(ErrorCode.InvalidArgument, $"Topics '{subscription}' cannot be found: {problem}.");
+            return new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"The topic pattern '{PrintableText.Shorten(subscription)}' is invalid: {problem}.");
         }
 
         var patterns = TopicPatterns.Parse(subscription);

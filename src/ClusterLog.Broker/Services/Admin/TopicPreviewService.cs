@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -13,7 +14,9 @@ internal sealed class TopicPreviewService(ClientServices services)
     {
         request.Access.Topic(name, operation);
         services.RequireCaughtUp();
-        return services.Metadata.Snapshot.Topics.GetValueOrDefault(name) ?? throw new BrokerException(ErrorCode.UnknownTopic, $"There is no topic '{name}'.");
+        return services.Metadata.Snapshot.Topics.GetValueOrDefault(name)
+            ?? throw new BrokerException(
+                ErrorCode.UnknownTopic, $"Topic '{PrintableText.Shorten(name)}' does not exist.");
     }
 
     public TopicInfo Create(ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings)

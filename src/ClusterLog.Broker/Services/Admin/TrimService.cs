@@ -13,7 +13,7 @@ internal sealed class TrimService(ClientServices services)
         request.Access.Topic(target.Topic, AclOperation.Delete);
         if (offset < 0)
         {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
+            throw new BrokerException(ErrorCode.InvalidArgument, $"The offset must be 0 or more; found {offset}.");
         }
 
         request.AuditChange($"topic:{target.Topic}", $"partition={target.Partition} offset={offset}");

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -145,7 +146,8 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
             {
                 throw new BrokerException(
                     ErrorCode.InvalidArgument,
-                    $"A fetch asks for each partition once, and this one more often for {wanted.Topic}/{wanted.Partition}.");
+                    $"A fetch must list each partition once; {PrintableText.Shorten(wanted.Topic)}/{wanted.Partition} "
+                    + "is repeated.");
             }
         }
 

@@ -44,7 +44,8 @@ internal sealed class KeyService(ClientServices services)
 
             if (batch is not null)
             {
-                throw new BrokerException(ErrorCode.TooManyRequests, "Clients have not taken this broker's replies.", RetryMs);
+                throw new BrokerException(
+                    ErrorCode.TooManyRequests, "The broker's buffers are full of unread responses.", RetryMs);
             }
 
             if (isTrimmed)
@@ -65,7 +66,7 @@ internal sealed class KeyService(ClientServices services)
         return partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
             ? partition
             : throw new BrokerException(
-                ErrorCode.NotCompacted, $"{partition} is not compacted: its records cannot be asked for by key.");
+                ErrorCode.NotCompacted, $"{partition} is not compacted, so it does not support lookups by key.");
     }
 
     private long Timeout(int asked)
@@ -108,7 +109,7 @@ internal sealed class KeyService(ClientServices services)
 
         if (read.Code == ErrorCode.OffsetOutOfRange)
         {
-            throw Distrusted(partition, offset, "behind the end of the log");
+            throw Distrusted(partition, offset, "past the end of the log");
         }
 
         if (read.Code != ErrorCode.None)
@@ -125,8 +126,8 @@ internal sealed class KeyService(ClientServices services)
 
     private BrokerException Distrusted(PartitionInfo partition, long offset, string found)
     {
-        services.Keys.Distrust($"It names offset {offset} of {partition}, which is {found}.");
-        return new BrokerException(ErrorCode.RequestTimedOut, "The index of keys is built again.", RetryMs);
+        services.Keys.Distrust($"It points to offset {offset} of {partition}, which is {found}.");
+        return new BrokerException(ErrorCode.RequestTimedOut, "The key index is being rebuilt.", RetryMs);
     }
 
     private byte[]? Extract(PartitionInfo partition, ReadOnlyMemory<byte> batch, byte[] key, long offset)
@@ -146,7 +147,7 @@ internal sealed class KeyService(ClientServices services)
                     return CompactedBatch.TryExtract(batch, offset, offset + 1) ?? batch.ToArray();
                 }
 
-                throw Distrusted(partition, offset, "of another key");
+                throw Distrusted(partition, offset, "a record with another key");
             }
         }
 

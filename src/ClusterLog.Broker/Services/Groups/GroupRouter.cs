@@ -23,7 +23,8 @@ internal sealed class GroupRouter(ClientServices services)
         {
             throw new BrokerException(
                 services.Metadata.HasCaughtUp ? ErrorCode.NotLeader : ErrorCode.MetadataNotAvailable,
-                $"Broker {services.Options.BrokerId} knows of no coordinators of groups: FindCoordinator makes them.",
+                $"Broker {services.Options.BrokerId} knows no group coordinators yet. Send FindCoordinator to create "
+                + "them.",
                 LeaderRetryMs);
         }
 

@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -91,17 +92,19 @@ internal sealed partial class GroupService
     private Heartbeat ToHeartbeat(Caller caller, HeartbeatArguments body)
     {
         var subscription = Subscription.Of(body.Topics, body.Pattern);
-        Require(!subscription.IsEmpty, "subscribes to nothing");
+        Require(!subscription.IsEmpty, "must subscribe to at least one topic");
         Require(
             Encoding.UTF8.GetByteCount(body.MemberId) is >= 1 and <= MemberIdBytesMax
                 && Encoding.UTF8.GetByteCount(body.InstanceId) <= MemberIdBytesMax,
-            $"needs an id of 1 to {MemberIdBytesMax} bytes, and may have an instance id of at most as many");
-        Require(body.MemberEpoch >= 0, $"has sent epoch {body.MemberEpoch}");
+            $"needs a member id of 1 to {MemberIdBytesMax} bytes and an instance id of at most {MemberIdBytesMax} "
+            + "bytes");
+        Require(body.MemberEpoch >= 0, $"sent the negative epoch {body.MemberEpoch}");
         var (min, max) = (services.Options.Groups.SessionMin, services.Options.Groups.SessionMax);
         var session = body.SessionMs == 0
             ? TimeSpan.FromTicks(Math.Clamp(SessionDefault.Ticks, min.Ticks, max.Ticks))
             : TimeSpan.FromMilliseconds(body.SessionMs);
-        Require(session >= min && session <= max, $"asks for a session of {session}: expected {min} to {max}");
+        Require(
+            session >= min && session <= max, $"requested a session timeout of {session}; it must be {min} to {max}");
         var sessionMs = (int)session.TotalMilliseconds;
         return new Heartbeat(
             body.Group,
@@ -115,7 +118,10 @@ internal sealed partial class GroupService
         {
             if (!holds)
             {
-                throw new BrokerException(ErrorCode.InvalidArgument, $"Member '{body.MemberId}' of group '{body.Group}' {problem}.");
+                throw new BrokerException(
+                    ErrorCode.InvalidArgument,
+                    $"Member '{PrintableText.Shorten(body.MemberId)}' of group '{PrintableText.Shorten(body.Group)}' "
+                    + $"{problem}.");
             }
         }
     }

@@ -10,6 +10,7 @@ using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Groups;
@@ -82,8 +83,9 @@ internal sealed partial class GroupService(ClientServices services)
             {
                 throw new BrokerException(
                     ErrorCode.InvalidArgument,
-                    $"Offset {offset.Offset} of {offset.Topic}/{offset.Partition} cannot be committed: expected 0 or more, and each "
-                    + "partition once.");
+                    $"Cannot commit offset {offset.Offset} of "
+                    + $"{PrintableText.Shorten(offset.Topic)}/{offset.Partition}: offsets must be 0 or more, and each "
+                    + "partition must be listed once.");
             }
         }
 
@@ -198,7 +200,8 @@ internal sealed partial class GroupService(ClientServices services)
         if (!services.Metadata.HasCaughtUp)
         {
             throw new BrokerException(
-                ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the coordinators yet.", GroupRouter.LeaderRetryMs);
+                ErrorCode.MetadataNotAvailable,
+                "This broker has just started and is still loading the group coordinators.", GroupRouter.LeaderRetryMs);
         }
 
         var made = await services.MetadataService.MakeInternalTopicAsync(

@@ -45,8 +45,8 @@ internal static class DeliveryCheck
         return topic.Cleanup.Has(CleanupPolicy.Compact)
             ? new(
                 ErrorCode.InvalidBatch,
-                "the topic is compacted, and keeps the latest record of each key: expiry times, key hashes, message ids, priorities, delays and routing "
-                + "keys are for topics that keep all records")
+                "the topic is compacted, so its records cannot have expiry times, key hashes, message ids, priorities, "
+                + "delays or routing keys")
             : BatchValidation.Valid;
     }
 }

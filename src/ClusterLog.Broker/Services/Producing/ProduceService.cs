@@ -56,7 +56,8 @@ internal sealed class ProduceService(ClientServices services)
         {
             request.Fail(
                 ErrorCode.TooManyRequests,
-                $"{services.BytesWaiting.Taken} bytes wait on this broker; the limit BytesWaitingMax is {services.Options.Limits.BytesWaitingMax}.",
+                $"{services.BytesWaiting.Taken} bytes are waiting to be committed on this broker; "
+                + $"Limits.BytesWaitingMax is {services.Options.Limits.BytesWaitingMax}.",
                 BusyRetryMs);
             return;
         }
@@ -162,7 +163,7 @@ internal sealed class ProduceService(ClientServices services)
 
         request.Fail(
             ErrorCode.MetadataNotAvailable,
-            $"Broker {services.Options.BrokerId} has not measured the tenant of {partition} yet.",
+            $"Broker {services.Options.BrokerId} has not yet measured the stored bytes of the tenant of {partition}.",
             BusyRetryMs);
         return false;
     }

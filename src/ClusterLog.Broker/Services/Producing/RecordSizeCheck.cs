@@ -52,8 +52,8 @@ internal static class RecordSizeCheck
         {
             if (reader.Encoded.Length > max && !DeadLetter.Is(record))
             {
-                return $"{partition}: by the topic's setting max.record.bytes a record has at most {max} bytes; record {i} of "
-                    + $"{reader.Header.RecordCount} has {reader.Encoded.Length}. Nothing of the batch was stored.";
+                return $"{partition}: record {i} of {reader.Header.RecordCount} has {reader.Encoded.Length} bytes, but "
+                    + $"the topic's max.record.bytes is {max}. The batch was not stored.";
             }
         }
 

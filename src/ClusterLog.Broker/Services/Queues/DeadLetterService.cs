@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -104,7 +105,9 @@ internal sealed class DeadLetterService(ClientServices services)
 
         FeatureGate.Require(FeatureLevel.QueueModel, "listing dead letters", services.Metadata);
         var found = Find(name, topic) ?? throw new BrokerException(
-            ErrorCode.UnknownSubscription, $"Topic '{topic}' takes no dead letters of a subscription '{name}'.");
+            ErrorCode.UnknownSubscription,
+            $"Topic '{PrintableText.Shorten(topic)}' is not the dead-letter topic of subscription "
+            + $"'{PrintableText.Shorten(name)}'.");
         await LeaderRead.ConfirmAsync(services, found.Queue.Partition);
         return found;
     }

@@ -21,17 +21,16 @@ internal sealed class PeekService(ClientServices services)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"A peek asks for 1 record or more, in a state of 1 to {(int)WorkState.Retrying}; "
-                + $"found {maxRecords} and "
-                + $"{(int)state}.");
+                $"A peek needs a record count of at least 1 and a state from 1 to {(int)WorkState.Retrying}; found "
+                + $"{maxRecords} and {(int)state}.");
         }
 
         if (skip is < 0 or >= ProtocolLimits.PeekedOffsetsMax)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"A peek reaches the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; "
-                + $"cannot skip {skip}.");
+                $"A peek can read only the first {ProtocolLimits.PeekedOffsetsMax} records of a partition; cannot skip "
+                + $"{skip}.");
         }
 
         var found = SubscribedPartition.Find(services, subscription, target.Topic, target.Partition, writes: false);

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Queues;
@@ -39,7 +40,8 @@ internal sealed class QueueService(ClientServices services)
 
         if ((settings.Refuse() ?? (body.CreationId > 0 ? null : "its creation id must be positive")) is { } problem)
         {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"Queue '{body.Name}' cannot be created: {problem}.");
+            throw new BrokerException(
+                ErrorCode.InvalidArgument, $"Queue '{PrintableText.Shorten(body.Name)}' cannot be created: {problem}.");
         }
 
         var changes = CatalogService.Admit(request, body.Changes, body.Name);
@@ -88,7 +90,8 @@ internal sealed class QueueService(ClientServices services)
         activity.Add(QueueActivity.IdOf(wanted));
         return services.Metadata.IsLeader || services.Peers.IsConnected(services.Metadata.Leader)
             ? QueueActivity.IdOf(known!)
-            : throw new BrokerException(ErrorCode.MetadataNotAvailable, "This broker cannot pass heartbeats on to the controller.");
+            : throw new BrokerException(
+                ErrorCode.MetadataNotAvailable, "This broker cannot forward heartbeats to the controller.");
     }
 
     private static CatalogEntry ToEntry(ServiceRequest request, Attachment attachment) =>
@@ -104,7 +107,8 @@ internal sealed class QueueService(ClientServices services)
     {
         services.RequireCaughtUp();
         return snapshot.Subscriptions.GetValueOrDefault(name)
-            ?? throw new BrokerException(ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
+            ?? throw new BrokerException(
+                ErrorCode.UnknownSubscription, $"Subscription '{PrintableText.Shorten(name)}' does not exist.");
     }
 
     // Subscribing to an existing topic needs no right to create one.

@@ -27,8 +27,8 @@ internal sealed record ReceiveArguments(
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"A receive asks for 1 record or more and a lease of -1 to {SubscriptionSettings.DurationMsMax} ms; "
-                + $"found {MaxRecords} and {LeaseMs} ms.");
+                "A receive needs a record count of at least 1 and a lease of -1 to "
+                + $"{SubscriptionSettings.DurationMsMax} ms; found {MaxRecords} and {LeaseMs} ms.");
         }
 
         return this with

@@ -17,7 +17,7 @@ internal sealed class SeekService(ClientServices services)
         request.AuditChange($"subscription:{subscription}", $"topic={target.Topic} partition={target.Partition} offset={offset}");
         if (offset < 0)
         {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"An offset is 0 or more; found {offset}.");
+            throw new BrokerException(ErrorCode.InvalidArgument, $"The offset must be 0 or more; found {offset}.");
         }
 
         services.RequireCaughtUp();
@@ -26,7 +26,9 @@ internal sealed class SeekService(ClientServices services)
         if (target.TopicId != Guid.Empty && target.TopicId != found.TopicId)
         {
             throw new BrokerException(
-                ErrorCode.TopicIdMismatch, $"Topic '{target.Topic}' has id {found.TopicId}; the offset belongs to id {target.TopicId}.");
+                ErrorCode.TopicIdMismatch,
+                $"Topic '{target.Topic}' was deleted and created again: its id is {found.TopicId}, but the offset is "
+                + $"for id {target.TopicId}.");
         }
 
         var work = new SeekWork(found.Partition, found.Subscription, offset, skipsEarlier)

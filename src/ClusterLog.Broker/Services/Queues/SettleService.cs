@@ -50,7 +50,9 @@ internal sealed class SettleService(ClientServices services)
         {
             HeldAck[] acks = [.. items.Select(item => item is { Verb: SettleVerb.Ack, Count: > 0, Offset: >= 0 and <= long.MaxValue - int.MaxValue }
                 ? new HeldAck(subscription.Id, item.Offset, item.Count, item.Token)
-                : throw new BrokerException(ErrorCode.InvalidArgument, "A transaction takes only acks, each of at least one record."))];
+                : throw new BrokerException(
+                    ErrorCode.InvalidArgument,
+                    "A transaction can contain only acknowledgements, each of at least one record."))];
             await services.ProposeAsync(partition.Group, new HoldAcksCommand(ProducerOwnership.Resolve(request, producer), acks));
             return new(new ErrorCode[items.Count]);
         }

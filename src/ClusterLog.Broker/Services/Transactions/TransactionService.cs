@@ -26,7 +26,8 @@ internal sealed class TransactionService(ClientServices services)
     {
         request.Access.Transaction(id, operation);
         return Encoding.UTF8.GetByteCount(id) is < 1 or > IdBytesMax
-            ? throw new BrokerException(ErrorCode.InvalidArgument, $"A transactional id has 1 to {IdBytesMax} bytes.")
+            ? throw new BrokerException(
+                ErrorCode.InvalidArgument, $"A transactional id must have 1 to {IdBytesMax} bytes.")
             : (await OpenInternalAsync(request, InternalTopics.Transactions)).CoordinatorOf(id);
     }
 
@@ -37,7 +38,9 @@ internal sealed class TransactionService(ClientServices services)
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
         if (timeoutMs is < 1 or > TimeoutMsMax)
         {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"A transaction's timeout is 1 to {TimeoutMsMax} ms; found {timeoutMs}.");
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"The transaction timeout must be 1 to {TimeoutMsMax} ms; found {timeoutMs}.");
         }
 
         var producer = new ProducerEpoch(ProducerOwnership.NewId(request).Value, 0);

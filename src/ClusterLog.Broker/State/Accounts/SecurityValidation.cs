@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Accounts;
 
@@ -24,9 +25,9 @@ internal static class SecurityValidation
     {
         { Action: < SecurityAction.CreateUser or > SecurityAction.DeleteAccessKey } => $"Action {(int)change.Action} is not available to clients.",
         { Action: SecurityAction.CreateAccessKey or SecurityAction.DeleteAccessKey } when !IsToken(change.KeyId, AccessKey.IdLength) =>
-            $"An access key id has {AccessKey.IdLength} letters or digits.",
+            $"An access key id must have {AccessKey.IdLength} letters or digits.",
         { Action: SecurityAction.CreateAccessKey } when !IsToken(change.KeySecret, AccessKey.SecretLength) =>
-            $"A secret access key has {AccessKey.SecretLength} letters or digits.",
+            $"A secret access key must have {AccessKey.SecretLength} letters or digits.",
         { Action: < SecurityAction.CreateAccessKey, KeyId.Length: > 0 } or { Action: not SecurityAction.CreateAccessKey, KeySecret.Length: > 0 } =>
             $"{change.Action} takes no access key.",
         { Acls.Count: > SecurityLimits.AclsPerChangeMax } => $"One change takes at most {SecurityLimits.AclsPerChangeMax} ACLs.",
@@ -66,7 +67,9 @@ internal static class SecurityValidation
             _ when !Enum.IsDefined(acl.Operation) => $"Operation {acl.Operation} is unknown.",
             { ResourceName: SecurityNames.Any, IsPrefix: false } => null,
             { ResourceType: AclResourceType.Cluster } => "The cluster's resource name must be the literal '*'.",
-            _ when acl.ResourceName.Contains('*') => $"'{acl.ResourceName}' is not a pattern. Use '*' alone, or a prefix rule without '*'.",
+            _ when acl.ResourceName.Contains('*') =>
+                $"'{PrintableText.Shorten(acl.ResourceName)}' is not a pattern. Use '*' alone, or a prefix rule "
+                + "without '*'.",
             _ => null,
         };
 

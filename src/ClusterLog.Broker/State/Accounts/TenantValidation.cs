@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Accounts;
 
@@ -43,7 +44,8 @@ internal static class TenantValidation
         is SecurityNames.UserPrefix + SecurityNames.Any
         or SecurityNames.UserPrefix + SecurityNames.Anonymous
         or SecurityNames.RolePrefix + SecurityNames.Admin
-            ? $"'{principal}' cannot be a tenant's administrator. Name a user, or a role other than admin."
+            ? $"'{PrintableText.Shorten(principal)}' cannot be a tenant's administrator. Name a user, or a role other "
+                + "than admin."
             : SecurityValidation.CheckPrincipal(principal);
 
     private static bool IsName(string text, int lengthMax) =>

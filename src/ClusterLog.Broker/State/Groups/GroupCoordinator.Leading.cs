@@ -66,8 +66,8 @@ internal sealed partial class GroupCoordinator
         {
             proposal.Fail(
                 ErrorCode.InvalidArgument,
-                $"What is asked of group '{GroupTable.NameOf(command)}' takes {payload.Length} bytes in the log: at most "
-                + $"{_services.CommandBytesMax} are taken at a time.");
+                $"The request for group '{GroupTable.NameOf(command)}' is too large: it needs {payload.Length} bytes "
+                + $"in the coordinator's log, and the limit is {_services.CommandBytesMax}.");
             return;
         }
 

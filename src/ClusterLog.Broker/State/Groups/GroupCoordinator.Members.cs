@@ -20,7 +20,7 @@ internal sealed partial class GroupCoordinator
     {
         if (Replica.IsReadyToServe && Replica.Services.Clock.Trust == ClockTrust.None)
         {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"{Address} waits for the brokers to compare clocks.");
+            work.Fail(ErrorCode.LeaderNotAvailable, $"{Address} is waiting for the brokers to compare their clocks.");
         }
         else if (Replica.IsReadyToServe && !Replica.IsBeingHandedOver)
         {

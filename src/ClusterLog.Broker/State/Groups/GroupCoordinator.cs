@@ -94,7 +94,8 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
 
         // To pass over what cannot be read would make this replica differ from those that can.
         var command = GroupCommandCodec.Decode(entry.Payload, out var error)
-            ?? throw new InvalidDataException($"{Address}: entry {entry.Index} is no command that this version knows: {error}");
+            ?? throw new InvalidDataException(
+                $"{Address}: entry {entry.Index} is not a command that this version supports: {error}");
         var pending = command is GroupParticipantCommand participant ? Transactions.Find(participant.Command.Producer.Id)?.Work.Commits : null;
         LastResult = _table.Apply((long)entry.Index.Value, command);
         if (_serves && command is not GroupParticipantCommand)

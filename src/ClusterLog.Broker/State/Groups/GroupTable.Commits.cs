@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -28,13 +29,16 @@ internal sealed partial class GroupTable
         {
             return new(
                 ErrorCode.UnknownMember,
-                $"Member '{command.Member}' is not in group '{command.Group}': it has left, or its session has ended.");
+                $"Member '{PrintableText.Shorten(command.Member)}' is not in group '{command.Group}': it has left, or "
+                + "its session has expired.");
         }
 
         if (member is null && group?.Members.Count > 0)
         {
             return new(
-                ErrorCode.GroupNotEmpty, $"Group '{command.Group}' has {group.Members.Count} members: only they commit its offsets.");
+                ErrorCode.GroupNotEmpty,
+                $"Group '{command.Group}' has {group.Members.Count} members, and only they can commit its offsets. "
+                + "Stop them first.");
         }
 
         return Store(command, group, member);

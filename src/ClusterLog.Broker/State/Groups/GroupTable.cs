@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -136,9 +137,12 @@ internal sealed partial class GroupTable
         group?.FindInstance(instanceId) is { } later
             ? new(
                 ErrorCode.InstanceReplaced,
-                $"Member '{memberId}' of group '{group.Name}' has been replaced: instance '{instanceId}' runs as '{later.Info.Id}' "
-                + $"on {later.Info.Host} now.")
-            : new(ErrorCode.UnknownMember, $"Member '{memberId}' is not in its group: it has left, or its session has ended.");
+                $"Member '{memberId}' of group '{group.Name}' has been replaced: instance '{instanceId}' is now member "
+                + $"'{later.Info.Id}' on {later.Info.Host}.")
+            : new(
+                ErrorCode.UnknownMember,
+                $"Member '{PrintableText.Shorten(memberId)}' is not in its group: it has left, or its session has "
+                + "expired.");
 
     public GroupResult? RefuseMore(JoinCommand command, ConsumerGroup? group) =>
         group is null && _groups.Count >= command.Limits.GroupsMax
@@ -212,11 +216,13 @@ internal sealed partial class GroupTable
 
     /// <summary>Only Kafka clients create groups whose names are not valid topic names.</summary>
     public static GroupResult Unknown(string group) => TopicName.IsValid(group)
-        ? new(ErrorCode.UnknownGroup, $"There is no group '{group}'.", GroupError.GroupNotFound)
+        ? new(
+            ErrorCode.UnknownGroup, $"Group '{PrintableText.Shorten(group)}' does not exist.", GroupError.GroupNotFound)
         : InvalidName(group) with { Reason = GroupError.GroupNotFound };
 
     public static GroupResult InvalidName(string group) => new(
-        ErrorCode.InvalidArgument, $"'{group}' is not a name that a group may have: the same rules hold as for topics.", GroupError.InvalidGroupId);
+        ErrorCode.InvalidArgument,
+        $"'{PrintableText.Shorten(group)}' is not a valid group name. {TopicName.Rule}", GroupError.InvalidGroupId);
 
     private GroupResult Forget(ForgetCommand command)
     {

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -12,5 +13,5 @@ internal readonly record struct Applied(MetadataSnapshot Snapshot, MetadataResul
         new(unchanged, new MetadataResult(error, message, unchanged.Version));
 
     public static Applied RefuseUnknownTopic(MetadataSnapshot before, string name) =>
-        Refuse(before, ErrorCode.UnknownTopic, $"Topic '{name}' does not exist.");
+        Refuse(before, ErrorCode.UnknownTopic, $"Topic '{PrintableText.Shorten(name)}' does not exist.");
 }

@@ -31,7 +31,10 @@ internal sealed partial class MetadataService
     /// </exception>
     public Task SetBrokerStateAsync(
         int broker, BrokerState state, TimeSpan timeout, CancellationToken cancellationToken) => ProposeKnownAsync(
-            new SetBrokerStateCommand(broker, state), $"The state of broker {broker} is set", timeout, cancellationToken);
+            new SetBrokerStateCommand(broker, state),
+            $"The new state of broker {broker} is committed",
+            timeout,
+            cancellationToken);
 
     /// <summary>
     /// Takes a broker out of the cluster, and waits until this one knows. One that holds no replicas but votes on the

@@ -24,12 +24,12 @@ internal sealed partial class MetadataService
         {
             throw new BrokerException(
                 result.Error,
-                $"The brokers need a topic '{name}' of their own, and a client has made one of that name before it was theirs: once that "
-                + "is deleted, this works.");
+                $"The internal topic '{name}' cannot be created, because a client created a topic with that name "
+                + "before it was reserved. Delete that topic and retry.");
         }
 
         ThrowUnlessOk(result);
-        await WaitUntilKnownAsync(result, $"Topic '{name}' is made", Left(timeout, started), cancellationToken);
+        await WaitUntilKnownAsync(result, $"Topic '{name}' is created", Left(timeout, started), cancellationToken);
         return _group.Snapshot.Topics[name];
     }
 }

@@ -83,7 +83,7 @@ internal sealed partial class MetadataService
         var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
 
         // Also after a conflict, so that the caller finds what it conflicted with.
-        await WaitUntilKnownAsync(result, "The change is decided", Left(timeout, started), cancellationToken);
+        await WaitUntilKnownAsync(result, "The change is committed", Left(timeout, started), cancellationToken);
         ThrowUnlessOk(result);
         return result;
     }

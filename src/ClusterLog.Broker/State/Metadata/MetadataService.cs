@@ -188,7 +188,8 @@ internal sealed partial class MetadataService
     public Task<TopicInfo> WaitForLeadersAsync(string name, TimeSpan timeout, CancellationToken cancellationToken) => WaitAsync(
         token => WaitForLeadersAsync(name, token),
         timeout,
-        $"Topic '{name}' is as asked for, but not all of its partitions have a leader after {timeout.TotalMilliseconds:F0} ms.",
+        $"The change of topic '{name}' is committed, but not all of its partitions have a leader after "
+        + $"{timeout.TotalMilliseconds:F0} ms.",
         cancellationToken);
 
     /// <summary>Answers a peer that asks this broker, as the leader, for a change. Never forwards it any further.</summary>
@@ -206,7 +207,7 @@ internal sealed partial class MetadataService
         if (!_group.IsLeader)
         {
             return MetadataForward.EncodeResponse(new MetadataResult(
-                ErrorCode.NotLeader, $"The metadata is led by broker {_group.Leader} now.", LogIndex.Zero));
+                ErrorCode.NotLeader, $"The controller is now broker {_group.Leader}.", LogIndex.Zero));
         }
 
         var attempt = await _proposer.TryLocallyAsync(command, _options.AttemptTimeout, cancellationToken);
@@ -230,7 +231,8 @@ internal sealed partial class MetadataService
                 return true;
             },
             timeout,
-            $"{whatIsDone}, but this broker has not applied that in the {timeout.TotalMilliseconds:F0} ms that were left.",
+            $"{whatIsDone}, but this broker did not apply the change within the remaining "
+            + $"{timeout.TotalMilliseconds:F0} ms.",
             cancellationToken);
 
     private async Task<T> WaitAsync<T>(
@@ -260,8 +262,9 @@ internal sealed partial class MetadataService
             return true;
         },
         timeout,
-        $"Topic '{name}' is to have durability=disk, but not all of its partitions have written that on the disks of a "
-        + $"majority after {timeout.TotalMilliseconds:F0} ms: they will, and until then go on as before. Ask again to wait.",
+        $"Topic '{name}' is changing to durability=disk, but after {timeout.TotalMilliseconds:F0} ms some partitions "
+        + "have not yet fsynced the change on a majority. They keep their previous durability until they have. Repeat "
+        + "the request to wait longer.",
         cancellationToken);
 
     private async Task<TopicInfo> WaitForLeadersAsync(string name, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal sealed class MetadataState
         if (index <= _snapshot.Version)
         {
             throw new InvalidOperationException(
-                $"Metadata entry {index} cannot be applied: the state is at entry {_snapshot.Version} already.");
+                $"Metadata entry {index} cannot be applied: the state is already at entry {_snapshot.Version}.");
         }
 
         var before = _snapshot with { Version = index };
@@ -57,7 +57,7 @@ internal sealed class MetadataState
         if (snapshot.Version != index)
         {
             throw new InvalidDataException(
-                $"Captured metadata: expected the state at entry {index}, found that at entry {snapshot.Version}.");
+                $"Cannot snapshot the metadata at entry {index}: the state is at entry {snapshot.Version}.");
         }
 
         Volatile.Write(ref _snapshot, snapshot);

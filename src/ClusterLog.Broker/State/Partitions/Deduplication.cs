@@ -34,7 +34,8 @@ internal sealed class Deduplication
                 ? SequenceCheck.Append
                 : SequenceCheck.Refuse(
                     ErrorCode.UnknownProducer,
-                    $"Producer {batch.ProducerId} is not known here; its first batch must have sequence 0, found {batch.BaseSequence}.");
+                    $"The partition has no state for producer {batch.ProducerId}, so its batch must have sequence 0; "
+                    + $"found {batch.BaseSequence}.");
         }
 
         var epoch = last?.Header.ProducerEpoch ?? known!.Epoch;
@@ -116,7 +117,8 @@ internal sealed class Deduplication
         {
             return SequenceCheck.Refuse(
                 ErrorCode.ProducerFenced,
-                $"Producer {batch.ProducerId} has gone on to epoch {epoch}; a batch of epoch {batch.ProducerEpoch} is refused.");
+                $"Producer {batch.ProducerId} is fenced: the batch has epoch {batch.ProducerEpoch}, and the current "
+                + $"epoch is {epoch}.");
         }
 
         return batch.BaseSequence == 0

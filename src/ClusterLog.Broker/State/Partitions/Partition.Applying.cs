@@ -34,7 +34,8 @@ internal sealed partial class Partition
         var batch = entry.Payload.Span;
         if (!RecordBatchHeader.TryRead(batch, out var header))
         {
-            throw new InvalidDataException($"{Address}: entry {entry.Index} holds {batch.Length} bytes that are no record batch.");
+            throw new InvalidDataException(
+                $"{Address}: the {batch.Length} bytes of entry {entry.Index} are not a record batch.");
         }
 
         CountArrivals(header.Attributes.IsControl ? 0 : header.OffsetCount, header.MaxTimestamp);
@@ -89,7 +90,7 @@ internal sealed partial class Partition
 
         if (!DeliveryBlock.TryRead(entry.Payload.Span, header, out var block, out var problem))
         {
-            throw new InvalidDataException($"{Address}: of entry {entry.Index} {problem}.");
+            throw new InvalidDataException($"{Address}: entry {entry.Index} is invalid: {problem}.");
         }
 
         if (block.IsAboutDelivery)
@@ -200,7 +201,7 @@ internal sealed partial class Partition
             default:
                 // To pass over what cannot be read would make this replica differ from those that can.
                 throw new InvalidDataException(
-                    $"{Address}: entry {entry.Index} is no command that this version knows: {error}");
+                    $"{Address}: entry {entry.Index} is not a command that this version supports: {error}");
         }
     }
 

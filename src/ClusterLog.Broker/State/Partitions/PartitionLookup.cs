@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -10,14 +11,19 @@ internal static class PartitionLookup
     public static (ErrorCode Code, string Message) UnknownPartition(
         this IMetadataGroup metadata, string topic, int partition, Guid topicId = default) =>
         !metadata.HasCaughtUp
-            ? (ErrorCode.MetadataNotAvailable, "This broker has just started and does not know the topics yet.")
+            ? (ErrorCode.MetadataNotAvailable, "This broker has just started and is still loading the topics.")
             : metadata.Snapshot.Topics.TryGetValue(topic, out var info) && info.Partitions[0].IsCoordinator
-            ? (ErrorCode.InvalidTopicName, $"Topic \"{topic}\" is the brokers' own: it has no records for clients.")
+            ? (ErrorCode.InvalidTopicName, $"Topic \"{topic}\" is internal: clients cannot read or write its records.")
             : info is { Config.IsRestoring: true } && info.Matches(topicId)
             ? (ErrorCode.TopicRestoring, $"Topic \"{topic}\" is being restored from a backup. If that was interrupted, run the restore again.")
         : info?.Matches(topicId) == false
-                ? (ErrorCode.TopicIdMismatch, $"Topic \"{topic}\" has id {info.Id} on this broker; asked for {topicId}.")
+                ? (
+                    ErrorCode.TopicIdMismatch,
+                    $"Topic \"{topic}\" has id {info.Id} on this broker, but the request has id {topicId}.")
             : info is not null
-            ? (ErrorCode.UnknownPartition, $"Topic \"{topic}\" has partitions 0 to {info.Partitions.Length - 1}; asked for {partition}.")
-            : (ErrorCode.UnknownTopic, $"There is no topic \"{topic}\".");
+            ? (
+                ErrorCode.UnknownPartition,
+                $"Topic \"{topic}\" has partitions 0 to {info.Partitions.Length - 1}; partition {partition} does not "
+                + "exist.")
+            : (ErrorCode.UnknownTopic, $"Topic \"{PrintableText.Shorten(topic)}\" does not exist.");
 }

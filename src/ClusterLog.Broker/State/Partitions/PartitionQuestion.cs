@@ -44,7 +44,7 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         {
             return PartitionRead.Failed(
                 replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
-                $"{address} is led by broker {replica.Leader} in term {replica.Term}.");
+                $"The leader of {address} is broker {replica.Leader} (term {replica.Term}).");
         }
 
         var (first, end) = (IsForWork ? partition.FirstWorkOffset : partition.FirstOffset, partition.HighWatermark);
@@ -52,7 +52,8 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         if (offset < first || (offset > end && !isFollowerRead))
         {
             return PartitionRead.Failed(
-                ErrorCode.OffsetOutOfRange, $"{address} holds offsets {first} to {end - 1}; asked for {offset}.", end, first);
+                ErrorCode.OffsetOutOfRange,
+                $"{address} holds offsets {first} to {end - 1}; offset {offset} is out of range.", end, first);
         }
 
         var stable = Math.Max(first, partition.StableOffset);

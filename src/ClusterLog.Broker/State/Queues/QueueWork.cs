@@ -48,7 +48,7 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     public void Redirect(ReplicaId leader, Term term)
     {
         Leader = (leader, term);
-        Fail(ErrorCode.NotLeader, $"{Address} is led by broker {leader} in term {term}.");
+        Fail(ErrorCode.NotLeader, $"The leader of {Address} is broker {leader} (term {term}).");
     }
 
     /// <summary>

@@ -106,7 +106,7 @@ internal sealed class ReceiveWork(
         _queues = queues;
         if (queues.IsGone(subscription.Id))
         {
-            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' is deleted.");
+            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' was deleted.");
         }
         else if (!queues.HasReady(subscription, Isolation))
         {

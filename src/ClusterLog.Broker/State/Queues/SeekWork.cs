@@ -29,7 +29,7 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
         _queues = queues;
         if (queues.IsGone(subscription.Id))
         {
-            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' is deleted.");
+            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' was deleted.");
         }
 
         return !IsAnswered;

@@ -45,11 +45,12 @@ internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command)
         }
         else
         {
-            Fail(ErrorCode.NotLeader, $"This broker does not lead group {group}.");
+            Fail(ErrorCode.NotLeader, "This broker does not lead the partition or the transaction coordinator.");
         }
     }
 
-    public void Abandon() => Fail(CodeWhenOutcomeUnknown, $"Group {group} has stopped on this broker.");
+    public void Abandon() => Fail(
+        CodeWhenOutcomeUnknown, "The partition or the transaction coordinator has stopped on this broker.");
 
     protected override void OnCompleted() => _answer.TrySetResult(_log!.LastTransactionResult);
 

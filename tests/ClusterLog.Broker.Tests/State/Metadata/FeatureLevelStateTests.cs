@@ -47,7 +47,10 @@ public sealed class FeatureLevelStateTests
         Register(2, Current);
         Assert.True(Apply(new SetFeatureLevelCommand(2)).IsOk);
         Assert.True(Apply(new NameClusterCommand(5, [1, 2])).IsOk);
-        AssertRefused(ErrorCode.FeatureLevelMismatch, new RegisterBrokerCommand(Broker(2, Earlier)), "Broker 2 runs version 0.1.0, which speaks feature level 1; the cluster is at feature level 2");
+        AssertRefused(
+            ErrorCode.FeatureLevelMismatch,
+            new RegisterBrokerCommand(Broker(2, Earlier)),
+            "Broker 2 runs version 0.1.0, which supports feature level 1, but the cluster is at feature level 2");
         AssertRefused(ErrorCode.FeatureLevelMismatch, new RegisterBrokerCommand(Broker(2, "0.9.0+levels.3-4")), "feature levels 3 to 4");
         AssertRefused(ErrorCode.FeatureLevelMismatch, new JoinBrokerCommand(Broker(3, Earlier), 0), "Broker 3 runs version 0.1.0");
         Assert.Equal(Current, _state.Snapshot.Brokers[2].Version);

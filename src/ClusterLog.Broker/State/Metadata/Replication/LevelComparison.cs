@@ -20,9 +20,9 @@ internal static class LevelComparison
 
         return peer.ClusterLevel > own.FeatureLevel && own.Version >= peer.ClusterLevelSince
             ? new FeatureLevelException(
-                $"Broker {peer.BrokerId} knows the cluster at feature level {peer.ClusterLevel} since metadata entry "
-                + $"{peer.ClusterLevelSince}, this broker knows it at level {own.FeatureLevel} as of entry {own.Version}: an "
-                + "earlier version has run on its data directory since. It needs an empty one")
+                $"Broker {peer.BrokerId} reports feature level {peer.ClusterLevel} since metadata entry "
+                + $"{peer.ClusterLevelSince}, but this broker has level {own.FeatureLevel} at entry {own.Version}: an "
+                + "earlier version has run on its data directory since then. Start it with an empty data directory")
             : null;
     }
 }

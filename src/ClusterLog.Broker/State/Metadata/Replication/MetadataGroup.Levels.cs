@@ -14,8 +14,8 @@ internal sealed partial class MetadataGroup
         if (MetadataCommandCodec.IsOfALaterVersion(entry.Payload, out var kind))
         {
             throw Unreadable(new FeatureLevelException(
-                $"Metadata entry {entry.Index} is a command of kind {kind}, which this version does not know: it speaks "
-                + $"{FeatureLevel.Spoken}, and the cluster is ahead of that."));
+                $"Metadata entry {entry.Index} is a command of kind {kind}, which this version does not support. It "
+                + $"supports {FeatureLevel.Spoken}, and the cluster is at a higher level."));
         }
     }
 

@@ -75,7 +75,8 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
         };
         if (_shards is null)
         {
-            throw new BrokerException(ErrorCode.MetadataNotAvailable, "This broker does not take part in the metadata yet.");
+            throw new BrokerException(
+                ErrorCode.MetadataNotAvailable, "This broker's replica of the metadata log has not started yet.");
         }
 
         return _shards.Post(GroupId.Metadata, proposal)
@@ -185,7 +186,9 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
         public void Run(Shard shard) =>
             group._replica!.Propose(this, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
 
-        public void Abandon() => Fail(CodeWhenOutcomeUnknown, "The metadata's replica stopped before the change was known to be committed.");
+        public void Abandon() => Fail(
+            CodeWhenOutcomeUnknown,
+            "The replica of the metadata log stopped before the change was known to be committed.");
 
         protected override void OnCompleted() => _result.TrySetResult(group._lastResult!);
 

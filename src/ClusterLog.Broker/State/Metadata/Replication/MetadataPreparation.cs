@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -48,15 +49,16 @@ internal static class MetadataPreparation
                 return isConnected(known.BrokerId)
                     ? (null, new MetadataResult(
                         ErrorCode.BrokerIdInUse,
-                        $"Broker {known.BrokerId} at {join.Broker.PeerAddress} cannot join: the id is that of the broker at "
-                        + $"{known.PeerAddress}, which is connected.",
+                        $"Broker {known.BrokerId} at {join.Broker.PeerAddress} cannot join: its id is in use by the "
+                        + $"connected broker at {known.PeerAddress}.",
                         snapshot.Version))
                     : (join with { ReplacedDirectoryId = known.DirectoryId }, null);
             case RemoveBrokerCommand remove when snapshot.Brokers.ContainsKey(remove.BrokerId)
                 && !snapshot.MetadataVoters.Contains(remove.BrokerId) && votes(remove.BrokerId):
                 return (null, new MetadataResult(
                     ErrorCode.MetadataNotAvailable,
-                    $"Broker {remove.BrokerId} is not removed yet: it is about to lose its vote on the metadata.",
+                    $"Broker {remove.BrokerId} cannot be removed yet: it is still a voter of the metadata log, and is "
+                    + "about to be replaced.",
                     snapshot.Version));
             default:
                 return (command, null);
@@ -200,7 +202,9 @@ internal static class MetadataPreparation
     {
         if (!TopicName.IsValid(name))
         {
-            return (ErrorCode.InvalidTopicName, $"'{name}' is not a name that a topic may have.");
+            return (
+                ErrorCode.InvalidTopicName,
+                $"'{PrintableText.Shorten(name)}' is not a valid topic name. {TopicName.Rule}");
         }
 
         var partitionsMax = Math.Min(options.PartitionsPerTopicMax, MetadataLimits.PartitionsPerTopicMax);
@@ -221,7 +225,7 @@ internal static class MetadataPreparation
     /// <summary>What the brokers keep for themselves no client changes. More replicas do no harm.</summary>
     private static (ErrorCode Error, string Message)? CheckOwner(string name, MetadataSnapshot snapshot) =>
         snapshot.Topics.TryGetValue(name, out var topic) && topic.IsInternal
-            ? (ErrorCode.InvalidTopicName, $"Topic '{name}' is the brokers' own: only its replicas can be changed.")
+            ? (ErrorCode.InvalidTopicName, $"Topic '{name}' is internal: only its replicas can be changed.")
             : null;
 
     private static (ErrorCode Error, string Message)? CheckState(
@@ -232,12 +236,14 @@ internal static class MetadataPreparation
             // The same request again goes on: applying it finds what it has done.
             return create.CreationId != 0 && existing.CreationId == create.CreationId
                 ? null
-                : (ErrorCode.TopicAlreadyExists, $"Topic '{create.Name}' exists already.");
+                : (ErrorCode.TopicAlreadyExists, $"Topic '{create.Name}' already exists.");
         }
 
         if (InternalTopics.IsReserved(create.Name))
         {
-            return (ErrorCode.InvalidTopicName, $"'{create.Name}' is not a name for a client's topic: two underscores begin the brokers' own.");
+            return (
+                ErrorCode.InvalidTopicName,
+                $"The topic name '{create.Name}' is reserved: only internal topics can start with two underscores.");
         }
 
         return snapshot.Topics.Count >= options.TopicsMax

@@ -67,14 +67,16 @@ internal sealed class MetadataProposer
         }
 
         var outcomeUnknown = false;
-        var last = MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "no time was given", outcomeUnknown: false);
+        var last = MetadataAttempt.Failed(
+            ErrorCode.MetadataNotAvailable, "the timeout expired before the first attempt", outcomeUnknown: false);
         for (var left = timeout; left > TimeSpan.Zero; left = timeout - _time.GetElapsedTime(started))
         {
             last = await TryAsync(command, left, cancellationToken);
             if (last.Result is { } result)
             {
                 return outcomeUnknown && result.Error == ErrorCode.TopicRecreated
-                    ? throw new BrokerException(ErrorCode.RequestTimedOut, $"The change may be done or not. {result.Message}")
+                    ? throw new BrokerException(
+                        ErrorCode.RequestTimedOut, $"The change may or may not have been applied. {result.Message}")
                     : (result, outcomeUnknown);
             }
 
@@ -92,7 +94,8 @@ internal sealed class MetadataProposer
         }
 
         throw outcomeUnknown
-            ? new BrokerException(ErrorCode.RequestTimedOut, $"The change may be done or not: {last.Reason}")
+            ? new BrokerException(
+                ErrorCode.RequestTimedOut, $"The change may or may not have been applied: {last.Reason}")
             : new BrokerException(last.Code, last.Reason, (int)_options.RetryDelay.TotalMilliseconds);
     }
 
@@ -104,7 +107,10 @@ internal sealed class MetadataProposer
         {
             return _group.HasCaughtUp
                 ? MetadataAttempt.Done(early)
-                : MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "the leader is still loading the metadata", outcomeUnknown: false);
+                : MetadataAttempt.Failed(
+                    ErrorCode.MetadataNotAvailable,
+                    "the controller is still loading the metadata",
+                    outcomeUnknown: false);
         }
 
         var (ready, refusal) = MetadataPreparation.Prepare(command, _group.Snapshot, _options);
@@ -161,7 +167,7 @@ internal sealed class MetadataProposer
         var leader = _group.Leader;
         return leader.IsNone
             ? Task.FromResult(MetadataAttempt.Failed(
-                ErrorCode.MetadataNotAvailable, "no leader of the metadata is known", outcomeUnknown: false))
+                ErrorCode.MetadataNotAvailable, "no controller is known", outcomeUnknown: false))
             : TryWithTransientAsync(ForwardAsync(leader, command, timeout, cancellationToken));
     }
 
@@ -175,7 +181,8 @@ internal sealed class MetadataProposer
             var result = MetadataForward.DecodeResponse(response, out var error);
             return result is null
                 ? MetadataAttempt.Failed(
-                    ErrorCode.Internal, $"the answer of broker {leader} cannot be read: {error}", outcomeUnknown: true)
+                    ErrorCode.Internal,
+                    $"the response of broker {leader} cannot be read: {error}", outcomeUnknown: true)
                 : MetadataAttempt.Done(result);
         }
         catch (PeerUnavailableException e)

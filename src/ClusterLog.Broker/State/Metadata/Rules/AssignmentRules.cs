@@ -12,7 +12,7 @@ internal static class AssignmentRules
     {
         if (!before.ByGroup.TryGetValue(command.Group, out var partition))
         {
-            return Refuse(before, ErrorCode.UnknownTopic, $"No partition has group {command.Group}.");
+            return Refuse(before, ErrorCode.UnknownTopic, "The partition no longer exists.");
         }
 
         if (!MayHold(before, command.Brokers))
@@ -20,8 +20,8 @@ internal static class AssignmentRules
             return Refuse(
                 before,
                 ErrorCode.InvalidReplicaCount,
-                $"{partition} cannot be held by brokers [{string.Join(", ", command.Brokers)}]: expected 1 to "
-                + $"{MetadataLimits.ReplicasMax} different ones of the registered [{string.Join(", ", before.Brokers.Keys)}].");
+                $"{partition} cannot be assigned to brokers [{string.Join(", ", command.Brokers)}]: expected 1 to "
+                + $"{MetadataLimits.ReplicasMax} distinct brokers from [{string.Join(", ", before.Brokers.Keys)}].");
         }
 
         if (command.Expected != LogIndex.Zero && command.Expected != partition.AssignedAt)
@@ -29,7 +29,8 @@ internal static class AssignmentRules
             return Refuse(
                 before,
                 ErrorCode.AssignmentChanged,
-                $"{partition} was assigned anew by entry {partition.AssignedAt} meanwhile: expected entry {command.Expected}.");
+                $"{partition} was reassigned concurrently: its assignment is from metadata entry "
+                + $"{partition.AssignedAt}, expected entry {command.Expected}.");
         }
 
         return Done(WithPartition(before, Moved(before, partition, command.Brokers, command.AskedAt)));
@@ -46,12 +47,13 @@ internal static class AssignmentRules
     {
         if (!before.ByGroup.TryGetValue(group, out var partition))
         {
-            return Refuse(before, ErrorCode.UnknownTopic, $"No partition has group {group}.");
+            return Refuse(before, ErrorCode.UnknownTopic, "The partition no longer exists.");
         }
 
         if (!partition.IsMoving)
         {
-            return Refuse(before, ErrorCode.NotMoving, $"{partition} does not move: there is nothing to take back.");
+            return Refuse(
+                before, ErrorCode.NotMoving, $"{partition} is not being moved, so there is no move to cancel.");
         }
 
         return MayHold(before, partition.MovesFrom)
@@ -59,7 +61,8 @@ internal static class AssignmentRules
             : Refuse(
                 before,
                 ErrorCode.InvalidArgument,
-                $"{partition} cannot go back to brokers [{string.Join(", ", partition.MovesFrom)}]: not all of them are registered.");
+                $"The move of {partition} cannot be cancelled: not all of its original brokers "
+                + $"[{string.Join(", ", partition.MovesFrom)}] are registered.");
     }
 
     public static Applied Replace(MetadataSnapshot before, ReplaceReplicaCommand command)
@@ -71,7 +74,7 @@ internal static class AssignmentRules
 
         if (!before.ByGroup.TryGetValue(command.Group, out var partition))
         {
-            return Refuse(before, ErrorCode.UnknownTopic, $"No partition has group {command.Group}.");
+            return Refuse(before, ErrorCode.UnknownTopic, "The partition no longer exists.");
         }
 
         // Whoever has it no longer, or has another on that broker, was answered before, or has moved away.
@@ -154,8 +157,8 @@ internal static class AssignmentRules
             ? Done(before, held.Incarnation)
             : new Applied(before, new MetadataResult(
                 ErrorCode.InvalidArgument,
-                $"Broker {broker} asks for its replica {command.Lost} of the metadata to be replaced in directory "
-                + $"{command.DirectoryId:x16}: expected {new ReplicaId(broker, held.Incarnation)}, which was placed in "
+                $"Broker {broker} cannot replace its metadata replica {command.Lost} in directory "
+                + $"{command.DirectoryId:x16}: its current replica is {new ReplicaId(broker, held.Incarnation)}, in "
                 + $"directory {held.DirectoryId:x16}.",
                 before.Version,
                 held.Incarnation));

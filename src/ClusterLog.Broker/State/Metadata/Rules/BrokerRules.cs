@@ -69,7 +69,7 @@ internal static class BrokerRules
             return Refuse(
                 before,
                 ErrorCode.BrokerIdInUse,
-                $"Broker {broker.BrokerId} at {broker.PeerAddress} cannot join: the id is that of the broker at "
+                $"Broker {broker.BrokerId} at {broker.PeerAddress} cannot join: its id is in use by the broker at "
                 + $"{known.PeerAddress}.");
         }
 
@@ -104,7 +104,7 @@ internal static class BrokerRules
             return Refuse(
                 before,
                 ErrorCode.InvalidArgument,
-                $"Broker {command.BrokerId} cannot be drained: no other broker is active that could take what it holds.");
+                $"Broker {command.BrokerId} cannot be drained: no other broker is active to take its replicas.");
         }
 
         return Done(broker.State == command.State
@@ -127,8 +127,8 @@ internal static class BrokerRules
             return Refuse(
                 before,
                 ErrorCode.MetadataNotAvailable,
-                $"Broker {id} cannot be removed from a cluster that has no id: it gets one once all of its first members "
-                + "have been there.");
+                $"Broker {id} cannot be removed until the cluster has an id, which it gets when all founding brokers "
+                + "have registered.");
         }
 
         if (IsLastActive(before, id))
@@ -146,7 +146,8 @@ internal static class BrokerRules
             ? Refuse(
                 before,
                 ErrorCode.BrokerNotEmpty,
-                $"Broker {id} cannot be removed while it votes on the metadata: drain it, and another will in its place.")
+                $"Broker {id} cannot be removed while it is a voter of the metadata log. Drain it, so that another "
+                + "broker takes its place.")
             : Done(before with
             {
                 Brokers = before.Brokers.Remove(id),
@@ -187,15 +188,16 @@ internal static class BrokerRules
             : Refuse(
                 before,
                 ErrorCode.FeatureLevelMismatch,
-                $"Broker {broker.BrokerId} runs version {broker.Program}, which speaks {broker.Levels}; the cluster is at "
-                + $"feature level {before.FeatureLevel} and does not go back: it needs a version that speaks that.");
+                $"Broker {broker.BrokerId} runs version {broker.Program}, which supports "
+                + $"{broker.Levels}, but the cluster is at feature level {before.FeatureLevel}, which cannot be "
+                + "lowered. Run a version that supports it.");
 
     /// <summary>A broker that has left and comes back with what it had is told so, whatever it asks for.</summary>
     private static Applied RefuseRemoved(MetadataSnapshot before, BrokerInfo broker) => Refuse(
         before,
         ErrorCode.BrokerRemoved,
-        $"Broker {broker.BrokerId} was removed from the cluster with its data directory {broker.DirectoryId:x16}: with an "
-        + "empty one it may join again.");
+        $"Broker {broker.BrokerId} was removed from the cluster with its data directory {broker.DirectoryId:x16}. To "
+        + "rejoin, start it with an empty data directory.");
 
     /// <summary>Whether no other broker is active.</summary>
     private static bool IsLastActive(MetadataSnapshot before, int id) =>
@@ -226,5 +228,5 @@ internal static class BrokerRules
     private static Applied RefuseUnknownBroker(MetadataSnapshot before, int id) => Refuse(
         before,
         ErrorCode.UnknownBroker,
-        $"Broker {id} is not in the cluster: it has brokers [{string.Join(", ", before.Brokers.Keys)}].");
+        $"Broker {id} is not in the cluster, whose brokers are [{string.Join(", ", before.Brokers.Keys)}].");
 }

@@ -21,8 +21,8 @@ internal static class ClusterRules
             return Refuse(
                 before,
                 ErrorCode.MetadataNotAvailable,
-                $"The cluster cannot be given id {command.ClusterId:x16} with founders "
-                + $"[{string.Join(", ", command.Founders)}]: expected registered ones, found "
+                $"The cluster cannot be given id {command.ClusterId:x16}: its founding brokers "
+                + $"[{string.Join(", ", command.Founders)}] must be among the registered brokers "
                 + $"[{string.Join(", ", before.Brokers.Keys)}].");
         }
 
@@ -48,8 +48,9 @@ internal static class ClusterRules
             return Refuse(
                 before,
                 ErrorCode.InvalidArgument,
-                $"The voters on the metadata cannot become [{string.Join(", ", voters)}]: they are "
-                + $"[{string.Join(", ", before.MetadataVoters)}], expected [{string.Join(", ", command.Before)}], of the "
+                $"The voters of the metadata log cannot be changed to [{string.Join(", ", voters)}]: the current "
+                + $"voters are [{string.Join(", ", before.MetadataVoters)}], the change expected "
+                + $"[{string.Join(", ", command.Before)}], and the "
                 + $"members [{string.Join(", ", before.MetadataMembers)}].");
         }
 
@@ -81,7 +82,7 @@ internal static class ClusterRules
             return Refuse(
                 before,
                 ErrorCode.InvalidArgument,
-                $"{count} producer ids cannot be set aside: expected 1 to {MetadataLimits.ProducerIdBlockMax}.");
+                $"Cannot reserve {count} producer ids: expected 1 to {MetadataLimits.ProducerIdBlockMax}.");
         }
 
         return Done(before with { NextProducerId = before.NextProducerId + count }, before.NextProducerId);

@@ -51,7 +51,8 @@ internal static class QueueRules
                 Applied.Refuse(before, ErrorCode.AccessDenied, $"Attachment {wanted.Id} of queue '{queue.Name}' belongs to another user."),
             ({ } held, AttachmentRole.None) => Detach(before, queue, Attachment.Of(held)),
             (not null, _) or (_, AttachmentRole.None) => Applied.Done(before),
-            (_, AttachmentRole.Owner) => Applied.Refuse(before, ErrorCode.InvalidArgument, "A queue gets its owner when it is created."),
+            (_, AttachmentRole.Owner) => Applied.Refuse(
+                before, ErrorCode.InvalidArgument, "The owner of a queue can be set only when the queue is created."),
             _ when before.Catalog.AttachmentsOf(queue.Name).Any(other => Excludes(other.Role, wanted.Role)) =>
                 Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' has another consumer, and one of them is exclusive."),
             _ => CatalogRules.Change(before, [CatalogChange.Put(command.Entry)]),

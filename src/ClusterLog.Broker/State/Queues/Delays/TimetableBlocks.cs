@@ -26,7 +26,8 @@ internal sealed class TimetableBlocks(DataCipher? cipher)
         var crc = Crc32C.Compute(bytes[..file.ReadAt(PositionOf(block.Number), bytes)]);
         if (crc != block.Crc)
         {
-            throw new IOException($"Block {block.Number} was written with the checksum {block.Crc:x8}, and has {crc:x8}.");
+            throw new IOException(
+                $"Checksum mismatch in block {block.Number}: expected {block.Crc:x8}, found {crc:x8}.");
         }
 
         return cipher is null || cipher.TryDecrypt(bytes, "timetable"u8)

@@ -79,7 +79,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     {
         if (!RecordBatchHeader.TryRead(batch.Span, out var header))
         {
-            return $"{batch.Length} bytes are no header";
+            return $"{batch.Length} bytes are too few for a batch header";
         }
 
         if (header.Attributes.IsCompacted)
