@@ -11,6 +11,7 @@ using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -80,7 +81,8 @@ internal sealed class ApiTable
         new(ApiKey.Fetch, (ref reader, request) =>
         {
             FetchScratch.Clear();
-            if (FetchRequest.TryReadBody(ref reader, request.Header, FetchScratch, out var body))
+            reader.OfferSpareList(FetchScratch);
+            if (RequestFrame.TryReadBody(ref reader, request.Header, out FetchRequest body))
             {
                 fetch.Fetch(request, CollectionsMarshal.AsSpan(FetchScratch), body.MaxWaitMs, body.MinBytes, body.MaxBytes, body.Rack);
             }

@@ -48,7 +48,8 @@ internal static class DefaultValues
     /// <summary>A test that a value, written as {0}, differs from the default.</summary>
     public static string IsSet(ITypeSymbol type, string defaultValue) => type switch
     {
-        _ when type.WithoutNull() is not null => $"{{0}} != {defaultValue}",
+        _ when type.WithoutNull() is not null =>
+            defaultValue == $"default({type.FullName()})" ? "{0} is not null" : $"{{0}} != {defaultValue}",
         { Name: "ImmutableArray" } => "!{0}.IsDefaultOrEmpty",
         { Name: "IReadOnlyList" } => "{0}.Count > 0",
         { Name: "ReadOnlyMemory" or "ReadOnlySequence" } or IArrayTypeSymbol => "{0}.Length > 0",

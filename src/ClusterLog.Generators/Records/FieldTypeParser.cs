@@ -15,7 +15,7 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
     {
         [SpecialType.System_Byte] = "u8",
         [SpecialType.System_Int16] = "i16",
-        [SpecialType.System_Int32] = "i32",
+        [SpecialType.System_Int32] = "int",
         [SpecialType.System_UInt32] = "u32",
         [SpecialType.System_Int64] = "i64",
         [SpecialType.System_UInt64] = "u64",
@@ -76,7 +76,7 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         "System.ReadOnlyMemory<byte>" => new("bin", "reader.ReadBinary().ToArray()", "writer.WriteBinary({0}.Span)"),
         Bytes when Use<bool>("ZeroCopy") => new("bin", "reader.ReadBinary()", "writer.WriteBinaryZeroCopy({0})"),
         Bytes => new("bin", "reader.ReadBinary()", "writer.WriteBinary({0})"),
-        Map => new("map of str to str", "WireMap.Read(ref reader)", "WireMap.Write(ref writer, {0})"),
+        Map => new("map", "WireMap.Read(ref reader)", "WireMap.Write(ref writer, {0})"),
         _ => Integer(type),
     };
 
@@ -88,7 +88,7 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         { IsTupleType: true } => new TupleType([.. type.TupleElements.Select(item => (item.Name, Of(item.Type)))], ""),
         { Name: "KeyValuePair", Arity: 2 } => new TupleType(
             [("Key", Of(type.TypeArguments[0])), ("Value", Of(type.TypeArguments[1]))], $"new {type.FullName()}"),
-        _ when (type.FindAttribute("WireRecord") ?? type.FindAttribute("WireResponse")) is not null =>
+        _ when type.FindAttribute("WireRecord") is not null =>
             new CallType(type.Name, $"{type.FullName()}.Read(ref reader)", $"{type.FullName()}.Write(ref writer, {{0}})")
             {
                 Definition = type,

@@ -8,7 +8,7 @@ namespace ClusterLog.Generators.Records;
 internal sealed class RecordGenerator : IIncrementalGenerator
 {
     public void Initialize(IncrementalGeneratorInitializationContext context) =>
-        Register(context, "WireRecordAttribute", static (type, _) => CodeWriter.ForType(type));
+        Register(context, "WireRecordAttribute", static (type, _) => BeginRecord(type));
 
     /// <summary>Generates a codec for each type that has the attribute.</summary>
     /// <param name="begin">Opens the partial type, and adds the members that are specific to the attribute.</param>
@@ -53,4 +53,8 @@ internal sealed class RecordGenerator : IIncrementalGenerator
         RecordEmitter.Write(code, record, "this");
         return code.ToString();
     }
+
+    // A public record keeps its codec internal, so it cannot implement the interface.
+    private static CodeWriter BeginRecord(INamedTypeSymbol type) =>
+        CodeWriter.ForType(type, type.DeclaredAccessibility == Accessibility.Public ? null : $"IWireFields<{type.Name}>");
 }

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Serialization;
+
 namespace ClusterLog.Protocol.Catalog;
 
 /// <summary>
@@ -5,7 +7,8 @@ namespace ClusterLog.Protocol.Catalog;
 /// <see cref="Any"/> or <see cref="Absent"/>. If the precondition is not met, the update fails with
 /// <c>CatalogConflict</c>.
 /// </summary>
-public sealed record CatalogChange
+[WireRecord]
+public sealed partial record CatalogChange
 {
     /// <summary>The expected version that disables the version check.</summary>
     public const long Any = -1;
@@ -19,6 +22,7 @@ public sealed record CatalogChange
 
     internal CatalogEntry Entry { get; init; }
 
+    /// <summary>The version that the entry must have; -1: any; 0: the entry must not exist.</summary>
     internal long Expected { get; }
 
     /// <summary>Creates or replaces an entry.</summary>

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Catalog;
 
@@ -13,7 +14,8 @@ namespace ClusterLog.Protocol.Catalog;
 /// <param name="Type">The type of the resource whose ACLs control access to the entry.</param>
 /// <param name="Resource">The name of that resource, which need not exist.</param>
 /// <param name="Name">Distinguishes several entries of one kind and resource.</param>
-public readonly record struct CatalogKey(string Kind, AclResourceType Type, string Resource, string Name = "")
+[WireRecord]
+public readonly partial record struct CatalogKey(string Kind, AclResourceType Type, string Resource, string Name = "")
 {
     internal bool IsSecret => Kind.StartsWith("secret/", StringComparison.Ordinal);
 

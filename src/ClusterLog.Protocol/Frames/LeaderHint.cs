@@ -1,32 +1,10 @@
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;
 
-/// <summary>Who leads the partition that a refused request was about, as the refusing broker knows.</summary>
-/// <remarks>
-/// <code>
-/// brokerId  int
-/// term      u64  of two hints about one partition the one with the higher term is newer
-/// host      str  where clients reach that broker
-/// port      int
-/// </code>
-/// </remarks>
-internal sealed record LeaderHint(int BrokerId, ulong Term, string Host, int Port) : IWireFields<LeaderHint>
-{
-    /// <inheritdoc/>
-    public static int FieldCount => 4;
-
-    /// <inheritdoc/>
-    public static LeaderHint Read(ref WireReader reader) =>
-        new(reader.ReadInt32(), reader.ReadUInt64(), reader.ReadString(), reader.ReadInt32());
-
-    /// <inheritdoc/>
-    public void Write(ref WireWriter writer, FrameBuffer frame)
-    {
-        writer.Write(BrokerId);
-        writer.Write(Term);
-        writer.Write(Host);
-        writer.Write(Port);
-    }
-}
+/// <summary>The leader of the partition or coordinator that a rejected request was for.</summary>
+/// <param name="BrokerId">The broker that leads it.</param>
+/// <param name="Term">The leader's term. Of two hints, the one with the higher term is newer.</param>
+/// <param name="Host">That broker's client address.</param>
+[WireRecord]
+internal sealed partial record LeaderHint(int BrokerId, ulong Term, string Host, int Port);

@@ -26,7 +26,7 @@ internal static class RequestFrame
     {
         scratch.Reset();
         var writer = new WireWriter(scratch);
-        var fields = RequestHeader.FieldCount + TRequest.FieldCount + request.AppendedFieldCount;
+        var fields = RequestHeader.FieldCount + request.CountFields();
         if (trace is null)
         {
             writer.WriteArrayHeader(fields);
@@ -46,7 +46,7 @@ internal static class RequestFrame
             writer.Write(TRequest.Version);
         }
 
-        request.Write(ref writer, scratch);
+        request.WriteFields(ref writer);
         writer.Flush();
         FrameWriter.Write(output, scratch);
         scratch.Reset();

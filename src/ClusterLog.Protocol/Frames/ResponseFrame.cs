@@ -55,10 +55,10 @@ internal static class ResponseFrame
     {
         scratch.Reset();
         var writer = new WireWriter(scratch);
-        writer.WriteArrayHeader(ResponseHeader.FieldCount + TBody.FieldCount + body.AppendedFieldCount);
+        writer.WriteArrayHeader(ResponseHeader.FieldCount + body.CountFields());
         writer.Write(correlationId);
         writer.Write((short)error);
-        body.Write(ref writer, scratch);
+        body.WriteFields(ref writer);
         writer.Flush();
         FrameWriter.Write(output, scratch);
         scratch.Reset();

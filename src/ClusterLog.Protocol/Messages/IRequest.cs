@@ -7,7 +7,7 @@ internal interface IRequest<TSelf> : IWireFields<TSelf>
     /// <summary>The number of the API.</summary>
     static abstract ApiKey Api { get; }
 
-    /// <summary>The version of the API that <see cref="IWireFields{TSelf}.Write"/> writes.</summary>
+    /// <summary>The version of the API that <see cref="IWireFields{TSelf}.WriteFields"/> writes.</summary>
     static abstract short Version { get; }
 }
 

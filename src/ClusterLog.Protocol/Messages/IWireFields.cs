@@ -1,36 +1,25 @@
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
 /// <summary>
-/// A fixed run of fields in a MessagePack array: the body of a message, or one entry of a list in it. Later versions
-/// of a peer may append fields; <see cref="WireArray"/> skips what <see cref="Read"/> does not know.
+/// The generated codec of an internal <see cref="WireRecordAttribute"/> record. It leaves the array header to the
+/// caller, because a message's body shares its array with the frame's header.
 /// </summary>
 internal interface IWireFields<TSelf>
     where TSelf : IWireFields<TSelf>
 {
-    /// <summary>
-    /// How many values <see cref="Read"/> reads, and <see cref="Write"/> writes before those of
-    /// <see cref="AppendedFieldCount"/>: an array with fewer is malformed.
-    /// </summary>
-    static abstract int FieldCount { get; }
+    /// <summary>The fewest values that a valid array has.</summary>
+    static abstract int RequiredFieldCount { get; }
 
     /// <summary>
-    /// How many values <see cref="Write"/> writes beyond <see cref="FieldCount"/>: fields that were appended later, and
-    /// are left out where they would say nothing, as peers that do not know them do.
+    /// Reads the next <paramref name="count"/> values, and skips those that this version does not know. It does not
+    /// throw for any input: the reader keeps the first failure.
     /// </summary>
-    int AppendedFieldCount => 0;
+    static abstract TSelf ReadFields(ref WireReader reader, int count);
 
-    /// <summary>Reads the fields. Does not throw for any input: the reader keeps the first failure.</summary>
-    static abstract TSelf Read(ref WireReader reader);
+    /// <summary>How many values <see cref="WriteFields"/> writes.</summary>
+    int CountFields();
 
-    /// <summary>Reads fields that were appended later, as far as there are any.</summary>
-    /// <param name="fields">What <see cref="Read"/> gave.</param>
-    /// <param name="reader">Stands behind that.</param>
-    /// <param name="left">How many values the array still has; taken down by those that are read.</param>
-    static virtual TSelf ReadAppended(TSelf fields, ref WireReader reader, ref int left) => fields;
-
-    /// <summary>Writes the fields. The writer writes to the frame, which also takes the batches uncopied.</summary>
-    void Write(ref WireWriter writer, FrameBuffer frame);
+    void WriteFields(ref WireWriter writer);
 }

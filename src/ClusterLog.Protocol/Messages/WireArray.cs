@@ -52,46 +52,18 @@ internal static class WireArray
         }
     }
 
-    /// <summary>Reads an array of these fields.</summary>
-    public static T Read<T>(ref WireReader reader)
-        where T : IWireFields<T>
-    {
-        var extra = ReadHeader(ref reader, T.FieldCount);
-        var fields = T.ReadAppended(T.Read(ref reader), ref reader, ref extra);
-        SkipFields(ref reader, extra);
-        return fields;
-    }
-
     /// <summary>Reads the fields of a body to the end of its frame, which must end with them.</summary>
     public static bool TryReadBody<T>(ref WireReader reader, int bodyFields, out T body)
         where T : IWireFields<T>
     {
-        body = default!;
-        if (!HasBody(ref reader, bodyFields, T.FieldCount))
+        if (bodyFields < T.RequiredFieldCount)
         {
+            reader.Fail($"a body of at least {T.RequiredFieldCount} fields", $"one of {bodyFields}");
+            body = default!;
             return false;
         }
 
-        var extra = bodyFields - T.FieldCount;
-        body = T.ReadAppended(T.Read(ref reader), ref reader, ref extra);
-        return TryEndBody(ref reader, extra);
-    }
-
-    /// <summary>Whether a body has at least so many fields; one with fewer is malformed.</summary>
-    public static bool HasBody(ref WireReader reader, int bodyFields, int fieldCount)
-    {
-        if (bodyFields < fieldCount)
-        {
-            reader.Fail($"a body of at least {fieldCount} fields", $"one of {bodyFields}");
-        }
-
-        return bodyFields >= fieldCount;
-    }
-
-    /// <summary>Passes over the last fields of a body, with which its frame must end. False if anything was malformed.</summary>
-    public static bool TryEndBody(ref WireReader reader, int extra)
-    {
-        SkipFields(ref reader, extra);
+        body = T.ReadFields(ref reader, bodyFields);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the frame", $"{reader.Remaining} more bytes");

@@ -22,18 +22,6 @@ internal static class WireId
         return new Guid(bytes, bigEndian: true);
     }
 
-    /// <summary>Reads an appended id, if the array has a field left.</summary>
-    public static Guid ReadAppended(ref WireReader reader, ref int left)
-    {
-        if (left == 0)
-        {
-            return Guid.Empty;
-        }
-
-        left--;
-        return Read(ref reader);
-    }
-
     /// <summary>Writes the id unless it is empty.</summary>
     public static void WriteAppended(ref WireWriter writer, Guid id)
     {

@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
@@ -15,22 +13,8 @@ internal static class WireList
     /// <summary>Reads one entry.</summary>
     public delegate T ReadEntry<out T>(ref WireReader reader);
 
-    /// <summary>Reads a list whose entries are arrays of fields.</summary>
-    public static IReadOnlyList<T> Read<T>(ref WireReader reader)
-        where T : IWireFields<T> => Read(ref reader, WireArray.Read<T>);
-
-    /// <summary>The same into a list of the caller's, which it returns.</summary>
-    public static List<T> ReadInto<T>(ref WireReader reader, List<T> entries)
-        where T : IWireFields<T>
-    {
-        var count = reader.ReadArrayHeader();
-        for (var i = 0; i < count && reader.Ok; i++)
-        {
-            entries.Add(WireArray.Read<T>(ref reader));
-        }
-
-        return entries;
-    }
+    /// <summary>Writes one entry.</summary>
+    public delegate void WriteEntry<in T>(ref WireWriter writer, T entry);
 
     /// <summary>Reads a list; it ends at the first entry that fails.</summary>
     public static IReadOnlyList<T> Read<T>(ref WireReader reader, ReadEntry<T> read)
@@ -41,7 +25,7 @@ internal static class WireList
             return [];
         }
 
-        var entries = new List<T>(Math.Min(count, InitialCapacityMax));
+        var entries = reader.TakeSpareList<T>() ?? new List<T>(Math.Min(count, InitialCapacityMax));
         for (var i = 0; i < count && reader.Ok; i++)
         {
             entries.Add(read(ref reader));
@@ -81,27 +65,17 @@ internal static class WireList
     public static IReadOnlyList<long> ReadLongs(ref WireReader reader) =>
         Read(ref reader, static (ref WireReader entry) => entry.ReadInt64());
 
-    /// <summary>Reads a list of error codes.</summary>
-    public static IReadOnlyList<ErrorCode> ReadErrors(ref WireReader reader) =>
-        Read(ref reader, static (ref WireReader entry) => (ErrorCode)entry.ReadInt16());
-
     /// <summary>Reads a list of texts.</summary>
     public static IReadOnlyList<string> ReadStrings(ref WireReader reader) =>
         Read(ref reader, static (ref WireReader entry) => entry.ReadString());
 
-    /// <summary>Reads a list of binaries, each a slice of the frame.</summary>
-    public static IReadOnlyList<ReadOnlySequence<byte>> ReadBinaries(ref WireReader reader) =>
-        Read(ref reader, static (ref WireReader entry) => entry.ReadBinary());
-
-    /// <summary>Writes a list whose entries are arrays of fields.</summary>
-    public static void Write<T>(ref WireWriter writer, FrameBuffer frame, IReadOnlyList<T> entries)
-        where T : IWireFields<T>
+    /// <summary>Writes a list with the method that writes one entry.</summary>
+    public static void Write<T>(ref WireWriter writer, IReadOnlyCollection<T> entries, WriteEntry<T> write)
     {
         writer.WriteArrayHeader(entries.Count);
-        for (var i = 0; i < entries.Count; i++)
+        foreach (var entry in entries)
         {
-            writer.WriteArrayHeader(T.FieldCount + entries[i].AppendedFieldCount);
-            entries[i].Write(ref writer, frame);
+            write(ref writer, entry);
         }
     }
 
@@ -125,16 +99,6 @@ internal static class WireList
         }
     }
 
-    /// <summary>Writes a list of error codes.</summary>
-    public static void WriteErrors(ref WireWriter writer, IReadOnlyList<ErrorCode> values)
-    {
-        writer.WriteArrayHeader(values.Count);
-        for (var i = 0; i < values.Count; i++)
-        {
-            writer.Write((short)values[i]);
-        }
-    }
-
     /// <summary>Writes a list of texts.</summary>
     public static void WriteStrings(ref WireWriter writer, IReadOnlyList<string> values)
     {
@@ -143,24 +107,5 @@ internal static class WireList
         {
             writer.Write(values[i]);
         }
-    }
-
-    /// <summary>Writes a list of binaries whose bytes go to the output uncopied.</summary>
-    public static void WriteBulks(
-        ref WireWriter writer, FrameBuffer frame, IReadOnlyList<ReadOnlySequence<byte>> values)
-    {
-        writer.WriteArrayHeader(values.Count);
-        for (var i = 0; i < values.Count; i++)
-        {
-            WriteBulk(ref writer, frame, values[i]);
-        }
-    }
-
-    /// <summary>Writes one binary whose bytes go to the output uncopied.</summary>
-    public static void WriteBulk(ref WireWriter writer, FrameBuffer frame, in ReadOnlySequence<byte> value)
-    {
-        writer.WriteBinaryHeader(checked((int)value.Length));
-        writer.Flush();
-        frame.AppendBulk(value);
     }
 }

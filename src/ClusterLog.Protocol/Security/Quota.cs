@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Serialization;
+
 namespace ClusterLog.Protocol.Security;
 
 /// <summary>A user's limits on each broker. A null limit is inherited from the default quota; 0 is unlimited.</summary>
@@ -5,7 +7,8 @@ namespace ClusterLog.Protocol.Security;
 /// <param name="FetchBytesPerSecond">The maximum fetch rate, in bytes per second.</param>
 /// <param name="RequestsPerSecond">The maximum number of requests per second.</param>
 /// <param name="Connections">The maximum number of open connections.</param>
-public readonly record struct Quota(
+[WireRecord]
+public readonly partial record struct Quota(
     long? ProduceBytesPerSecond = null, long? FetchBytesPerSecond = null, long? RequestsPerSecond = null, long? Connections = null)
 {
     /// <summary>Returns a copy of this quota in which each null limit is taken from the fallback quota.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Security;
 
@@ -12,7 +13,8 @@ namespace ClusterLog.Protocol.Security;
 /// <param name="Salt">16 to 64 random bytes.</param>
 /// <param name="StoredKey">The hash of the client key, H(ClientKey), used to verify the client's proof.</param>
 /// <param name="ServerKey">The key used to compute the server signature.</param>
-public sealed record ScramVerifier(
+[WireRecord]
+public sealed partial record ScramVerifier(
     ScramMechanism Mechanism, int Iterations, ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> StoredKey, ReadOnlyMemory<byte> ServerKey)
 {
     /// <summary>The minimum PBKDF2 iteration count, from RFC 7677.</summary>

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Serialization;
+
 namespace ClusterLog.Protocol.Security;
 
 /// <summary>A user, without credentials.</summary>
@@ -6,4 +8,5 @@ namespace ClusterLog.Protocol.Security;
 /// <param name="HasPassword">
 /// Whether the user has a password. False for a user who authenticates only by certificate or token.
 /// </param>
-public sealed record UserDescription(string Name, IReadOnlyList<string> Roles, bool HasPassword);
+[WireRecord]
+public sealed partial record UserDescription(string Name, IReadOnlyList<string> Roles, bool HasPassword);

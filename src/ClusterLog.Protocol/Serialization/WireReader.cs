@@ -21,6 +21,7 @@ internal ref struct WireReader
     // Its members are not readonly: using it from a readonly member would copy the whole struct.
     private MessagePackReader _reader;
     private WireFailure? _failure;
+    private object? _spareList;
 
     // Offset of the value being read, or of the one that failed.
     private long _start;
@@ -114,6 +115,21 @@ internal ref struct WireReader
 
     /// <summary>Reads a pair count. It never exceeds half the remaining bytes.</summary>
     public int ReadMapHeader() => ReadCount(MessagePackType.Map, "a map");
+
+    /// <summary>Offers an empty list for the next array of its type, so that decoding need not allocate one.</summary>
+    public void OfferSpareList<T>(List<T> list) => _spareList = list;
+
+    /// <summary>The list from <see cref="OfferSpareList"/>, once; otherwise null.</summary>
+    public List<T>? TakeSpareList<T>()
+    {
+        if (_spareList is not List<T> list)
+        {
+            return null;
+        }
+
+        _spareList = null;
+        return list;
+    }
 
     /// <summary>Skips bytes that the caller has decoded itself. They must exist.</summary>
     public void Advance(long bytes) => _reader.ReadRaw(bytes);

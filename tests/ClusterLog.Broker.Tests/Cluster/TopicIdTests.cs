@@ -70,6 +70,6 @@ public sealed class TopicIdTests
 
         var metadata = await raw.AskAsync<MetadataRequest, MetadataResponse>(new(["t"]));
 
-        Assert.Equal(0, Assert.Single(metadata.Topics).AppendedFieldCount);
+        Assert.Equal(MetadataTopic.RequiredFieldCount, Assert.Single(metadata.Topics).CountFields());
     }
 }

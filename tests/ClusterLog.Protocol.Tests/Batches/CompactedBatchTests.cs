@@ -14,15 +14,15 @@ public class CompactedBatchTests
     [Fact]
     public void TryCompact_OfTheGoldenBatch_GivesTheGoldenBytes()
     {
-        var compacted = CompactedBatch.TryCompact(GoldenBytes.Of("Batch.Two"), record => record.Offset != 42);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Compacted")), Convert.ToHexString(compacted!));
+        var compacted = CompactedBatch.TryCompact(GoldenFrames.Of("Batch.Two"), record => record.Offset != 42);
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Compacted")), Convert.ToHexString(compacted!));
     }
 
     [Fact]
     public void TryCompact_OfAllRecords_LeavesTheHeader()
     {
-        var dead = CompactedBatch.TryCompact(GoldenBytes.Of("Batch.Two"), _ => false);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Dead")), Convert.ToHexString(dead!));
+        var dead = CompactedBatch.TryCompact(GoldenFrames.Of("Batch.Two"), _ => false);
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Dead")), Convert.ToHexString(dead!));
         Assert.Equal(CompactedBatch.RecordsAt, dead!.Length);
         Assert.Empty(Read(dead));
     }
@@ -30,8 +30,8 @@ public class CompactedBatchTests
     [Fact]
     public void TryCompact_OfACompactedBatch_GivesWhatOneStepGives()
     {
-        var steps = CompactedBatch.TryCompact(GoldenBytes.Of("Batch.Compacted"), _ => false);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Dead")), Convert.ToHexString(steps!));
+        var steps = CompactedBatch.TryCompact(GoldenFrames.Of("Batch.Compacted"), _ => false);
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Dead")), Convert.ToHexString(steps!));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public class CompactedBatchTests
     [InlineData("Batch.Compacted")]
     [InlineData("Batch.Dead")]
     public void TryCompact_OfNothing_IsNull(string name) =>
-        Assert.Null(CompactedBatch.TryCompact(GoldenBytes.Of(name), _ => true));
+        Assert.Null(CompactedBatch.TryCompact(GoldenFrames.Of(name), _ => true));
 
     [Theory]
     [InlineData("Batch.Two")]
@@ -62,7 +62,7 @@ public class CompactedBatchTests
     [InlineData("Batch.Dead")]
     public void TryCompact_OfADamagedBatch_LeavesIt(string name)
     {
-        var golden = GoldenBytes.Of(name);
+        var golden = GoldenFrames.Of(name);
         for (var at = RecordBatchHeader.CrcAt; at < golden.Length; at++)
         {
             byte[] damaged = [.. golden];
@@ -74,7 +74,7 @@ public class CompactedBatchTests
     [Fact]
     public void TryCompact_OfRecordsWithFieldsThatThisBuildDoesNotKnow_LeavesThem()
     {
-        byte[] later = [.. GoldenBytes.Of("Batch.One"), 0x01];
+        byte[] later = [.. GoldenFrames.Of("Batch.One"), 0x01];
         later[RecordBatchHeader.Size] = 0x95;
         RecordBatchTests.Reseal(later);
         Assert.Single(Read(later));
@@ -84,7 +84,7 @@ public class CompactedBatchTests
     [Fact]
     public void TryCompact_OfARecordWithALongHeader_WritesAShortOne()
     {
-        var one = GoldenBytes.Of("Batch.One");
+        var one = GoldenFrames.Of("Batch.One");
         byte[] two = [.. one, 0xdc, 0x00, 0x04, .. one[(RecordBatchHeader.Size + 1)..]];
         BinaryPrimitives.WriteInt32LittleEndian(two.AsSpan(RecordBatchHeader.RecordCountAt), 2);
         BinaryPrimitives.WriteInt32LittleEndian(two.AsSpan(RecordBatchHeader.LastOffsetDeltaAt), 1);
@@ -99,8 +99,8 @@ public class CompactedBatchTests
     {
         foreach (var name in new[] { "Batch.Compacted", "Batch.Dead" })
         {
-            Assert.Equal(BatchValidation.Valid, RecordBatchValidator.ValidateStored(GoldenBytes.Of(name)));
-            var produced = RecordBatchValidator.Validate(GoldenBytes.Of(name));
+            Assert.Equal(BatchValidation.Valid, RecordBatchValidator.ValidateStored(GoldenFrames.Of(name)));
+            var produced = RecordBatchValidator.Validate(GoldenFrames.Of(name));
             Assert.Equal(ErrorCode.InvalidBatch, produced.Error);
             Assert.Contains("compacted bit", produced.Message, StringComparison.Ordinal);
         }
@@ -111,7 +111,7 @@ public class CompactedBatchTests
     [InlineData("Batch.Dead")]
     public void ValidateStored_OfEachFlippedBitAndEachTruncation_FindsIt(string name)
     {
-        var golden = GoldenBytes.Of(name);
+        var golden = GoldenFrames.Of(name);
         for (var bit = RecordBatchHeader.CrcAt * 8; bit < golden.Length * 8; bit++)
         {
             byte[] flipped = [.. golden];
@@ -133,7 +133,7 @@ public class CompactedBatchTests
     [InlineData(CompactedBatch.OriginalLengthAt, 72, "more than 72 bytes")]
     public void ValidateStored_OfASealedBatchThatBreaksARule_SaysWhich(int at, int value, string message)
     {
-        byte[] batch = [.. GoldenBytes.Of("Batch.Compacted")];
+        byte[] batch = [.. GoldenFrames.Of("Batch.Compacted")];
         BinaryPrimitives.WriteInt32LittleEndian(batch.AsSpan(at), value);
         RecordBatchHeader.Seal(batch);
         var validation = RecordBatchValidator.ValidateStored(batch);
@@ -146,7 +146,7 @@ public class CompactedBatchTests
     [InlineData(0)]
     public void TryRead_OfOffsetDeltasOutOfOrder_IsAnError(int delta)
     {
-        byte[] batch = [.. GoldenBytes.Of("Batch.Compacted")];
+        byte[] batch = [.. GoldenFrames.Of("Batch.Compacted")];
         batch[^1] = (byte)delta;
         RecordBatchHeader.Seal(batch);
         Assert.True(RecordBatchReader.TryOpen(batch, out var reader).IsValid);
@@ -158,12 +158,12 @@ public class CompactedBatchTests
     [Fact]
     public void WriteIdentity_OfABatch_IsThatOfAllItsCompactedForms_AndOfNoOther()
     {
-        var golden = Identity(GoldenBytes.Of("Batch.Two"));
-        Assert.Equal(golden, Identity(GoldenBytes.Of("Batch.Compacted")));
-        Assert.Equal(golden, Identity(GoldenBytes.Of("Batch.Dead")));
-        for (var at = 0; at < GoldenBytes.Of("Batch.Two").Length; at++)
+        var golden = Identity(GoldenFrames.Of("Batch.Two"));
+        Assert.Equal(golden, Identity(GoldenFrames.Of("Batch.Compacted")));
+        Assert.Equal(golden, Identity(GoldenFrames.Of("Batch.Dead")));
+        for (var at = 0; at < GoldenFrames.Of("Batch.Two").Length; at++)
         {
-            byte[] other = [.. GoldenBytes.Of("Batch.Two")];
+            byte[] other = [.. GoldenFrames.Of("Batch.Two")];
             other[at] ^= 1;
             if (at >= RecordBatchHeader.LengthAt)
             {

@@ -36,7 +36,7 @@ public class CompressedBatchTests
     [InlineData("Batch.Brotli")]
     public void TryOpen_OfWhatAnotherLanguageCompressed_ReadsIt(string name)
     {
-        var batch = GoldenBytes.Of(name);
+        var batch = GoldenFrames.Of(name);
         Assert.Equal(BatchValidation.Valid, RecordBatchValidator.Validate(batch));
         Assert.Equal([41, 42, 43], Read(batch).Select(record => record.Offset));
         Assert.All(Read(batch), (record, i) =>
@@ -99,7 +99,7 @@ public class CompressedBatchTests
     [InlineData(RecordBatchHeader.AttributesAt, 0, "with compression 0 the header gives the records 0 to 0 bytes")]
     public void TryOpen_OfASizeThatCannotBe_RefusesItBeforeItTakesMemory(int at, int value, string message)
     {
-        var batch = Sealed(GoldenBytes.Of("Batch.Brotli"), at, value);
+        var batch = Sealed(GoldenFrames.Of("Batch.Brotli"), at, value);
         RecordBatchReader.TryOpen(batch, out _);
         var before = GC.GetAllocatedBytesForCurrentThread();
         var validation = RecordBatchReader.TryOpen(batch, out _);
@@ -114,7 +114,7 @@ public class CompressedBatchTests
     [InlineData(RecordBatchHeader.AttributesAt, (int)CompressionType.Snappy)]
     public void TryOpen_OfABlockThatIsNotWhatTheHeaderSays_IsAnError(int at, int value)
     {
-        var validation = RecordBatchReader.TryOpen(Sealed(GoldenBytes.Of("Batch.Brotli"), at, value), out _);
+        var validation = RecordBatchReader.TryOpen(Sealed(GoldenFrames.Of("Batch.Brotli"), at, value), out _);
         Assert.Equal(ErrorCode.InvalidBatch, validation.Error);
         Assert.Contains("the records are no ", validation.Message, StringComparison.Ordinal);
     }

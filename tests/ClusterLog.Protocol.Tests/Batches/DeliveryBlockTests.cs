@@ -27,17 +27,17 @@ public class DeliveryBlockTests
         }
 
         var batch = builder.Build().ToArray();
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Deliveries")), Convert.ToHexString(batch));
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Deliveries")), Convert.ToHexString(batch));
         var compacted = CompactedBatch.TryCompact(batch, record => record.Offset != 1)!;
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Deliveries.Compacted")), Convert.ToHexString(compacted));
-        Assert.Equal(Golden, Read(GoldenBytes.Of("Batch.Deliveries")));
-        Assert.Equal([Golden[0], Golden[2]], Read(GoldenBytes.Of("Batch.Deliveries.Compacted")));
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Deliveries.Compacted")), Convert.ToHexString(compacted));
+        Assert.Equal(Golden, Read(GoldenFrames.Of("Batch.Deliveries")));
+        Assert.Equal([Golden[0], Golden[2]], Read(GoldenFrames.Of("Batch.Deliveries.Compacted")));
     }
 
     [Fact]
     public void Block_OfMessageIdsAlone_StaysThat_AndOneAboutDelivery_TooWhateverRecordsGo()
     {
-        var ids = GoldenBytes.Of("Batch.MessageIds");
+        var ids = GoldenFrames.Of("Batch.MessageIds");
         Assert.Equal(Convert.ToHexString(ids), Convert.ToHexString(BuildIds("m-1", "m-2", "m-3")));
         Assert.Equal(["m-1", "m-2", "m-3"], Read(ids).Select(delivery => delivery.MessageId));
         Assert.Equal((true, false), ShapeOf(ids));
@@ -50,7 +50,7 @@ public class DeliveryBlockTests
         Assert.Equal([new DeliveryAttributes { MessageId = "m" }], Read(left));
         Assert.Equal((true, true), ShapeOf(left));
         Assert.Equal((true, true), ShapeOf(CompactedBatch.TryCompact(left, _ => false)!));
-        Assert.Equal((false, true), ShapeOf(GoldenBytes.Of("Batch.Deliveries.Compacted")));
+        Assert.Equal((false, true), ShapeOf(GoldenFrames.Of("Batch.Deliveries.Compacted")));
 
         static (bool HasMessageIds, bool IsAboutDelivery) ShapeOf(byte[] batch)
         {
@@ -171,7 +171,7 @@ public class DeliveryBlockTests
     [InlineData(-1)]
     public void Validate_OfABlockThatEndsBehindItsBatch_RefusesIt(int blockBytes)
     {
-        byte[] batch = [.. GoldenBytes.Of("Batch.Deliveries")];
+        byte[] batch = [.. GoldenFrames.Of("Batch.Deliveries")];
         BitConverter.TryWriteBytes(batch.AsSpan(RecordBatchHeader.Size), blockBytes);
         RecordBatchHeader.Seal(batch);
         Assert.Equal(batch.Length, HeaderOf(batch).RecordsAt);
@@ -185,7 +185,7 @@ public class DeliveryBlockTests
     {
         var seed = Environment.TickCount;
         var mutator = new Mutator(new Random(seed));
-        var golden = GoldenBytes.Of("Batch.Deliveries");
+        var golden = GoldenFrames.Of("Batch.Deliveries");
         var accepted = 0;
         for (var i = 0; i < 50_000; i++)
         {
@@ -219,7 +219,7 @@ public class DeliveryBlockTests
     /// <summary>The golden batch of three records, with another block.</summary>
     private static byte[] WithBlock(Columns columns)
     {
-        var golden = GoldenBytes.Of("Batch.Deliveries");
+        var golden = GoldenFrames.Of("Batch.Deliveries");
         var block = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(block);
         columns(ref writer);

@@ -8,8 +8,8 @@ public class DistinctBatchTests
     [Fact]
     public void TryMake_OfTheGoldenBatch_GivesTheGoldenBytes()
     {
-        Assert.True(DistinctBatch.TryMake(GoldenBytes.Of("Batch.MessageIds"), record => record != 1, out var distinct).IsValid);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.MessageIds.Distinct")), Convert.ToHexString(distinct));
+        Assert.True(DistinctBatch.TryMake(GoldenFrames.Of("Batch.MessageIds"), record => record != 1, out var distinct).IsValid);
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.MessageIds.Distinct")), Convert.ToHexString(distinct));
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public class DistinctBatchTests
     [Fact]
     public void TryMake_OfABatchWithoutRecordsBehindItsHeader_SaysWhatIsWrong()
     {
-        byte[] batch = [.. GoldenBytes.Of("Batch.MessageIds")];
+        byte[] batch = [.. GoldenFrames.Of("Batch.MessageIds")];
         batch[^1] = 0xC1;
         RecordBatchHeader.Seal(batch);
         Assert.Equal(ErrorCode.InvalidBatch, DistinctBatch.TryMake(batch, record => record != 1, out _).Error);

@@ -16,7 +16,7 @@ public class RecordBatchTests
         using var builder = new RecordBatchBuilder();
         builder.Append(Time, null, Utf8("hello"));
         var batch = builder.Build(7, 0, 0);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.One")), Convert.ToHexString(batch.Span));
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.One")), Convert.ToHexString(batch.Span));
     }
 
     [Fact]
@@ -29,13 +29,13 @@ public class RecordBatchTests
         var batch = builder.Build(1L << 40, 2, int.MaxValue - 1);
         RecordBatchHeader.PatchBaseOffset(batch.Span, 41);
         RecordBatchHeader.PatchTerm(batch.Span, 3);
-        Assert.Equal(Convert.ToHexString(GoldenBytes.Of("Batch.Two")), Convert.ToHexString(batch.Span));
+        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Two")), Convert.ToHexString(batch.Span));
     }
 
     [Fact]
     public void TryRead_OfGoldenHeader_GivesEachField()
     {
-        var golden = GoldenBytes.Of("Batch.Two");
+        var golden = GoldenFrames.Of("Batch.Two");
         Assert.True(RecordBatchHeader.TryRead(golden, out var header));
         Assert.Equal(
             new RecordBatchHeader
@@ -67,7 +67,7 @@ public class RecordBatchTests
     [Fact]
     public void TryRead_OfGoldenRecords_GivesEachRecord()
     {
-        var records = Read(GoldenBytes.Of("Batch.Two"));
+        var records = Read(GoldenFrames.Of("Batch.Two"));
         Assert.Equal([41L, 42L, 43L], records.Select(record => record.Offset));
         Assert.Equal([Time, Time - 5, Time + 300], records.Select(record => record.Timestamp));
         Assert.Equal("k1"u8.ToArray(), records[0].Key!.Value.ToArray());
@@ -106,7 +106,7 @@ public class RecordBatchTests
     [Fact]
     public void Read_OfFieldsOfALaterVersion_SkipsThem()
     {
-        var one = GoldenBytes.Of("Batch.One");
+        var one = GoldenFrames.Of("Batch.One");
         byte[] later = [.. one, 0x92, 0x01, 0x02];
         Assert.Equal(0x94, later[RecordBatchHeader.Size]);
         later[RecordBatchHeader.Size] = 0x95;
@@ -117,7 +117,7 @@ public class RecordBatchTests
     [Fact]
     public void TryRead_OfBytesAfterTheRecords_IsAnError()
     {
-        byte[] longer = [.. GoldenBytes.Of("Batch.One"), 0xC0];
+        byte[] longer = [.. GoldenFrames.Of("Batch.One"), 0xC0];
         Reseal(longer);
         Assert.True(RecordBatchReader.TryOpen(longer, out var reader).IsValid);
         Assert.True(reader.TryRead(out _));
@@ -133,7 +133,7 @@ public class RecordBatchTests
         Assert.ThrowsAny<ArgumentException>(
             () => { builder.Append(Time, null, null, [new("half a pair: \uD800", null)]); });
         Assert.Equal(1, builder.Count);
-        Assert.Equal(GoldenBytes.Of("Batch.One"), builder.Build(7, 0, 0).ToArray());
+        Assert.Equal(GoldenFrames.Of("Batch.One"), builder.Build(7, 0, 0).ToArray());
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public class RecordBatchTests
         Assert.Equal((0, RecordBatchHeader.Size), (builder.Count, builder.SizeBytes));
         Assert.Throws<InvalidOperationException>(() => builder.Build());
         builder.Append(Time, null, Utf8("hello"));
-        Assert.Equal(GoldenBytes.Of("Batch.One"), builder.Build(7, 0, 0).ToArray());
+        Assert.Equal(GoldenFrames.Of("Batch.One"), builder.Build(7, 0, 0).ToArray());
     }
 
     [Theory]

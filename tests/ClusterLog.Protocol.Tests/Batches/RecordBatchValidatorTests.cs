@@ -12,7 +12,7 @@ public class RecordBatchValidatorTests
     [InlineData("Batch.Deliveries")]
     public void Validate_OfGoldenBatch_FindsNothing(string name)
     {
-        var validation = RecordBatchValidator.Validate(GoldenBytes.Of(name));
+        var validation = RecordBatchValidator.Validate(GoldenFrames.Of(name));
         Assert.Equal(BatchValidation.Valid, validation);
     }
 
@@ -22,7 +22,7 @@ public class RecordBatchValidatorTests
     [InlineData("Batch.Deliveries")]
     public void Validate_OfEachFlippedBit_FindsIt_UnlessTheLeaderSetsTheField(string name)
     {
-        var batch = GoldenBytes.Of(name).ToArray();
+        var batch = GoldenFrames.Of(name).ToArray();
         for (var bit = 0; bit < batch.Length * 8; bit++)
         {
             batch[bit / 8] ^= (byte)(1 << (bit % 8));
@@ -38,7 +38,7 @@ public class RecordBatchValidatorTests
     [InlineData("Batch.Deliveries")]
     public void Validate_OfEachTruncation_FindsIt(string name)
     {
-        var batch = GoldenBytes.Of(name);
+        var batch = GoldenFrames.Of(name);
         for (var length = 0; length < batch.Length; length++)
         {
             Assert.Equal(ErrorCode.InvalidBatch, RecordBatchValidator.Validate(batch.AsSpan(0, length)).Error);
@@ -50,7 +50,7 @@ public class RecordBatchValidatorTests
     [Fact]
     public void Validate_OfAFlippedBitInARecord_SaysCorrupt()
     {
-        var batch = GoldenBytes.Of("Batch.One").ToArray();
+        var batch = GoldenFrames.Of("Batch.One").ToArray();
         batch[^1] ^= 1;
         Assert.Equal(ErrorCode.CorruptBatch, RecordBatchValidator.Validate(batch).Error);
     }
@@ -75,7 +75,7 @@ public class RecordBatchValidatorTests
     [InlineData(RecordBatchHeader.MaxTimestampAt, 0, "below the base")]
     public void Validate_OfASealedBatchThatBreaksARule_SaysWhich(int at, int value, string message)
     {
-        var batch = GoldenBytes.Of("Batch.Two").ToArray();
+        var batch = GoldenFrames.Of("Batch.Two").ToArray();
         if (at is RecordBatchHeader.FormatVersionAt or RecordBatchHeader.ReservedByteAt)
         {
             batch[at] = (byte)value;
@@ -98,7 +98,7 @@ public class RecordBatchValidatorTests
     [Fact]
     public void Validate_OfMoreRecordsThanBytes_SaysInvalid()
     {
-        var batch = GoldenBytes.Of("Batch.Two").ToArray();
+        var batch = GoldenFrames.Of("Batch.Two").ToArray();
         BinaryPrimitives.WriteInt32LittleEndian(batch.AsSpan(RecordBatchHeader.RecordCountAt), 1000);
         BinaryPrimitives.WriteInt32LittleEndian(batch.AsSpan(RecordBatchHeader.LastOffsetDeltaAt), 999);
         RecordBatchHeader.Seal(batch);
@@ -120,7 +120,7 @@ public class RecordBatchValidatorTests
     [Fact]
     public void Validate_OfAValidBatch_AllocatesNothing()
     {
-        var batch = GoldenBytes.Of("Batch.Two");
+        var batch = GoldenFrames.Of("Batch.Two");
         RecordBatchValidator.Validate(batch);
         var before = GC.GetAllocatedBytesForCurrentThread();
         RecordBatchValidator.Validate(batch);

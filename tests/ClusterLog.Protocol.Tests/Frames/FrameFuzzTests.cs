@@ -66,10 +66,10 @@ public class FrameFuzzTests
         var mutator = new Mutator(random);
         byte[][] goldens =
         [
-            GoldenBytes.Of("Batch.One"), GoldenBytes.Of("Batch.Two"), GoldenBytes.Of("Batch.Compacted"),
-            GoldenBytes.Of("Batch.Gzip"), GoldenBytes.Of("Batch.Snappy"), GoldenBytes.Of("Batch.Lz4"),
-            GoldenBytes.Of("Batch.Zstd"), GoldenBytes.Of("Batch.Brotli"),
-            GoldenBytes.Of("Batch.Deliveries"), GoldenBytes.Of("Batch.Deliveries.Compacted"),
+            GoldenFrames.Of("Batch.One"), GoldenFrames.Of("Batch.Two"), GoldenFrames.Of("Batch.Compacted"),
+            GoldenFrames.Of("Batch.Gzip"), GoldenFrames.Of("Batch.Snappy"), GoldenFrames.Of("Batch.Lz4"),
+            GoldenFrames.Of("Batch.Zstd"), GoldenFrames.Of("Batch.Brotli"),
+            GoldenFrames.Of("Batch.Deliveries"), GoldenFrames.Of("Batch.Deliveries.Compacted"),
         ];
         foreach (var golden in goldens)
         {

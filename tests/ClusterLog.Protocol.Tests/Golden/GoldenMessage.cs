@@ -11,7 +11,7 @@ internal abstract class GoldenMessage(string name)
     public string Name { get; } = name;
 
     /// <summary>The golden frame with its prefix.</summary>
-    public byte[] Golden => GoldenBytes.Of(Name);
+    public byte[] Golden => GoldenFrames.Of(Name);
 
     /// <summary>The golden frame without its prefix.</summary>
     public byte[] Payload => Golden[FrameReader.PrefixBytes..];

@@ -181,7 +181,7 @@ internal static partial class GoldenMessages
     private static GoldenResponse<T> Response<T>(ApiKey api, uint correlationId, T body, string? name = null)
         where T : IWireFields<T> => new(name ?? typeof(T).Name, api, correlationId, body);
 
-    private static ReadOnlySequence<byte> Batch(string name) => new(GoldenBytes.Of(name));
+    private static ReadOnlySequence<byte> Batch(string name) => new(GoldenFrames.Of(name));
 
     private static MetadataResponse Metadata() => new(
         Cluster,

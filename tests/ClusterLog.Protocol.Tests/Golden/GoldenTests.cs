@@ -102,7 +102,7 @@ public class GoldenTests
             "Batch.One", "Batch.Two", "Batch.Compacted", "Batch.Dead", "Batch.Deliveries", "Batch.Deliveries.Compacted",
             "Batch.MessageIds", "Batch.MessageIds.Distinct", "Batch.Gzip", "Batch.Snappy", "Batch.Lz4", "Batch.Zstd", "Batch.Brotli",
         ];
-        Assert.Equal(GoldenBytes.Names, GoldenMessages.All.Select(message => message.Name).Concat(batches));
+        Assert.Equal(GoldenFrames.Names, GoldenMessages.All.Select(message => message.Name).Concat(batches));
     }
 
     [Fact]

@@ -268,7 +268,7 @@ public partial class RoundTripTests
         Assert.Equal(FrameStatus.Complete, FrameReader.TryReadFrame(ref buffer, int.MaxValue, out var frame));
         var reader = new WireReader(frame);
         Assert.True(ResponseFrame.TryReadHeader(ref reader, out var header));
-        Assert.Equal(new ResponseHeader(7, ErrorCode.None) { BodyFields = T.FieldCount + message.AppendedFieldCount }, header);
+        Assert.Equal(new ResponseHeader(7, ErrorCode.None) { BodyFields = message.CountFields() }, header);
         Assert.True(ResponseFrame.TryReadBody<T>(ref reader, header, out var read), reader.Error);
         return MessageJson.Of(read);
     }

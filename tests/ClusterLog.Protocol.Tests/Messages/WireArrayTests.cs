@@ -56,7 +56,7 @@ public class WireArrayTests
     private static bool Read(byte[] bytes)
     {
         var reader = new WireReader(bytes);
-        WireList.Read<MetadataPartition>(ref reader);
+        WireList.Read(ref reader, MetadataPartition.Read);
         return reader.Ok;
     }
 
@@ -87,8 +87,8 @@ public class WireArrayTests
     {
         using var frame = new FrameBuffer();
         var writer = new WireWriter(frame);
-        writer.WriteArrayHeader(T.FieldCount + entry.AppendedFieldCount + more);
-        entry.Write(ref writer, frame);
+        writer.WriteArrayHeader(entry.CountFields() + more);
+        entry.WriteFields(ref writer);
         for (var i = 0; i < more; i++)
         {
             writer.WriteMapHeader(1);
@@ -106,7 +106,7 @@ public class WireArrayTests
         where T : IWireFields<T>
     {
         var reader = new WireReader(bytes);
-        var entry = WireArray.Read<T>(ref reader);
+        var entry = T.ReadFields(ref reader, reader.ReadArrayHeader());
         Assert.True(!reader.Ok || reader.End);
         return reader.Ok ? MessageJson.Of(entry) : null;
     }

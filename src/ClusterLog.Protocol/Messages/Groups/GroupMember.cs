@@ -1,54 +1,26 @@
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
-/// <summary>A member of a group.</summary>
-/// <remarks>
-/// <code>
-/// memberId     str
-/// instanceId   str                       empty for a dynamic member
-/// clientName   str                       what the client calls itself
-/// host         str                       where it connects from
-/// rack         str
-/// memberEpoch  i64                       of its latest assignment
-/// sessionMs    int
-/// topics       array of str              what it subscribes to by name
-/// pattern      str                       and by pattern
-/// assigned     array of TopicPartitions  what it may consume
-/// revoked      array of TopicPartitions  what it is to let go of, and has not yet
-/// </code>
-/// </remarks>
-internal sealed record GroupMember(
-    string MemberId, string InstanceId, string ClientName, string Host, string Rack, long MemberEpoch,
-    int SessionMs, IReadOnlyList<string> Topics, string Pattern, IReadOnlyList<TopicPartitions> Assigned,
-    IReadOnlyList<TopicPartitions> Revoked)
-    : IWireFields<GroupMember>
-{
-    /// <inheritdoc/>
-    public static int FieldCount => 11;
-
-    /// <inheritdoc/>
-    public static GroupMember Read(ref WireReader reader) =>
-        new(
-            reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadString(),
-            reader.ReadString(), reader.ReadInt64(), reader.ReadInt32(), WireList.ReadStrings(ref reader),
-            reader.ReadString(), WireList.Read<TopicPartitions>(ref reader),
-            WireList.Read<TopicPartitions>(ref reader));
-
-    /// <inheritdoc/>
-    public void Write(ref WireWriter writer, FrameBuffer frame)
-    {
-        writer.Write(MemberId);
-        writer.Write(InstanceId);
-        writer.Write(ClientName);
-        writer.Write(Host);
-        writer.Write(Rack);
-        writer.Write(MemberEpoch);
-        writer.Write(SessionMs);
-        WireList.WriteStrings(ref writer, Topics);
-        writer.Write(Pattern);
-        WireList.Write(ref writer, frame, Assigned);
-        WireList.Write(ref writer, frame, Revoked);
-    }
-}
+/// <summary>A member of a consumer group.</summary>
+/// <param name="InstanceId">Empty unless the member is static.</param>
+/// <param name="ClientName">From its handshake.</param>
+/// <param name="Host">The address that it connects from.</param>
+/// <param name="MemberEpoch">The epoch of its latest assignment.</param>
+/// <param name="Topics">The topics that it subscribes to by name.</param>
+/// <param name="Pattern">The pattern that it subscribes to, or empty.</param>
+/// <param name="Assigned">The partitions that it may consume.</param>
+/// <param name="Revoked">The partitions that it must release and has not yet released.</param>
+[WireRecord]
+internal sealed partial record GroupMember(
+    string MemberId,
+    string InstanceId,
+    string ClientName,
+    string Host,
+    string Rack,
+    long MemberEpoch,
+    int SessionMs,
+    IReadOnlyList<string> Topics,
+    string Pattern,
+    IReadOnlyList<TopicPartitions> Assigned,
+    IReadOnlyList<TopicPartitions> Revoked);

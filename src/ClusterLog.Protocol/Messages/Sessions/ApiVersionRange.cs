@@ -1,30 +1,19 @@
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
 /// <summary>The versions of an API that a broker serves.</summary>
-/// <remarks>
-/// <code>
-/// api         int  the API's number; may be one that this build does not know
-/// versionMin  int  the oldest version served
-/// versionMax  int  the newest version served
-/// </code>
-/// </remarks>
-internal sealed record ApiVersionRange(ApiKey Api, short VersionMin, short VersionMax) : IWireFields<ApiVersionRange>
+/// <param name="Api">The API's number.</param>
+/// <param name="VersionMin">The oldest version served.</param>
+/// <param name="VersionMax">The newest version served.</param>
+[WireRecord]
+internal sealed partial record ApiVersionRange(
+    [WireCodec(typeof(ApiVersionRange), Read = "ReadKey", Write = "WriteKey", WireName = "i16")] ApiKey Api,
+    short VersionMin,
+    short VersionMax)
 {
-    /// <inheritdoc/>
-    public static int FieldCount => 3;
+    // ApiKey is generated too, so the generator cannot inspect it.
+    private static ApiKey ReadKey(ref WireReader reader) => (ApiKey)reader.ReadInt16();
 
-    /// <inheritdoc/>
-    public static ApiVersionRange Read(ref WireReader reader) =>
-        new((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadInt16());
-
-    /// <inheritdoc/>
-    public void Write(ref WireWriter writer, FrameBuffer frame)
-    {
-        writer.Write((short)Api);
-        writer.Write(VersionMin);
-        writer.Write(VersionMax);
-    }
+    private static void WriteKey(ref WireWriter writer, ApiKey key) => writer.Write((short)key);
 }

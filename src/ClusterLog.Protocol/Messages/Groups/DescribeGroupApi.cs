@@ -1,0 +1,19 @@
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Protocol.Messages;
+
+/// <summary>Returns a group's members and offsets, including all earlier commits.</summary>
+/// <param name="TimeoutMs">How long to wait for a majority.</param>
+[WireRequest<DescribeGroupResponse>(24)]
+internal sealed partial record DescribeGroupRequest(string Group, int TimeoutMs);
+
+/// <summary>A group's state, members and offsets.</summary>
+/// <param name="Epoch">Increases when members, subscriptions or assignments change.</param>
+/// <param name="Members">By id.</param>
+/// <param name="Offsets">By topic and partition.</param>
+[WireRecord]
+internal sealed partial record DescribeGroupResponse(
+    [WireField(As = typeof(byte))] GroupState State,
+    long Epoch,
+    IReadOnlyList<GroupMember> Members,
+    IReadOnlyList<GroupOffset> Offsets);

@@ -1,0 +1,15 @@
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Protocol.Messages;
+
+/// <summary>Counts a subscription's records in one partition, and optionally purges them.</summary>
+/// <param name="TimeoutMs">How long to wait for the commit.</param>
+[WireRequest<CountQueueResponse>(68)]
+internal sealed partial record CountQueueRequest(
+    string Subscription, string Topic, int Partition, bool Purges, int TimeoutMs);
+
+/// <summary>The counts before any purge.</summary>
+/// <param name="Consumers">Of the whole subscription.</param>
+[WireRecord]
+internal sealed partial record CountQueueResponse(
+    long Ready, long Delayed, long Retrying, long InFlight, int Consumers, long Purged);

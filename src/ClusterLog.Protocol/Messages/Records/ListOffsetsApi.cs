@@ -1,0 +1,15 @@
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Protocol.Messages;
+
+/// <summary>Finds offsets by time, or the ends of partitions, at their leader.</summary>
+/// <param name="Partitions">
+/// -1: the high watermark; -2: the log start; otherwise the first record at or after this time.
+/// </param>
+[WireRequest<ListOffsetsResponse>(7)]
+internal sealed partial record ListOffsetsRequest(IReadOnlyList<ListOffsetsPartition> Partitions);
+
+/// <summary>The offsets that were found.</summary>
+/// <param name="Partitions">In request order.</param>
+[WireRecord]
+internal sealed partial record ListOffsetsResponse(IReadOnlyList<ListedOffset> Partitions);
