@@ -4,10 +4,12 @@ namespace ClusterLog.Client.Spool;
 
 internal static partial class SpoolLog
 {
-    [LoggerMessage(EventId = 2600, Level = LogLevel.Warning, Message = "Spool {Directory} cannot forward and keeps retrying: {Reason}")]
+    [LoggerMessage(EventId = 2600, Level = LogLevel.Warning,
+        Message = "Spool {Directory} cannot forward records and will retry: {Reason}")]
     public static partial void SpoolRetrying(ILogger logger, string directory, string reason);
 
-    [LoggerMessage(EventId = 2601, Level = LogLevel.Error, Message = "Set aside {Count} refused records in {Path}: {Reason}")]
+    [LoggerMessage(EventId = 2601, Level = LogLevel.Error,
+        Message = "Saved {Count} rejected records to {Path}: {Reason}")]
     public static partial void Rejected(ILogger logger, int count, string path, string reason);
 
     [LoggerMessage(EventId = 2602, Level = LogLevel.Error, Message = "Spool {Directory} has stopped and must be reopened")]
@@ -16,6 +18,7 @@ internal static partial class SpoolLog
     [LoggerMessage(EventId = 2603, Level = LogLevel.Error, Message = "The OnRejected callback failed for {Path}")]
     public static partial void CallbackFailed(ILogger logger, Exception error, string path);
 
-    [LoggerMessage(EventId = 2604, Level = LogLevel.Warning, Message = "{Directory} holds records that were refused in an earlier run")]
+    [LoggerMessage(EventId = 2604, Level = LogLevel.Warning,
+        Message = "{Directory} contains records that were rejected in an earlier run")]
     public static partial void RejectedEarlier(ILogger logger, string directory);
 }

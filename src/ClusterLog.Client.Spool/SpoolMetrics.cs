@@ -11,7 +11,8 @@ internal static class SpoolMetrics
         meter.CreateObservableGauge("clusterlog.client.spool.records", () => Of(status().Pending), "{record}", "Pending records");
         meter.CreateObservableGauge("clusterlog.client.spool.bytes", () => Of(status().PendingBytes), "By", "Pending bytes");
         meter.CreateObservableGauge("clusterlog.client.spool.age", () => Of(status().OldestAge.TotalSeconds), "s", "Age of the oldest pending record");
-        meter.CreateObservableCounter("clusterlog.client.spool.rejected", () => Of(status().Rejected), "{record}", "Records set aside");
+        meter.CreateObservableCounter(
+            "clusterlog.client.spool.rejected", () => Of(status().Rejected), "{record}", "Rejected records");
         return meter;
 
         Measurement<double> Of(double value) => new(value, new KeyValuePair<string, object?>("clusterlog.spool.directory", directory));

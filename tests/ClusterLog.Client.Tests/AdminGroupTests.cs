@@ -209,7 +209,7 @@ public sealed class AdminGroupTests : IAsyncDisposable
         var options = new ResetGroupOptions { Topic = "t", Partitions = [0, 1], ShiftBy = 1 };
         var error = await Assert.ThrowsAsync<ClusterLogException>(() =>
             _client.Admin.ResetGroupAsync("g", options, Cancel));
-        Assert.Contains("no offset in t/1", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no committed offset to shift in t/1", error.Message, StringComparison.Ordinal);
         Assert.Equal([4L], OffsetsOf("g"));
     }
 
@@ -238,9 +238,9 @@ public sealed class AdminGroupTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("g", "t", null, 11, ErrorCode.OffsetOutOfRange, "t/0 holds offsets 2 up to 10, and not 11; t/1 holds")]
-    [InlineData("g", "t", 0, 1, ErrorCode.OffsetOutOfRange, "t/0 holds offsets 2 up to 10, and not 1.")]
-    [InlineData("g", "t", 3, 5, ErrorCode.UnknownPartition, "Topic 't' has partitions 0 to 2, and not 3.")]
+    [InlineData("g", "t", null, 11, ErrorCode.OffsetOutOfRange, "t/0 has offsets 2 to 10, not 11; t/1 has")]
+    [InlineData("g", "t", 0, 1, ErrorCode.OffsetOutOfRange, "t/0 has offsets 2 to 10, not 1.")]
+    [InlineData("g", "t", 3, 5, ErrorCode.UnknownPartition, "Topic 't' has no partition 3; its partitions are 0 to 2.")]
     [InlineData("g", "nope", null, 5, ErrorCode.UnknownTopic, "'nope'")]
     [InlineData("nope", "t", null, 5, ErrorCode.UnknownGroup, "")]
     [InlineData("used", "t", null, 5, ErrorCode.GroupNotEmpty, "Offsets of group 'used' cannot be set")]

@@ -65,7 +65,10 @@ public sealed class DependencyInjectionTests
         builder.Services.AddClusterLog(client => client.Bootstrap = ["nowhere"], producer => producer.BatchBytesMax = 0);
         using var host = builder.Build();
         var error = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync(Cancel));
-        Assert.Contains("ClusterLogClientOptions: 'nowhere' is no broker address", error.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "ClusterLogClientOptions: 'nowhere' is not a valid broker address",
+            error.ToString(),
+            StringComparison.Ordinal);
         Assert.Contains("ProducerOptions: BatchBytesMax", error.ToString(), StringComparison.Ordinal);
         Assert.Throws<OptionsValidationException>(() => host.Services.GetRequiredService<ClusterLogClient>());
     }

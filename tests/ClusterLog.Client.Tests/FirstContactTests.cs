@@ -41,7 +41,7 @@ public sealed class FirstContactTests
 
         await answering;
         Assert.Equal(ErrorCode.MalformedRequest, error.Code);
-        Assert.Contains($"{listener.LocalEndpoint} speaks HTTP", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"{listener.LocalEndpoint} is an HTTP port", error.Message, StringComparison.Ordinal);
     }
 
     private static ClusterLogClient CreateClient(string address) => new(new ClusterLogClientOptions

@@ -4,6 +4,7 @@ using ClusterLog.Client.Producing;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Text;
 using DotNext.Buffers;
 using DotNext.Buffers.Binary;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
@@ -41,7 +42,8 @@ internal readonly record struct SpooledRecord(
     {
         if (!TopicName.IsValid(record.Topic))
         {
-            throw new ClusterLogException(ErrorCode.InvalidTopicName, $"'{record.Topic}' is not a valid topic name.");
+            throw new ClusterLogException(
+                ErrorCode.InvalidTopicName, $"'{PrintableText.Shorten(record.Topic)}' is not a valid topic name.");
         }
 
         ArgumentOutOfRangeException.ThrowIfNegative(record.Partition ?? 0, nameof(record.Partition));
@@ -55,7 +57,8 @@ internal readonly record struct SpooledRecord(
 
         var (max, timestamp) = (Math.Min(options.RecordBytesMax, options.BytesMax), (record.Timestamp ?? now).ToUnixTimeMilliseconds());
         return bytes > max
-            ? throw new ClusterLogException(ErrorCode.RecordTooLarge, $"The record takes {bytes} bytes, and the spool accepts at most {max}.")
+            ? throw new ClusterLogException(
+                ErrorCode.RecordTooLarge, $"The record is {bytes} bytes, but the spool accepts at most {max}.")
             : new(record.Topic, record.Partition ?? -1, options.WrapPartitions, timestamp, record.Key, record.Value, delivery, headers)
             {
                 Bytes = (int)bytes,

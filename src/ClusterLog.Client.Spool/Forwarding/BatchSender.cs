@@ -95,7 +95,9 @@ internal sealed class BatchSender(
         if (request.Batch.Length > bytesMax)
         {
             // A broker closes the connection on an oversized frame, so its FrameTooLarge says nothing about any one request.
-            throw new ClusterLogException(ErrorCode.RecordTooLarge, $"{partition} accepts {bytesMax} bytes in a request, not {request.Batch.Length}.");
+            throw new ClusterLogException(
+                ErrorCode.RecordTooLarge,
+                $"A batch for {partition} is {request.Batch.Length} bytes, but the request limit is {bytesMax}.");
         }
 
         if (ExpirySupport.Refuse(connection, request.Batch.FirstSpan) is { } refusal)

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Testing.Brokers;
 
-/// <summary>One broker of a test's cluster, through any number of stops and starts: its place in the cluster, its ports and its data.</summary>
+/// <summary>One broker of a test cluster. It keeps its id, ports and data across restarts.</summary>
 internal sealed class TestBroker(BrokerOptions options, ILoggerFactory loggers) : IAsyncDisposable
 {
     private BrokerHost? _host;
@@ -21,14 +21,14 @@ internal sealed class TestBroker(BrokerOptions options, ILoggerFactory loggers) 
         _host ??= await BrokerHost.StartAsync(options, loggers, TimeProvider.System, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until a new cluster can do all that its version can. It gets there in steps.</summary>
+    /// <summary>Waits until a new cluster has reached the highest feature level of this version.</summary>
     public Task WaitForClusterAsync(CancellationToken cancellationToken) =>
         WaitAsync(_host!.WaitForFeatureLevelAsync(FeatureLevel.Spoken.Highest, cancellationToken));
 
-    /// <summary>Waits until the broker has caught up with what it has missed, and serves.</summary>
+    /// <summary>Waits until the broker has caught up and is ready to serve requests.</summary>
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken) => WaitAsync(_host!.WaitUntilReadyAsync(cancellationToken));
 
-    /// <param name="handsOver">Whether the others, if there are any, get the leadership of its partitions before it goes.</param>
+    /// <param name="handsOver">Whether to transfer the leadership of its partitions to other brokers first.</param>
     public async Task StopAsync(bool handsOver)
     {
         if (Interlocked.Exchange(ref _host, null) is { } host)
@@ -39,14 +39,14 @@ internal sealed class TestBroker(BrokerOptions options, ILoggerFactory loggers) 
 
     public async ValueTask DisposeAsync() => await StopAsync(handsOver: false).ConfigureAwait(false);
 
-    /// <exception cref="InvalidOperationException">There is nothing to wait for any more.</exception>
+    /// <exception cref="InvalidOperationException">The broker has failed.</exception>
     private async Task WaitAsync(Task waiting)
     {
         var failure = _host!.Failure;
         if (await Task.WhenAny(waiting, failure).ConfigureAwait(false) == failure)
         {
             var reason = await failure.ConfigureAwait(false);
-            throw new InvalidOperationException($"Broker {options.BrokerId} cannot go on: {reason.Message}", reason);
+            throw new InvalidOperationException($"Broker {options.BrokerId} has failed: {reason.Message}", reason);
         }
 
         await waiting.ConfigureAwait(false);

@@ -23,7 +23,7 @@ public sealed partial class Admin
         ReadDeadLettersFromAsync(subscription, null, 0, cancellationToken);
 
     /// <summary>
-    /// Reads them from an offset in one of their topics, by default the subscription's dead-letter topic.
+    /// Reads a subscription's dead letters from an offset of a topic, by default its dead-letter topic.
     /// </summary>
     internal IAsyncEnumerable<ConsumedRecord> ReadDeadLettersFromAsync(
         string subscription, string? topic, long offset, CancellationToken cancellationToken)
@@ -42,7 +42,7 @@ public sealed partial class Admin
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken = default) =>
         PurgeDeadLettersAsync(subscription, static _ => true, long.MaxValue, cancellationToken);
 
-    /// <summary>Purges the letters that meet a condition, up to a count. The others stay.</summary>
+    /// <summary>Purges the dead letters that match a predicate, up to a maximum count.</summary>
     internal async Task<long> PurgeDeadLettersAsync(
         string subscription, Func<ConsumedRecord, bool> where, long recordsMax, CancellationToken cancellationToken)
     {
@@ -90,7 +90,8 @@ public sealed partial class Admin
             {
                 counts.Add(new DeadLetterSummary(subscription.Name, topic, subscription.DeadLetters
                     ?? throw new ClusterLogException(
-                        ErrorCode.LeaderNotAvailable, $"No leader tells of the dead letters in '{topic}' now."))
+                        ErrorCode.LeaderNotAvailable,
+                        $"Cannot count the dead letters in '{topic}': a partition leader is unavailable."))
                 {
                     OtherTopics = topics.Count > 1 ? [.. topics.Skip(1)] : null,
                 });

@@ -116,7 +116,8 @@ public sealed partial class Admin
         {
             throw new ClusterLogException(
                 ErrorCode.GroupNotEmpty,
-                $"Offsets of group '{group}' cannot be set while it has members, and it has {response.Members.Count}.");
+                $"Offsets of group '{group}' cannot be set while it has active members ({response.Members.Count}). "
+                + "Stop its consumers first.");
         }
     }
 

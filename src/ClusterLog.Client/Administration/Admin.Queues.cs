@@ -36,7 +36,9 @@ public sealed partial class Admin
         if (to == StartPosition.Latest && !options.SkipEarlier)
         {
             throw new ArgumentException(
-                "Behind the last record there is nothing to work on again: skip what lies before, or go back.", nameof(to));
+                "Seeking to the end has no effect unless earlier records are skipped. "
+                + "Skip them, or seek to an earlier position.",
+                nameof(to));
         }
 
         var topic = options.Topic ?? (await new SubscriptionLookup(_access).FindAsync(name, cancellationToken).ConfigureAwait(false)).Topic;
@@ -90,7 +92,7 @@ public sealed partial class Admin
         return found;
     }
 
-    /// <summary>As <see cref="PeekAsync"/>, with one response in memory at a time.</summary>
+    /// <summary>Streams the results of <see cref="PeekAsync"/>, keeping one response in memory.</summary>
     internal async IAsyncEnumerable<PeekedRecord> PeekEachAsync(
         string subscription, PeekOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -132,7 +134,8 @@ public sealed partial class Admin
         var topic = (await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken).ConfigureAwait(false)).Topic;
         return TopicName.IsPattern(topic)
             ? throw new ClusterLogException(
-                ErrorCode.InvalidArgument, $"Subscription '{subscription}' is to topics '{topic}': say which one the record is in.")
+                ErrorCode.InvalidArgument,
+                $"Subscription '{subscription}' reads the topic pattern '{topic}'. Specify the record's topic.")
             : await TraceRecordAsync(subscription, new TopicPartition(topic, partition), offset, cancellationToken).ConfigureAwait(false);
     }
 
@@ -166,7 +169,7 @@ public sealed partial class Admin
         return RecordStory.Tell(events);
     }
 
-    /// <summary>The offset of a position in each partition, or in the one of each topic that has this number.</summary>
+    /// <summary>Resolves a position to an offset in every partition, or only in the given one of each topic.</summary>
     private Task<OffsetToCommit[]> PlaceAsync(
         IReadOnlyList<MetadataTopic> topics, StartPosition to, int? partition, CancellationToken cancellationToken)
     {
@@ -180,7 +183,7 @@ public sealed partial class Admin
         return positions.Length == 0 && partition is not null
             ? throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"There is no partition {partition}: no topic of the subscription has more than "
+                $"There is no partition {partition}: the highest partition count of the subscription's topics is "
                 + $"{topics.Select(static topic => topic.Partitions.Count).DefaultIfEmpty().Max()}.")
             : new OffsetPlanner(_access).PlaceAsync(positions, cancellationToken);
     }

@@ -37,7 +37,7 @@ internal sealed class AwaitedRedrive(ClusterAccess access, RedriveAdmin jobs)
             { Redriven: 0, Error: { } code } when MayWorkHere(code) => null,
             _ => throw new ClusterLogException(
                 job.Error ?? ErrorCode.InvalidArgument,
-                job.Failure ?? $"Redrive job {job.Id} was cancelled by {job.User} after {job.Redriven} letters.")
+                job.Failure ?? $"Redrive job {job.Id} was cancelled by {job.User} after {job.Redriven} dead letters.")
             {
                 IsOutcomeUnknown = job.Redriven > 0 || job.Error == ErrorCode.RequestTimedOut,
             },

@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client;
 
@@ -179,7 +180,7 @@ public sealed class RouteAdmin
         ?? throw Missing($"exchange '{name}' in virtual host '{virtualHost}'");
 
     private static ClusterLogException Missing(string what) =>
-        new(ErrorCode.UnknownTopic, $"There is no {what}, or you may not describe it.");
+        new(ErrorCode.UnknownTopic, $"There is no {PrintableText.Shorten(what)}, or you may not describe it.");
 
     private async Task DeleteDependentsAsync(
         CatalogSnapshot catalog, string topic, string resource, CancellationToken cancellationToken)

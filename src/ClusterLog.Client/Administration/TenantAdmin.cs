@@ -2,6 +2,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client;
 
@@ -53,7 +54,8 @@ public sealed class TenantAdmin
         return await ListNamedAsync(name, cancellationToken).ConfigureAwait(false) is [var tenant]
             ? tenant
             : throw new ClusterLogException(
-                ErrorCode.UnknownTenant, $"Tenant '{name}' does not exist, or you are not one of its administrators.");
+                ErrorCode.UnknownTenant,
+                $"Tenant '{PrintableText.Shorten(name)}' does not exist, or you are not one of its administrators.");
     }
 
     private async Task<IReadOnlyList<TenantDescription>> ListNamedAsync(

@@ -2,6 +2,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client;
 
@@ -25,7 +26,9 @@ public sealed class TransactionAdmin
         ArgumentNullException.ThrowIfNull(transactionalId);
         var all = await _access.RetryAsync(token => CollectAsync(transactionalId, token), cancellationToken).ConfigureAwait(false);
         return all.FirstOrDefault(one => one.Id == transactionalId)
-            ?? throw new ClusterLogException(ErrorCode.UnknownTransaction, $"Transactional id '{transactionalId}' does not exist.");
+            ?? throw new ClusterLogException(
+                ErrorCode.UnknownTransaction,
+                $"Transactional id '{PrintableText.Shorten(transactionalId)}' does not exist.");
     }
 
     /// <summary>Aborts the described transaction if it is still open, and never a later one. Returns the id's state afterwards.</summary>
@@ -88,7 +91,8 @@ public sealed class TransactionAdmin
             }
         }
 
-        throw new ClusterLogException(ErrorCode.LeaderNotAvailable, "Some transaction coordinators have no leader that answers.");
+        throw new ClusterLogException(
+            ErrorCode.LeaderNotAvailable, "Some transaction coordinators have no reachable leader.");
     }
 
     private static TransactionDescription Describe(ListedTransaction one) => new(

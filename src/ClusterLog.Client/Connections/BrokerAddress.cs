@@ -11,7 +11,9 @@ internal readonly record struct BrokerAddress(string Host, int Port)
     {
         if (!AddressParser.TryParse(text, out var host, out var port) || port == 0)
         {
-            throw new ArgumentException($"'{text}' is no broker address: expected host:port, such as 127.0.0.1:9400.");
+            throw new ArgumentException(
+                $"'{PrintableText.Shorten(text)}' is not a valid broker address: expected host:port, "
+                + "such as 127.0.0.1:9400.");
         }
 
         return new(host.Trim('[', ']'), port);

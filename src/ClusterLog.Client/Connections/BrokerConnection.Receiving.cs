@@ -45,7 +45,8 @@ internal sealed partial class BrokerConnection
         if (!ResponseFrame.TryReadHeader(ref reader, out var header))
         {
             throw new ClusterLogException(
-                ErrorCode.RequestTimedOut, $"Broker {Address} sent a frame that is no answer. {reader.Error}");
+                ErrorCode.RequestTimedOut,
+                $"Broker {Address} sent a frame with an invalid response header. {reader.Error}");
         }
 
         PendingRequest? request;
@@ -63,8 +64,8 @@ internal sealed partial class BrokerConnection
         {
             throw new ClusterLogException(
                 ErrorCode.RequestTimedOut,
-                $"Broker {Address} answered request {header.CorrelationId}, and {_nextCorrelationId} were sent, "
-                + $"none of this number without an answer. Error in it: {header.Error}.");
+                $"Broker {Address} sent a response with the unexpected correlation id {header.CorrelationId} "
+                + $"(requests sent: {_nextCorrelationId}, error code: {header.Error}).");
         }
 
         if (wasFull)
@@ -82,7 +83,7 @@ internal sealed partial class BrokerConnection
         if (!request.Complete(ref reader, header, Address, handoff))
         {
             throw new ClusterLogException(
-                ErrorCode.RequestTimedOut, $"Broker {Address} answered {request.Api} with bytes that cannot be read.");
+                ErrorCode.RequestTimedOut, $"Broker {Address} sent a malformed {request.Api} response.");
         }
     }
 
@@ -107,7 +108,7 @@ internal sealed partial class BrokerConnection
 
         if (late is not null)
         {
-            Close(Lost($"{late.Api} had no answer within {late.Timeout}", new TimeoutException()));
+            Close(Lost($"{late.Api} timed out after {late.Timeout}", new TimeoutException()));
         }
     }
 

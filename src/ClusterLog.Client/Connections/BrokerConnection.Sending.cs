@@ -88,7 +88,8 @@ internal sealed partial class BrokerConnection
     private ClusterLogException? CheckRoom() => _waiting.Count < RequestsWaitingMax
         ? null
         : new ClusterLogException(
-            ErrorCode.TooManyRequests, $"{RequestsWaitingMax} requests wait for the connection to broker {Address}.");
+            ErrorCode.TooManyRequests,
+            $"Too many requests are queued for broker {Address}; the limit is {RequestsWaitingMax}.");
 
     private ClusterLogException? CheckSupported(PendingRequest request)
     {
@@ -106,12 +107,12 @@ internal sealed partial class BrokerConnection
                     ? null
                     : new ClusterLogException(
                         ErrorCode.UnsupportedVersion,
-                        $"Broker {Address} serves {request.Api} in versions {range.VersionMin} to {range.VersionMax}, "
-                        + $"and this client speaks {request.Version}.");
+                        $"Broker {Address} supports {request.Api} versions {range.VersionMin} to {range.VersionMax}, "
+                        + $"but this client needs version {request.Version}.");
             }
         }
 
-        return new ClusterLogException(ErrorCode.UnknownApi, $"Broker {Address} does not serve {request.Api}.");
+        return new ClusterLogException(ErrorCode.UnknownApi, $"Broker {Address} does not support {request.Api}.");
     }
 
     private async Task ProcessWritesAsync(CancellationToken cancellationToken)

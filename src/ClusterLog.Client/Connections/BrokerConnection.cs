@@ -218,6 +218,6 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
 
     private ClusterLogException Lost(string why, Exception? inner) => new(
         ErrorCode.RequestTimedOut,
-        $"The connection to broker {Address} was lost before the answer came: {why.TrimEnd('.')}.",
+        $"The connection to broker {Address} was lost before the response arrived: {why.TrimEnd('.')}.",
         inner);
 }

@@ -8,7 +8,7 @@ internal static partial class ConnectionLog
     [LoggerMessage(1000, LogLevel.Debug, "Connected to broker {BrokerId} at {Address}, version {Version}.")]
     public static partial void Connected(ILogger logger, BrokerAddress address, int brokerId, string version);
 
-    [LoggerMessage(1001, LogLevel.Debug, "The connection to {Address} has ended: {Reason}")]
+    [LoggerMessage(1001, LogLevel.Debug, "The connection to {Address} closed: {Reason}")]
     public static partial void Closed(ILogger logger, BrokerAddress address, string reason);
 
     [LoggerMessage(1030, LogLevel.Warning, "Cannot renew the token at {Address}; retrying until it expires. {Reason}")]

@@ -77,7 +77,7 @@ internal sealed class FrameReceiver
             {
                 // It is too long for any frame, and what comes of taking a broker's HTTP port for its client port.
                 throw new ClusterLogException(
-                    ErrorCode.MalformedRequest, $"What listens at {_broker} speaks HTTP; a broker's port for clients is another.");
+                    ErrorCode.MalformedRequest, $"{_broker} is an HTTP port. Use the broker's client port instead.");
             }
 
             throw new ClusterLogException(
@@ -120,5 +120,6 @@ internal sealed class FrameReceiver
         return _buffer.AsMemory(_end);
     }
 
-    private void Advance(int count) => _end += count > 0 ? count : throw new EndOfStreamException("The connection ended within a frame.");
+    private void Advance(int count) =>
+        _end += count > 0 ? count : throw new EndOfStreamException("The connection closed in the middle of a frame.");
 }

@@ -74,7 +74,7 @@ internal abstract class PendingRequest
 
     /// <summary>Puts an answer that cannot be read in words.</summary>
     private static ClusterLogException Malformed(ApiKey api, string? error, BrokerAddress broker) => new(
-        ErrorCode.MalformedRequest, $"Broker {broker} answered {api} with a body that cannot be read. {error}")
+        ErrorCode.MalformedRequest, $"Broker {broker} sent a malformed {api} response. {error}")
     {
         // The connection is closed and the request may be sent on another, where the answer may be whole.
         IsTransient = true,

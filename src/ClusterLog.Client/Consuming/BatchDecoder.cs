@@ -110,5 +110,6 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
 
     private static ClusterLogException Unreadable(in FetchedBatch batch, ErrorCode code, string detail) => new(
         code,
-        $"A batch of {batch.Cursor.Id} with offset {batch.From} {(code == ErrorCode.CorruptBatch ? "is damaged" : "cannot be read")}: {detail}.");
+        $"The batch at offset {batch.From} of {batch.Cursor.Id} "
+        + $"{(code == ErrorCode.CorruptBatch ? "is corrupt" : "cannot be read")}: {detail}.");
 }

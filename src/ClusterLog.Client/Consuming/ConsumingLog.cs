@@ -6,10 +6,11 @@ namespace ClusterLog.Client.Consuming;
 /// <summary>What consumers log. Events 1200 to 1299.</summary>
 internal static partial class ConsumingLog
 {
-    [LoggerMessage(1200, LogLevel.Debug, "Fetching from {Partition} pauses for {Pause}: {Reason}")]
+    [LoggerMessage(1200, LogLevel.Debug, "Retrying the fetch from {Partition} in {Pause}: {Reason}")]
     public static partial void Paused(ILogger logger, TopicPartition partition, TimeSpan pause, string reason);
 
-    [LoggerMessage(1201, LogLevel.Warning, "{Partition} does not hold offset {Offset}; it is read from {Position} on; {Skipped} records are skipped.")]
+    [LoggerMessage(1201, LogLevel.Warning,
+        "Offset {Offset} of {Partition} is out of range; resuming at offset {Position}, skipping {Skipped} records.")]
     public static partial void Reset(
         ILogger logger, TopicPartition partition, long offset, long position, long skipped);
 }

@@ -20,8 +20,8 @@ internal sealed partial class FetchLoop
     {
         var error = new ClusterLogException(
             fetched.Error,
-            $"Broker {leader.Address} does not give records of {cursor.Id} from offset {cursor.NextOffset}: "
-            + $"{ErrorCodes.Describe(fetched.Error)} (it holds offsets from {fetched.LogStart} up to, not including, "
+            $"Cannot fetch {cursor.Id} at offset {cursor.NextOffset} from broker {leader.Address}: "
+            + $"{ErrorCodes.Describe(fetched.Error)} (log start offset {fetched.LogStart}, high watermark "
             + $"{fetched.HighWatermark}).");
         switch (fetched.Error)
         {
@@ -59,7 +59,7 @@ internal sealed partial class FetchLoop
 
     private ClusterLogException NoLeader(ClusterSnapshot snapshot, PartitionCursor cursor) =>
         snapshot.FindTopic(cursor.Id.Topic) is { Error: ErrorCode.UnknownTopic } && !IsAwaited(cursor)
-            ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{cursor.Id.Topic}' does not exist any more.")
+            ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{cursor.Id.Topic}' no longer exists.")
             : snapshot.NoLeader(cursor.Id);
 
     private void Pause(PartitionCursor cursor, ClusterLogException error)

@@ -55,7 +55,8 @@ internal sealed partial class FetchLoop
 
             if (found.Error != ErrorCode.None)
             {
-                var message = $"Broker {question.Leader.Address} does not tell where {cursor.Id} begins: {ErrorCodes.Describe(found.Error)}.";
+                var message = $"Cannot look up an offset of {cursor.Id} at broker {question.Leader.Address}: "
+                    + $"{ErrorCodes.Describe(found.Error)}.";
                 TakeError(cursor, new ClusterLogException(found.Error, message));
             }
             else if (cursor.NeedsEnd)
@@ -142,7 +143,7 @@ internal sealed partial class FetchLoop
             {
                 var error = new ClusterLogException(
                     ErrorCode.CorruptBatch,
-                    $"Broker {leader.Address} sent a batch of {cursor.Id} for offset {cursor.NextOffset} that is damaged: "
+                    $"Broker {leader.Address} sent a corrupt batch for offset {cursor.NextOffset} of {cursor.Id}: "
                     + validation.Message)
                 {
                     IsTransient = cursor.CountDamage(validation.Message) < SameDamageMax,

@@ -40,5 +40,7 @@ internal ref struct RecordCopies(ReadOnlySpan<byte> records)
     }
 
     private readonly int PositionOf(ReadOnlySpan<byte> part) =>
-        _records.Overlaps(part, out var at) ? at : throw new ArgumentException("These bytes are not of the batch.", nameof(part));
+        _records.Overlaps(part, out var at)
+            ? at
+            : throw new ArgumentException("The bytes are outside the batch.", nameof(part));
 }

@@ -60,7 +60,8 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
             {
                 throw new ClusterLogException(
                     ErrorCode.UnknownPartition,
-                    $"Topic '{options.Topic}' has partitions 0 to {topic.Partitions.Count - 1}, and not {partition}.");
+                    $"Topic '{options.Topic}' has no partition {partition}; "
+                    + $"its partitions are 0 to {topic.Partitions.Count - 1}.");
             }
         }
 

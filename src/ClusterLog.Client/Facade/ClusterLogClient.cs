@@ -77,7 +77,7 @@ public sealed partial class ClusterLogClient : IClusterLogClient
         ArgumentNullException.ThrowIfNull(topics);
         if (topics.Count == 0 || topics.Any(string.IsNullOrEmpty))
         {
-            throw new ArgumentException("Name at least one topic, and none that is empty.", nameof(topics));
+            throw new ArgumentException("Specify at least one topic. Topic names must not be empty.", nameof(topics));
         }
 
         return new LiveStream(_access, topics).ReadAsync(cancellationToken);

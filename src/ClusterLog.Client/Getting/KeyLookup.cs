@@ -50,6 +50,7 @@ internal sealed class KeyLookup
         return decoder.Decode(batch) == 1
             ? decoder.Records[0]
             : throw new ClusterLogException(
-                ErrorCode.InvalidBatch, $"The batch of {id} that a broker sent does not hold offset {response.Offset}.");
+                ErrorCode.InvalidBatch,
+                $"The batch of {id} in the broker's response does not contain offset {response.Offset}.");
     }
 }

@@ -98,7 +98,7 @@ internal sealed class GroupAssignment
         // Of a topic that was deleted and made anew; of others nothing is granted again before it was let go.
         await LoseAsync(
             known.Where(partition => granted.TryGetValue(partition.Id, out var grant) && grant.Epoch != partition.Epoch),
-            "it has been granted again.").ConfigureAwait(false);
+            "The coordinator assigned it again with a new epoch.").ConfigureAwait(false);
         lock (_gate)
         {
             foreach (var (id, grant) in granted.Where(pair => !_isClosed && !_partitions.ContainsKey(pair.Key)))
@@ -202,7 +202,7 @@ internal sealed class GroupAssignment
             OffsetResetPolicy.Latest => StartPosition.Latest,
             _ => throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange,
-                $"Group '{_options.Group}' has committed no offset of {grant.Topic}/{grant.Partition}, and "
+                $"Group '{_options.Group}' has no committed offset for {grant.Topic}/{grant.Partition}, and "
                 + $"{nameof(GroupConsumerOptions.WhenNotCommitted)} is {nameof(OffsetResetPolicy.Fail)}."),
         };
 }

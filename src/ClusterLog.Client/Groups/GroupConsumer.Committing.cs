@@ -72,7 +72,9 @@ public sealed partial class GroupConsumer
             if (offset.Value > partition.HandedOut)
             {
                 throw new ArgumentOutOfRangeException(
-                    nameof(offsets), offset, $"Of {id} records were handed out up to, not including, offset {partition.HandedOut}.");
+                    nameof(offsets),
+                    offset,
+                    $"Cannot commit past offset {partition.HandedOut} of {id}, the next offset to be delivered.");
             }
 
             found.Add(new OffsetToKeep(partition, offset.Value));
@@ -93,8 +95,8 @@ public sealed partial class GroupConsumer
         {
             throw new ClusterLogException(
                 ErrorCode.StaleEpoch,
-                $"Nothing was committed of {string.Join(", ", partitions)}: the consumer does not have them any more, or has them again. "
-                + "Whoever has them now began at the last offset that was kept.");
+                $"The offsets of {string.Join(", ", partitions)} were not committed, because the assignment changed "
+                + "after the records were read. Consumption resumes at the last committed offsets.");
         }
     }
 

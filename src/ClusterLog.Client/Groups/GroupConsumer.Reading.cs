@@ -143,7 +143,8 @@ public sealed partial class GroupConsumer
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
         if (Interlocked.Exchange(ref _isRead, 1) != 0)
         {
-            throw new InvalidOperationException("Something else reads from this consumer: one enumeration or one handler at a time.");
+            throw new InvalidOperationException(
+                "This consumer is already being read. It supports one enumeration or one handler at a time.");
         }
     }
 

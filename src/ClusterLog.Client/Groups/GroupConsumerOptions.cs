@@ -1,5 +1,6 @@
 using ClusterLog.Client.Consuming;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client;
 
@@ -155,8 +156,9 @@ public sealed record GroupConsumerOptions
             if (!TopicName.IsValid(topic))
             {
                 throw new ArgumentException(
-                    $"{nameof(Topics)}: no topic can have the name '{topic}'. Topics are named one by one here; for all whose names are like "
-                    + $"a pattern, such as orders.*, set {nameof(GroupConsumerOptions)}.{nameof(TopicPattern)}.");
+                    $"{nameof(Topics)}: '{PrintableText.Shorten(topic ?? string.Empty)}' is not a valid topic name. "
+                    + "To match a pattern, such as orders.*, "
+                    + $"set {nameof(GroupConsumerOptions)}.{nameof(TopicPattern)}.");
             }
         }
 
@@ -177,7 +179,8 @@ public sealed record GroupConsumerOptions
         if (!Enum.IsDefined(CommitMode) || (ProcessedIds is not null && CommitMode == CommitMode.BeforeProcessing))
         {
             throw new ArgumentException(
-                $"{nameof(CommitMode)} {CommitMode} cannot be: it is after processing, before it (not with {nameof(ProcessedIds)}), or manual.");
+                $"CommitMode {CommitMode} is not allowed. Use AfterProcessing, Manual, "
+                + "or BeforeProcessing without ProcessedIds.");
         }
     }
 }

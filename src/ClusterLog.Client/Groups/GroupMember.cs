@@ -167,7 +167,7 @@ internal sealed class GroupMember : IAsyncDisposable
     private string EndUnheard(ClusterLogException? last)
     {
         _formerId = _memberId;
-        return $"the group's coordinator was not heard for {_options.SessionTimeout}. {last?.Message}";
+        return $"The group coordinator did not respond within {_options.SessionTimeout}. {last?.Message}";
     }
 
     private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, CancellationToken cancellationToken)

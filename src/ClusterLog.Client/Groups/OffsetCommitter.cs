@@ -53,7 +53,7 @@ internal sealed class OffsetCommitter : IDisposable
         }
 
         // Not in turn: what the application is told of it may make it commit.
-        await _assignment.LoseAsync(lost, "an offset of it was refused.").ConfigureAwait(false);
+        await _assignment.LoseAsync(lost, "The coordinator rejected an offset commit.").ConfigureAwait(false);
         return lost;
     }
 

@@ -70,7 +70,8 @@ internal sealed class ProcessingMonitor(ClusterAccess access, GroupConsumerOptio
             if (onTimeout is not null && age >= options.ProcessingTimeout && _slots.TryUpdate(slot, null, onTimeout))
             {
                 var timeout = HandlerTimeout.Report(access, options, partition, offset);
-                await onTimeout(new HandlerFailedException($"{timeout.Message} The consumer has ended.", timeout)).ConfigureAwait(false);
+                await onTimeout(new HandlerFailedException($"{timeout.Message} The consumer has stopped.", timeout))
+                    .ConfigureAwait(false);
             }
         }
 

@@ -42,7 +42,7 @@ internal sealed partial class Rebalancer : IAsyncDisposable
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _run.ConfigureAwait(false);
-        await _assignment.LoseAsync(_assignment.GetAll(), "the consumer has ended, and could not let go of it in order.")
+        await _assignment.LoseAsync(_assignment.GetAll(), "The consumer stopped before it could release the partition.")
             .ConfigureAwait(false);
         await Task.WhenAll(_preparing).ConfigureAwait(false);
         _stopping.Dispose();
@@ -110,7 +110,8 @@ internal sealed partial class Rebalancer : IAsyncDisposable
                 await _committer.TryCommitProcessedAsync(overdue, cancellationToken).ConfigureAwait(false);
             }
 
-            await _assignment.LoseAsync(overdue, "it had to go, and a record of it was still being processed.").ConfigureAwait(false);
+            await _assignment.LoseAsync(overdue, "It was revoked, and processing did not finish in time.")
+                .ConfigureAwait(false);
         }
     }
 

@@ -79,7 +79,8 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         if (!_files.TryGetValue(record.Partition, out var file))
         {
             throw new InvalidOperationException(
-                $"{record.Partition} was never opened: give these files to its consumer as {nameof(GroupConsumerOptions.ProcessedIds)}.");
+                $"{record.Partition} was never opened. Pass these result files to its consumer as "
+                + $"{nameof(GroupConsumerOptions.ProcessedIds)}.");
         }
 
         return !TopicIds.Differ(record.TopicId, file.TopicId)
@@ -111,8 +112,9 @@ public sealed class ResultFiles : IProcessedIds, IAsyncDisposable
         {
             position.Dispose();
             throw new InvalidOperationException(
-                $"'{path}.results' has results of {partition.Partition}, and the group has committed no offset of it: they are of another "
-                + "group or of a topic that was deleted. Delete the files, or choose another directory.");
+                $"'{path}.results' has results for {partition.Partition}, "
+                + "but the group has no committed offset for it. "
+                + "They belong to another group or a deleted topic. Delete the files, or choose another directory.");
         }
 
         ResultFile? file = null;

@@ -24,7 +24,9 @@ internal static class LeaderCall
         if (partition.Partition >= count)
         {
             throw new ClusterLogException(
-                ErrorCode.UnknownPartition, $"Topic '{partition.Topic}' has partitions 0 to {count - 1}, and not {partition.Partition}.");
+                ErrorCode.UnknownPartition,
+                $"Topic '{partition.Topic}' has no partition {partition.Partition}; "
+                + $"its partitions are 0 to {count - 1}.");
         }
     }
 

@@ -15,7 +15,9 @@ internal static class LeaderErrors
 
         var replicas = string.Join(", ", (snapshot.FindPartition(partition)?.Replicas ?? []).Select(
             id => snapshot.Brokers.TryGetValue(id, out var address) ? $"broker {id} at {address}" : $"broker {id}"));
-        return new(ErrorCode.LeaderNotAvailable, $"Partition {partition} has no leader now.{(replicas.Length > 0 ? $" Replicas: {replicas}." : "")}");
+        return new(
+            ErrorCode.LeaderNotAvailable,
+            $"Partition {partition} has no leader.{(replicas.Length > 0 ? $" Replicas: {replicas}." : "")}");
     }
 
     /// <summary>Adds the partition and its leader to a transient error. Returns any other error unchanged.</summary>

@@ -213,4 +213,11 @@ internal sealed partial class MetadataCache
     {
         public static Told Nothing => new(0, 0, [], []);
     }
+
+    private static ClusterLogException NoMetadata(List<ClusterLogException> errors) =>
+        errors.Find(static error => error.Code is ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed)
+        ?? new ClusterLogException(
+            ErrorCode.MetadataNotAvailable,
+            "Cannot get the cluster's metadata from any broker: "
+            + string.Join(" ", errors.Select(static error => error.Message)));
 }

@@ -4,6 +4,7 @@ using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Metadata;
@@ -232,7 +233,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         addresses.Select((_, i) => addresses[(int)((i + (uint)turn) % addresses.Length)]);
 
     private static ClusterLogException UnknownTopic(string name, ErrorCode code) =>
-        new(code, $"Topic '{name}' cannot be used: {ErrorCodes.Describe(code)}.");
+        new(code, $"Topic '{PrintableText.Shorten(name)}' cannot be used: {ErrorCodes.Describe(code)}.");
 
     // Brokers that are connected come first: a host that is down may take the whole connect timeout to show it.
     private int Rank(BrokerAddress address) => IsSilent(address) ? 2 : _connections.IsConnected(address) ? 0 : 1;
@@ -293,7 +294,6 @@ internal sealed partial class MetadataCache : IAsyncDisposable
             }
         }
 
-        throw errors.Find(static error => error.Code is ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed) ?? new ClusterLogException(
-            ErrorCode.MetadataNotAvailable, $"No broker told the cluster's metadata: {string.Join(" ", errors.Select(static error => error.Message))}");
+        throw NoMetadata(errors);
     }
 }

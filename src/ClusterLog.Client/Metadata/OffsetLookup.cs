@@ -125,7 +125,8 @@ internal sealed class OffsetLookup
                 ? new FoundOffset(position, listed, null)
                 : Failed(position, new ClusterLogException(
                     listed.Error,
-                    $"Broker {leader} does not tell offsets of {IdOf(position)}: {ErrorCodes.Describe(listed.Error)}.")));
+                    $"Cannot list the offsets of {IdOf(position)} at broker {leader}: "
+                    + $"{ErrorCodes.Describe(listed.Error)}.")));
         }
         catch (ClusterLogException error)
         {

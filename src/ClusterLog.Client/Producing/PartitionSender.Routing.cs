@@ -230,7 +230,8 @@ internal sealed partial class PartitionSender
         var topicError = _access.Metadata.Current.FindTopic(_partition.Topic)?.Error ?? ErrorCode.None;
         if (topicError is ErrorCode.UnknownTopic or ErrorCode.AccessDenied && _failures >= UnknownTopicFailuresMax)
         {
-            var message = $"Topic '{_partition.Topic}' {(topicError == ErrorCode.AccessDenied ? "is not accessible" : "does not exist")} any more.";
+            var message = $"Topic '{_partition.Topic}' "
+                + (topicError == ErrorCode.AccessDenied ? "is no longer accessible." : "no longer exists.");
             FailAll(wasSent => new ClusterLogException(topicError, message) { IsOutcomeUnknown = wasSent });
             _failures = 0;
             return long.MaxValue;

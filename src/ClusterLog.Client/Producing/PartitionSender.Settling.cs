@@ -137,7 +137,8 @@ internal sealed partial class PartitionSender
             return;
         }
 
-        var message = $"{refused.Count} of {refused.Count + batch.Count} records of a batch were refused; the others are sent again. {error.Message}";
+        var message = $"{refused.Count} of {refused.Count + batch.Count} records in a batch were rejected; "
+            + $"the others will be resent. {error.Message}";
         Report(refused, null, new ClusterLogException(error.Code, message, error));
         refused.Release();
     }
@@ -218,14 +219,15 @@ internal sealed partial class PartitionSender
         {
             return new ClusterLogException(
                 full.Code,
-                $"{batch.Count} records for {_partition} were refused for {_options.DeliveryTimeout}, and none is stored: {full.Message}",
+                $"{batch.Count} records for {_partition} were still rejected after {_options.DeliveryTimeout}, "
+                + $"and none is stored: {full.Message}",
                 full);
         }
 
         var wasSent = batch.Attempts > 0;
         var last = batch.LastError ?? _lastError;
         var message = $"{batch.Count} records for {_partition} were not delivered within {_options.DeliveryTimeout}: "
-            + (wasSent ? "they were sent, and may be stored or not." : "they were not sent, so none is stored.")
+            + (wasSent ? "they were sent, and may or may not be stored." : "they were not sent, so none is stored.")
             + (Leader is { } leader ? $" The leader is broker {leader.BrokerId} at {leader.Address}." : string.Empty)
             + (last is null ? string.Empty : $" Last error: {last.Message}");
         return new ClusterLogException(ErrorCode.RequestTimedOut, message, last) { IsOutcomeUnknown = wasSent };

@@ -273,7 +273,8 @@ internal sealed partial class PartitionSender
         {
             // The broker would close the connection, which other partitions share.
             exchange.Fail(new ClusterLogException(
-                ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes; a batch for {_partition} has {batch.Bytes.Length}."));
+                ErrorCode.FrameTooLarge,
+                $"A frame has at most {frameBytesMax} bytes, but a batch for {_partition} has {batch.Bytes.Length}."));
             return;
         }
 

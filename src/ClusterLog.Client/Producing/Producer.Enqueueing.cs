@@ -3,6 +3,7 @@ using ClusterLog.Client.Producing;
 using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
 
 namespace ClusterLog.Client;
@@ -71,7 +72,8 @@ public sealed partial class Producer
         {
             throw new ClusterLogException(
                 ErrorCode.RecordTooLarge,
-                $"A record for topic '{record.Topic}' may take {bytesMax} bytes; the limit is {Options.RecordBytesMax}.");
+                $"A record for topic '{PrintableText.Shorten(record.Topic)}' needs up to {bytesMax} bytes; "
+                + $"the limit is {Options.RecordBytesMax}.");
         }
 
         var topic = _waiting.Contains(record.Topic, WaitingRecords.Unassigned) ? null : FindTopic(record.Topic);

@@ -110,7 +110,7 @@ public sealed class ProducerOptions
 
         if (!RecordCompression.IsKnown(Compression))
         {
-            throw new ArgumentOutOfRangeException(nameof(Compression), Compression, "No such compression is known.");
+            throw new ArgumentOutOfRangeException(nameof(Compression), Compression, "Unknown compression type.");
         }
 
         ArgumentOutOfRangeException.ThrowIfLessThan(BatchBytesMax, 1);

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Text;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
 
 namespace ClusterLog.Client.Producing;
@@ -25,7 +26,8 @@ internal static class RecordHeaders
             {
                 allowDuplicates = LetterHeaders.AreOfLetter(headers)
                     ? true
-                    : throw new ArgumentException($"The header '{name}' is there more than once.", nameof(headers));
+                    : throw new ArgumentException(
+                        $"Duplicate header '{PrintableText.Shorten(name)}'.", nameof(headers));
             }
 
             wire[i] = new WireHeader(name, value);

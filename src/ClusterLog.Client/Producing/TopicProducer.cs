@@ -67,7 +67,7 @@ internal sealed class TopicProducer
             ? (senders[partition].Accumulator, partition, chosen is null)
             : throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"Topic '{Name}' has partitions 0 to {senders.Length - 1}, and the record is for {partition}.");
+                $"Topic '{Name}' has no partition {partition}; its partitions are 0 to {senders.Length - 1}.");
     }
 
     /// <summary>The current binding, which changes when the topic is created again.</summary>

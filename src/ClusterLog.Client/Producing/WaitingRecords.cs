@@ -42,7 +42,8 @@ internal sealed class WaitingRecords(
             if (_count >= recordsMax && Contains(waiting.Record.Topic, partition))
             {
                 throw new ClusterLogException(
-                    ErrorCode.TooManyRequests, $"{recordsMax} records wait for room in the producer's buffer.");
+                    ErrorCode.TooManyRequests,
+                    $"The producer's buffer is full, and {recordsMax} records are already waiting for space.");
             }
 
             Enqueue(partition, waiting);

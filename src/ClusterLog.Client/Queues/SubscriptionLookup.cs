@@ -1,6 +1,7 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Queues;
 
@@ -16,7 +17,7 @@ internal sealed class SubscriptionLookup(ClusterAccess access)
         var unknown = 0;
         return access.RetryAsync(
             async token => await FindOnceAsync(name, token).ConfigureAwait(false) ?? throw new ClusterLogException(
-                ErrorCode.UnknownSubscription, $"There is no subscription '{name}'.")
+                ErrorCode.UnknownSubscription, $"Subscription '{PrintableText.Shorten(name)}' does not exist.")
             {
                 IsTransient = ++unknown < UnknownAnswersMax,
             },

@@ -19,7 +19,8 @@ internal static class DeliveryFields
         if (routingKey is not null && StrictUtf8.GetByteCount(routingKey) is 0 or > DeliveryAttributes.RoutingKeyBytesMax)
         {
             throw new ArgumentException(
-                $"A routing key has 1 to {DeliveryAttributes.RoutingKeyBytesMax} bytes of UTF-8.", nameof(routingKey));
+                $"A routing key must be 1 to {DeliveryAttributes.RoutingKeyBytesMax} bytes of UTF-8.",
+                nameof(routingKey));
         }
 
         return delivery with { RoutingKey = routingKey ?? string.Empty };
@@ -33,7 +34,7 @@ internal static class DeliveryFields
         if (messageId is not null && StrictUtf8.GetByteCount(messageId) is 0 or > DeliveryAttributes.MessageIdBytesMax)
         {
             throw new ArgumentException(
-                $"A message id has 1 to {DeliveryAttributes.MessageIdBytesMax} bytes of UTF-8.", nameof(messageId));
+                $"A message id must be 1 to {DeliveryAttributes.MessageIdBytesMax} bytes of UTF-8.", nameof(messageId));
         }
 
         return delivery with { MessageId = messageId ?? string.Empty };
@@ -71,7 +72,7 @@ internal static class DeliveryFields
             var expireAt = lifetime < DateTimeOffset.MaxValue - now ? now + lifetime : DateTimeOffset.MaxValue;
             return record.ExpireAt is null
                 ? (record with { ExpireAfter = null, ExpireAt = expireAt }).Schedule(now) with { ExpireAfter = lifetime }
-                : throw new ArgumentException("A record has either ExpireAt or ExpireAfter.", nameof(record));
+                : throw new ArgumentException("Set either ExpireAt or ExpireAfter, not both.", nameof(record));
         }
 
         if (record.DeliverAfter is not { } delay)
@@ -81,7 +82,7 @@ internal static class DeliveryFields
 
         return record.DeliverAt is null
             ? record with { DeliverAt = delay < DateTimeOffset.MaxValue - now ? now + delay : DateTimeOffset.MaxValue }
-            : throw new ArgumentException("A record has either the time at which it is due or that until then.", nameof(record));
+            : throw new ArgumentException("Set either DeliverAt or DeliverAfter, not both.", nameof(record));
     }
 
     /// <summary>Converts the times that <see cref="Schedule"/> set to the brokers' clock.</summary>

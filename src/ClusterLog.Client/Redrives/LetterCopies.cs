@@ -151,7 +151,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     {
         if (letter.Record.GetHeader(LetterHeaders.Content) is not null)
         {
-            return new(ErrorCode.InvalidArgument, "it holds no copy of its record.");
+            return new(ErrorCode.InvalidArgument, "it contains no copy of the original record.");
         }
 
         try
@@ -204,6 +204,6 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
 
     private static ClusterLogException Refuse(LeasedRecord letter, ErrorCode code, string reason) => new(
         code,
-        $"The letter at offset {letter.Record.Offset} of {letter.Record.Partition} cannot be redriven as a copy, "
-        + $"and stays: {reason}");
+        $"The dead letter at offset {letter.Record.Offset} of {letter.Record.Partition} was kept, "
+        + $"because it cannot be redriven as a copy: {reason}");
 }

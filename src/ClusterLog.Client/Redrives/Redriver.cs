@@ -72,7 +72,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
         return _copies.Refusal is { } refusal
             ? throw new ClusterLogException(
-                refusal.Code, $"{_redriven} letters were redriven, {_gone} were not. {refusal.Message}", refusal)
+                refusal.Code, $"{_redriven} dead letters were redriven, {_gone} were not. {refusal.Message}", refusal)
             : new RedriveResult(_redriven, _gone);
     }
 
@@ -119,7 +119,8 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             {
                 throw new ClusterLogException(
                     ErrorCode.QueueFull,
-                    $"{_redriven} letters were redriven. The others stay, because their queue is at its depth limit.");
+                    $"{_redriven} dead letters were redriven. The others were kept, "
+                    + "because their queue is at its depth limit.");
             }
 
             letters = postponed;

@@ -7,7 +7,7 @@ public sealed class RequestFailedException : ClusterLogException
 {
     /// <summary>Creates an exception with a default message.</summary>
     public RequestFailedException()
-        : this("The responder has failed on a request.")
+        : this("The responder failed to handle a request.")
     {
     }
 

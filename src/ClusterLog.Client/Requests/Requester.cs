@@ -29,7 +29,9 @@ internal sealed class Requester(ClusterAccess access) : IAsyncDisposable
         {
             if (Interlocked.Increment(ref _underWay) > RequestsMax)
             {
-                throw new ClusterLogException(ErrorCode.TooManyRequests, $"{RequestsMax} requests of this client wait for their replies.");
+                throw new ClusterLogException(
+                    ErrorCode.TooManyRequests,
+                    $"Too many requests are waiting for replies; the limit is {RequestsMax} per client.");
             }
 
             // Not before the reader is in place: else the reply might come where nobody reads yet.
@@ -53,7 +55,8 @@ internal sealed class Requester(ClusterAccess access) : IAsyncDisposable
                 await reader.Completion.ConfigureAwait(false);
             }
 
-            throw new ClusterLogException(ErrorCode.RequestTimedOut, $"No reply to a request to '{topic}' came within {options.Timeout}.");
+            throw new ClusterLogException(
+                ErrorCode.RequestTimedOut, $"The request to '{topic}' got no reply within {options.Timeout}.");
         }
         finally
         {

@@ -10,7 +10,8 @@ namespace ClusterLog.Client;
 public static class Serializers
 {
     internal const string NeedsReflection =
-        "JSON of types that are not described at compile time needs reflection: give a JsonTypeInfo of a JsonSerializerContext.";
+        "JSON serialization without source generation needs reflection. "
+        + "Pass a JsonTypeInfo from a JsonSerializerContext.";
 
     private const string MessagePackNeedsReflection = "MessagePack generates formatters at run time by reflection.";
 

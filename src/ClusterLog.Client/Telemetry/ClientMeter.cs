@@ -14,28 +14,29 @@ internal static class ClientMeter
     private static readonly Meter Meter = new(ClientTelemetry.Name, typeof(ClientMeter).Assembly.GetName().Version?.ToString(3));
 
     private static readonly Counter<long> SentRecords = Meter.CreateCounter<long>(
-        "messaging.client.sent.messages", "{message}", "Records that were delivered, or, with error.type, have failed");
+        "messaging.client.sent.messages", "{message}", "Records sent; failed ones are tagged with error.type");
 
     private static readonly Histogram<double> SendDuration = CreateDuration(
-        "messaging.client.operation.duration", "From the first time that a batch was sent to its outcome");
+        "messaging.client.operation.duration", "Time from the first send of a batch to its outcome");
 
     private static readonly Histogram<double> ProcessDuration = CreateDuration(
         "messaging.process.duration", "Duration of one call of a group's or subscription's handler");
 
     private static readonly Counter<long> ConsumedRecords = Meter.CreateCounter<long>(
-        "messaging.client.consumed.messages", "{message}", "Records that were given to the application");
+        "messaging.client.consumed.messages", "{message}", "Records delivered to the application");
 
     private static readonly Counter<long> SentBatches = Meter.CreateCounter<long>(
         "clusterlog.client.sent.batches", "{batch}", "Batches that were sent, each counted once");
 
     private static readonly Counter<long> SentBytes = Meter.CreateCounter<long>(
-        "clusterlog.client.sent.bytes", "By", "The bytes of those batches, compressed if they are");
+        "clusterlog.client.sent.bytes", "By", "Bytes of sent batches, after compression");
 
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>(
-        "clusterlog.client.retries", "{batch}", "How often batches were sent again");
+        "clusterlog.client.retries", "{batch}", "Batch retries");
 
     private static readonly Histogram<double> RequestDuration = CreateDuration(
-        "clusterlog.client.request.duration", "From handing a request to a connection to its answer; a fetch may wait for records");
+        "clusterlog.client.request.duration",
+        "Time from queuing a request to its response, including a fetch's wait for records");
 
     private static readonly UpDownCounter<long> Stalled = Meter.CreateUpDownCounter<long>(
         "clusterlog.client.processing.stalled", "{message}", "Records that a group has been processing for longer than StallWarningAfter");
@@ -49,7 +50,7 @@ internal static class ClientMeter
             "clusterlog.client.buffer.bytes",
             static () => Buffers.Values.Sum(static bytesUsed => bytesUsed()),
             "By",
-            "Bytes of records in the buffers of all producers that are not yet delivered");
+            "Bytes of undelivered records in the buffers of all producers");
     }
 
     public static bool TimesRequests => RequestDuration.Enabled;

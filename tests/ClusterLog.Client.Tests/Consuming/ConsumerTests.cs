@@ -169,7 +169,7 @@ public sealed class ConsumerTests : IAsyncDisposable
             _cluster.BeforeFetch = offset => _partitions[0].LogStart = offset > 0 ? 35 : 0;
             var error = await Assert.ThrowsAsync<ClusterLogException>(() => Text.ReadAsync(_client, options));
             Assert.Equal(ErrorCode.OffsetOutOfRange, error.Code);
-            Assert.Contains("from 35 up to, not including, 40", error.Message, StringComparison.Ordinal);
+            Assert.Contains("log start offset 35, high watermark 40", error.Message, StringComparison.Ordinal);
         }
         else
         {

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using ClusterLog.Client.Testing.Tests;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Tests.Groups;
@@ -16,6 +18,23 @@ public sealed class ConsumingTests : GroupTest
 
         Assert.All(Enumerable.Range(0, Partitions), partition => Assert.Equal(100, Group.OffsetOf(Id(partition))));
         Assert.Single(Group.Left);
+    }
+
+    [Fact]
+    public async Task Consume_OnlyMemberOfANewGroup_LogsItsCommittedOffsets()
+    {
+        await ProduceAsync(1, partitions: 1);
+        using var log = new RecordingLoggers();
+        await using var client = Cluster.CreateClient(loggers: log);
+        await using (var consumer = client.JoinGroup(Options))
+        {
+            await ReadAsync(consumer, 1);
+        }
+
+        Assert.Contains(log.Messages, message => Regex.IsMatch(
+            message, @"Group g: assigned t/0 at epoch \d+ \(committed offset: none\)\.$"));
+        Assert.Contains(log.Messages, static message =>
+            message.EndsWith("Group g: released t/0 (committed offset: 1).", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -100,7 +119,7 @@ public sealed class ConsumingTests : GroupTest
         await using var consumer = Client.JoinGroup(Options with { WhenNotCommitted = OffsetResetPolicy.Fail });
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => ReadAsync(consumer, 1));
         Assert.Equal(ErrorCode.OffsetOutOfRange, error.Code);
-        Assert.Contains("'g' has committed no offset of t/", error.Message, StringComparison.Ordinal);
+        Assert.Contains("'g' has no committed offset for t/", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

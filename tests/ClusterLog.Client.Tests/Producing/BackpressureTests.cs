@@ -25,7 +25,7 @@ public sealed class BackpressureTests : IAsyncDisposable
         await using var producer = client.CreateProducer(
             new ProducerOptions { Linger = TimeSpan.Zero, DeliveryTimeout = TimeSpan.FromSeconds(30) });
         var call = producer.ProduceAsync(Text.Record("x"), Cancel);
-        while (!log.Messages.Any(static message => message.Contains("pauses for 01:00:00", StringComparison.Ordinal)))
+        while (!log.Messages.Any(static message => message.Contains("t/0 in 01:00:00", StringComparison.Ordinal)))
         {
             await Task.Delay(1, Cancel);
         }

@@ -32,7 +32,7 @@ public sealed class UnheardFailureTests : IAsyncDisposable
         await FailAsync(producer, ErrorCode.RecordTooLarge, records: 3);
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => producer.FlushAsync(Cancel));
         Assert.Equal(ErrorCode.RecordTooLarge, error.Code);
-        Assert.Contains("3 records for t/0", Assert.Single(_log.Warnings), StringComparison.Ordinal);
+        Assert.Contains("3 records to t/0", Assert.Single(_log.Warnings), StringComparison.Ordinal);
 
         await producer.EnqueueAsync(Text.Record("good"), null, Cancel);
         await producer.FlushAsync(Cancel);
@@ -58,7 +58,7 @@ public sealed class UnheardFailureTests : IAsyncDisposable
         var producer = CreateProducer();
         await FailAsync(producer, ErrorCode.KeyRequired, records: 1);
         await producer.DisposeAsync();
-        Assert.Contains("1 records for t/0", Assert.Single(_log.Warnings), StringComparison.Ordinal);
+        Assert.Contains("1 records to t/0", Assert.Single(_log.Warnings), StringComparison.Ordinal);
     }
 
     // Nothing leaves by itself, so that all records are in one batch.

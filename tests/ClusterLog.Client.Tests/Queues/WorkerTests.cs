@@ -171,7 +171,7 @@ public sealed class WorkerTests : QueueTest
         await using var worker = Client.OpenWorker("s");
         var record = Assert.Single(await worker.ReceiveAsync(1, cancellationToken: Cancelled));
         Assert.Equal((2, 1), (record.Deliveries, record.Failures));
-        Assert.Contains("damaged", Settled.First().Item.Reason, StringComparison.Ordinal);
+        Assert.Contains("corrupt", Settled.First().Item.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -64,7 +64,8 @@ internal sealed class PositionFile : IDisposable
         var bytes = position.ToBytes();
         if (bytes.Length > PlaceBytes)
         {
-            throw new IOException($"{position.Runs.Count} gaps between processed records are more than a position holds.");
+            throw new IOException(
+                $"The position file cannot store {position.Runs.Count} gaps between processed records.");
         }
 
         RandomAccess.Write(_file, bytes, position.Number % 2 * PlaceBytes);

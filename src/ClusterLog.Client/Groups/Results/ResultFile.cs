@@ -31,7 +31,8 @@ internal sealed class ResultFile : IDisposable
         {
             _results.Dispose();
             throw new InvalidDataException(
-                $"'{path}' had {position.Current.Length} bytes of results, and has {length}: somebody else has changed it.");
+                $"'{path}' has {length} bytes instead of the expected {position.Current.Length}. "
+                + "It was modified externally.");
         }
 
         _results.SetLength(position.Current.Length);
@@ -144,7 +145,9 @@ internal sealed class ResultFile : IDisposable
     {
         if (_failure is not null)
         {
-            throw new IOException($"'{_results.Name}' takes no more results, since one could not be written: {_failure.Message}", _failure);
+            throw new IOException(
+                $"'{_results.Name}' accepts no more results, because an earlier write failed: {_failure.Message}",
+                _failure);
         }
     }
 

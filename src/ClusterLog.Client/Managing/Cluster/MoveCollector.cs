@@ -16,7 +16,7 @@ internal static class MoveCollector
             broker => AskAsync(access, broker.Value, cancellationToken))).ConfigureAwait(false);
         if (Array.TrueForAll(answers, static answer => answer is null))
         {
-            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker told which partitions move.");
+            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker returned the partition moves.");
         }
 
         return

@@ -39,7 +39,7 @@ internal static class StatusCollector
         var reached = answers.Where(answer => answer.Response is not null).Select(answer => answer.Response!).ToArray();
         if (reached.Length == 0)
         {
-            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker told its state.");
+            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker returned its status.");
         }
 
         var controller = snapshot.ControllerId != 0

@@ -34,7 +34,7 @@ internal sealed class GroupCollector
         if (responses.Length == 0)
         {
             throw answers.Select(static answer => answer.Error).OfType<ClusterLogException>().FirstOrDefault()
-                ?? new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker told its groups.");
+                ?? new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker returned its consumer groups.");
         }
 
         foreach (var response in responses)
@@ -55,7 +55,8 @@ internal sealed class GroupCollector
         var names = string.Join(", ", silent.Take(NamedMax)) + (silent.Length > NamedMax ? ", ..." : string.Empty);
         return new ClusterLogException(
             ErrorCode.LeaderNotAvailable,
-            $"The groups of {silent.Length} coordinators are not known: no broker answers as their leader ({names}).");
+            $"Cannot list all consumer groups: {silent.Length} of the group coordinator's logs have no reachable "
+            + $"leader ({names}).");
     }
 
     private IReadOnlyList<ConsumerGroupSummary> ToSummaries() =>

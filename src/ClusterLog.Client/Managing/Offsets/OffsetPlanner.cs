@@ -76,7 +76,7 @@ internal sealed class OffsetPlanner
             {
                 throw new ClusterLogException(
                     ErrorCode.InvalidArgument,
-                    $"The group has committed no offset in {missing}, so there is none to shift.");
+                    $"The group has no committed offset to shift in {missing}.");
             }
 
             partitions = Array.FindAll(partitions, before.ContainsKey);
@@ -86,7 +86,7 @@ internal sealed class OffsetPlanner
         {
             var where = options.Topic is null ? "any topic that exists" : $"these partitions of topic '{options.Topic}'";
             throw new ClusterLogException(
-                ErrorCode.InvalidArgument, $"The group has committed no offset in {where}, so there is none to change.");
+                ErrorCode.InvalidArgument, $"The group has no committed offset to reset in {where}.");
         }
 
         if (options.ShiftBy is not { } shift)
@@ -132,7 +132,8 @@ internal sealed class OffsetPlanner
         if (wrong.Length > 0)
         {
             var named = wrong.Take(NamedMax).Select(one => (one.Partition, Range: ranges[one.Partition], one.Position.Value))
-                .Select(static one => $"{one.Partition} holds offsets {one.Range.Earliest} up to {one.Range.Latest}, and not {one.Value}");
+                .Select(static one =>
+                    $"{one.Partition} has offsets {one.Range.Earliest} to {one.Range.Latest}, not {one.Value}");
             var more = wrong.Length > NamedMax ? $"; and {wrong.Length - NamedMax} more" : string.Empty;
             throw new ClusterLogException(ErrorCode.OffsetOutOfRange, string.Join("; ", named) + more + ".");
         }
@@ -162,7 +163,8 @@ internal sealed class OffsetPlanner
             if ((uint)number >= (uint)count)
             {
                 throw new ClusterLogException(
-                    ErrorCode.UnknownPartition, $"Topic '{topic}' has partitions 0 to {count - 1}, and not {number}.");
+                    ErrorCode.UnknownPartition,
+                    $"Topic '{topic}' has no partition {number}; its partitions are 0 to {count - 1}.");
             }
         }
 

@@ -35,7 +35,7 @@ public sealed record ResetGroupOptions
     {
         if ((To is null) == (ShiftBy is null))
         {
-            throw new ArgumentException($"Either {nameof(To)} or {nameof(ShiftBy)} is needed, and not both.");
+            throw new ArgumentException($"Set exactly one of {nameof(To)} and {nameof(ShiftBy)}.");
         }
 
         if (Create && (Topic is null || To is null))

@@ -3,6 +3,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Managing;
 
@@ -21,7 +22,8 @@ internal static class SubscriptionCollector
             .ConfigureAwait(false);
         return found is [var subscription]
             ? subscription
-            : throw new ClusterLogException(ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
+            : throw new ClusterLogException(
+                ErrorCode.UnknownSubscription, $"Subscription '{PrintableText.Shorten(name)}' does not exist.");
     }
 
     /// <summary>Asks once, for these subscriptions or all, and gives those that exist by name.</summary>
@@ -36,7 +38,7 @@ internal static class SubscriptionCollector
         if (Array.TrueForAll(answers, static answer => answer.Response is null))
         {
             throw answers.Select(static answer => answer.Error).FirstOrDefault()
-                ?? new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker told its subscriptions.");
+                ?? new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker returned its subscriptions.");
         }
 
         var now = access.Time.GetUtcNow();

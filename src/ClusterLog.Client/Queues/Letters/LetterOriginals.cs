@@ -81,5 +81,6 @@ internal sealed class LetterOriginals(ClusterAccess access, string subscription)
 
     private static ClusterLogException Unreadable(LeasedRecord letter, string header) => new(
         ErrorCode.InvalidArgument,
-        $"Offset {letter.Record.Offset} of {letter.Record.Partition} is no dead letter that can be redriven: header '{header}' is missing or wrong.");
+        $"Offset {letter.Record.Offset} of {letter.Record.Partition} cannot be redriven: "
+        + $"its dead-letter header '{header}' is missing or invalid.");
 }

@@ -34,6 +34,6 @@ internal sealed class LetterSources(ClusterAccess access)
             ? string.Empty
             : $" It holds the dead letters of {Quote(sources)}: use the source's name instead.";
         return new(
-            ErrorCode.InvalidArgument, $"Subscription '{subscription.Name}' has no topic for dead letters.{hint}");
+            ErrorCode.InvalidArgument, $"Subscription '{subscription.Name}' has no dead-letter topic.{hint}");
     }
 }

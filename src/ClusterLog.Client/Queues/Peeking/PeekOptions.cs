@@ -21,7 +21,7 @@ public sealed record PeekOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(RecordsMax, 1);
         if (!Enum.IsDefined(State))
         {
-            throw new ArgumentOutOfRangeException(nameof(State), State, "There is no such state.");
+            throw new ArgumentOutOfRangeException(nameof(State), State, "Unknown record state.");
         }
     }
 }

@@ -10,7 +10,7 @@ public sealed class LeaseLostException : ClusterLogException
 {
     /// <summary>Creates an exception that is not associated with a record.</summary>
     public LeaseLostException()
-        : this("The lease of a record is lost.")
+        : this("The lease on a record was lost.")
     {
     }
 
@@ -41,7 +41,8 @@ public sealed class LeaseLostException : ClusterLogException
         ArgumentNullException.ThrowIfNull(records);
         ArgumentOutOfRangeException.ThrowIfZero(records.Count, nameof(records));
         var first = records[0].Record;
-        var others = records.Count > 1 ? $", and {records.Count - 1} more" : string.Empty;
-        return $"The lease of offset {first.Offset} of {first.Partition} is lost{others}: another worker has got the record, or it is settled.";
+        var others = records.Count > 1 ? $" (and {records.Count - 1} more)" : string.Empty;
+        return $"The lease on offset {first.Offset} of {first.Partition}{others} was lost: "
+            + "the record was redelivered or is already settled.";
     }
 }

@@ -101,7 +101,7 @@ internal sealed partial class PollLoop
 
     private static ClusterLogException NoLeader(ClusterSnapshot snapshot, TopicPartition id) =>
         snapshot.FindTopic(id.Topic) is { Error: ErrorCode.UnknownTopic }
-            ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{id.Topic}' does not exist any more.")
+            ? new ClusterLogException(ErrorCode.UnknownTopic, $"Topic '{id.Topic}' no longer exists.")
             : snapshot.NoLeader(id);
 
     private void Pause(List<PolledPartition> partitions, ClusterLogException error)

@@ -7,7 +7,7 @@ internal static class ZeroLease
 {
     /// <summary>Why handlers cannot have one, and what to do.</summary>
     public const string Advice =
-        "Handlers need a lease that lasts, or all of them would get the same record: set a longer WorkerOptions.Lease, "
+        "With a zero lease, every handler would get the same record. Set a longer WorkerOptions.Lease, "
         + "or use OpenWorker without Prefetch.";
 
     /// <summary>Until somebody takes it, its record waits in the client as if the lease were so long.</summary>

@@ -121,7 +121,8 @@ internal sealed class PartitionSettler(
             catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
             {
                 batch.Fail(last ?? new ClusterLogException(
-                    ErrorCode.RequestTimedOut, $"No broker has said that records of {partition} are settled.", error));
+                    ErrorCode.RequestTimedOut,
+                    $"No broker confirmed the settlement of records of {partition}.", error));
             }
         }
     }
@@ -130,7 +131,8 @@ internal sealed class PartitionSettler(
     {
         await access.AwaitPartitionAsync(partition, stopping).ConfigureAwait(false);
         var leader = access.Metadata.Current.FindLeader(partition)
-            ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"Partition {partition} has no leader that is known.");
+            ?? throw new ClusterLogException(
+                ErrorCode.LeaderNotAvailable, $"Partition {partition} has no known leader.");
         try
         {
             return await access.CallAsync<SettleRequest, SettleResponse>(

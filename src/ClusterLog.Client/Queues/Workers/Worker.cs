@@ -212,7 +212,8 @@ public sealed class Worker : IWorker
         {
             throw new ClusterLogException(
                 ErrorCode.RequestTimedOut,
-                $"No broker has said within {_access.Options.RequestTimeout} that {records.Count} records of '{Subscription}' are settled.",
+                $"No broker confirmed the settlement of {records.Count} records of '{Subscription}' within "
+                + $"{_access.Options.RequestTimeout}.",
                 error);
         }
 

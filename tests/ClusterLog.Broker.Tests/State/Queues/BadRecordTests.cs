@@ -76,7 +76,7 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
 
         Assert.Equal([bytes, 1], (await ReadAsync($"{_name}.dead", 2)).Select(static letter => letter.Value!.Value.Length));
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => _client.Admin.RedriveAsync(_name, new() { Copies = true }, Cancelled));
-        Assert.StartsWith("1 letters were redriven, 1 were not", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("1 dead letters were redriven, 1 were not", error.Message, StringComparison.Ordinal);
         Assert.Equal(new RedriveResult(1, 0), await _client.Admin.RedriveAsync(_name, cancellationToken: Cancelled));
     }
 

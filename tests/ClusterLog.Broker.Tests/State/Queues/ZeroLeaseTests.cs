@@ -39,7 +39,7 @@ public sealed class ZeroLeaseTests(DefaultBroker broker) : IClassFixture<Default
     {
         await using var client = await OpenAsync("handlers", "0");
         var own = await Assert.ThrowsAsync<ArgumentException>(() => WorkAsync(TimeSpan.Zero));
-        Assert.Contains("Handlers need a lease that lasts", own.Message, StringComparison.Ordinal);
+        Assert.Contains("every handler would get the same record", own.Message, StringComparison.Ordinal);
         var given = await Assert.ThrowsAsync<ClusterLogException>(() => WorkAsync(null));
         Assert.Equal(ErrorCode.InvalidArgument, given.Code);
         Assert.Contains("Subscription 'handlers' has a lease of 0", given.Message, StringComparison.Ordinal);
