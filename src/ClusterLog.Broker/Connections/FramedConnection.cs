@@ -262,8 +262,9 @@ internal abstract class FramedConnection
         var (code, message) = status == FrameStatus.TooLarge
             ? (
                 ErrorCode.FrameTooLarge,
-                $"The frame exceeds the maximum of {frameBytesMax} "
-                + $"bytes{(IsEstablished ? "" : HasShakenHands ? " before login" : " before the handshake")}.")
+                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
+                $"The frame is too large: a frame has at most {frameBytesMax} bytes"
+                + (IsEstablished ? "." : HasShakenHands ? " before login." : " before the handshake."))
             : (ErrorCode.MalformedRequest, "The frame length is 0; a request has at least 1 byte.");
         Services.Metrics.ConnectionClosedByBroker(status == FrameStatus.TooLarge ? "frame_too_large" : "malformed");
         Refuse(code, message);

@@ -150,7 +150,8 @@ internal static class RecordBatchValidator
         return recordsBytes > (long)count * recordBytesMax
             ? new(
                 ErrorCode.RecordTooLarge,
-                $"a record can have at most {recordBytesMax} bytes; found {recordsBytes} bytes in {count} records")
+                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
+                $"a record has at most {recordBytesMax} bytes; found {recordsBytes} bytes in {count} records")
             : null;
     }
 

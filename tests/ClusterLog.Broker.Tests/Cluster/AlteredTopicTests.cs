@@ -85,7 +85,10 @@ public sealed class AlteredTopicTests
         await producer.FlushAsync(Cancelled);
         var refused = await Assert.ThrowsAsync<ClusterLogException>(() => mixed[1]);
         Assert.Equal(ErrorCode.RecordTooLarge, refused.Code);
-        Assert.Matches(@"record 1 of 3 has \d+ bytes, but the topic's max.record.bytes is 1000\.", refused.Message);
+        Assert.Contains(
+            "a record has at most 1000 bytes (the topic's max.record.bytes), but record 1 of 3 has",
+            refused.Message,
+            StringComparison.Ordinal);
         Assert.Equal((0, 1), ((await mixed[0]).Offset.Value, (await mixed[2]).Offset.Value));
 
         Task<DeliveryReport>[] small = [.. Enumerable.Repeat(900, 5).Select(bytes => SendAsync(producer, bytes))];

@@ -52,8 +52,9 @@ internal static class RecordSizeCheck
         {
             if (reader.Encoded.Length > max && !DeadLetter.Is(record))
             {
-                return $"{partition}: record {i} of {reader.Header.RecordCount} has {reader.Encoded.Length} bytes, but "
-                    + $"the topic's max.record.bytes is {max}. The batch was not stored.";
+                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
+                return $"{partition}: a record has at most {max} bytes (the topic's max.record.bytes), but record {i} "
+                    + $"of {reader.Header.RecordCount} has {reader.Encoded.Length}. The batch was not stored.";
             }
         }
 
