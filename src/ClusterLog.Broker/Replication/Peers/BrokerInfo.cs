@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -11,13 +12,15 @@ namespace ClusterLog.Broker.Replication.Peers;
 /// <param name="HttpAddress">Where it serves health and metrics, as <c>host:port</c>; empty if nowhere.</param>
 /// <param name="Version">The version of its program, with the feature levels that it speaks; see <see cref="FeatureLevels"/>.</param>
 /// <param name="DirectoryId">The id of its data directory; another after the disk was replaced.</param>
-internal sealed record BrokerInfo(
+[WireRecord]
+internal sealed partial record BrokerInfo(
     int BrokerId, string ClientHost, int ClientPort, string PeerAddress, string HttpAddress, string Version, long DirectoryId)
 {
     /// <summary>
     /// The metadata entry that first named this data directory. Replicas placed on the broker before it were in an
     /// earlier directory: what they knew is lost, and this one must not speak in their name.
     /// </summary>
+    [WireIgnore]
     public LogIndex DirectorySince { get; init; }
 
     /// <summary>The version of its program alone.</summary>
@@ -27,11 +30,14 @@ internal sealed record BrokerInfo(
     public FeatureLevels Levels => FeatureLevels.Read(Version).Levels;
 
     /// <summary>What it is for; set by an operator, and kept when it registers again.</summary>
+    [WireIgnore]
     public BrokerState State { get; init; }
 
     /// <summary>Which brokers are lost together, such as a rack or a zone, by its own setting; empty where that says nothing.</summary>
+    [WireOptional]
     public string Rack { get; init; } = string.Empty;
 
     /// <summary>Where Kafka clients connect, as <c>host:port</c>; empty without that listener.</summary>
+    [WireOptional]
     public string KafkaAddress { get; init; } = string.Empty;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Accounts;
 
@@ -11,9 +12,12 @@ namespace ClusterLog.Broker.State.Accounts;
 /// </param>
 /// <param name="Roles">In ordinal order.</param>
 /// <param name="CredentialVersion">The index of the entry that created the user or last changed the password.</param>
-internal sealed record UserAccount(string Name, ImmutableArray<ScramVerifier> Verifiers, ImmutableArray<string> Roles, long CredentialVersion)
+[WireRecord]
+internal sealed partial record UserAccount(
+    string Name, ImmutableArray<ScramVerifier> Verifiers, ImmutableArray<string> Roles, long CredentialVersion)
 {
     /// <summary>The index of the entry that created the user; 0 if that was below the gateways' feature level.</summary>
+    [WireOptional]
     public long CreatedVersion { get; init; }
 
     public bool IsAdmin => Roles.Contains(SecurityNames.Admin);

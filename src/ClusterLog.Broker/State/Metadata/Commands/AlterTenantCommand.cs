@@ -1,13 +1,16 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Creates, updates or deletes a tenant. It never changes the tenant's resources.</summary>
 /// <param name="ChangeId">Drawn once per request, so that a delayed retry cannot undo a later change.</param>
 /// <param name="Change">Validated by the proposer.</param>
-internal sealed record AlterTenantCommand(long ChangeId, TenantChange Change) : MetadataCommand
+[Command(124, Level = FeatureLevel.Tenants, Feature = FeatureGate.ManagingTenants)]
+internal sealed partial record AlterTenantCommand(long ChangeId, TenantChange Change) : MetadataCommand
 {
     public Applied ApplyTo(MetadataSnapshot before)
     {

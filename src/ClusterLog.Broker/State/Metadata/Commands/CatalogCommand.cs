@@ -1,20 +1,39 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>A command about the catalog or a queue's lifetime. Needs <see cref="Foundation.Features.FeatureLevel.Gateways"/>.</summary>
-internal abstract record CatalogCommand : MetadataCommand;
+internal abstract record CatalogCommand : MetadataCommand
+{
+    protected const string Feature = "using the catalog or managing queues";
+}
 
 /// <summary>Applies all changes or none. The payload of its result is the new version, also for a retry with the same id.</summary>
-internal sealed record AlterCatalogCommand(long ChangeId, IReadOnlyList<CatalogChange> Changes) : CatalogCommand;
+[Command(90, Level = FeatureLevel.Gateways, Feature = Feature)]
+internal sealed partial record AlterCatalogCommand(long ChangeId, IReadOnlyList<CatalogChange> Changes)
+    : CatalogCommand
+{
+    public override (int Level, string What) NeededByValues() =>
+        Changes.Any(static change => change.Entry.CheckedTargets != 0)
+            ? (FeatureLevel.QueueModel, "a route that grants access")
+            : FeatureGate.None;
+}
 
 /// <summary>Creates the topic if it is given and missing, then the subscription, then applies the changes: all or nothing.</summary>
-internal sealed record CreateQueueCommand(CreateTopicCommand? Topic, CreateSubscriptionCommand Subscription, IReadOnlyList<CatalogChange> Changes)
-    : CatalogCommand;
+[Command(91, Level = FeatureLevel.Gateways, Feature = Feature)]
+internal sealed partial record CreateQueueCommand(
+    [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadTopic))] CreateTopicCommand? Topic,
+    [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadSubscription))]
+    CreateSubscriptionCommand Subscription,
+    IReadOnlyList<CatalogChange> Changes) : CatalogCommand;
 
 /// <summary>Adds or removes the <see cref="Attachment"/> that an entry encodes. A queue id of zero matches any queue of the name.</summary>
-internal sealed record AttachQueueCommand(LogIndex QueueId, CatalogEntry Entry) : CatalogCommand;
+[Command(92, Level = FeatureLevel.Gateways, Feature = Feature)]
+internal sealed partial record AttachQueueCommand(LogIndex QueueId, CatalogEntry Entry) : CatalogCommand;
 
 /// <summary>Deletes a subscription and the topic that was created for it. With <c>IfIdle</c>, only an unattached one with an idle timeout.</summary>
-internal sealed record DeleteQueueCommand(string Name, LogIndex QueueId, bool IfIdle) : CatalogCommand;
+[Command(93, Level = FeatureLevel.Gateways, Feature = Feature)]
+internal sealed partial record DeleteQueueCommand(string Name, LogIndex QueueId, bool IfIdle) : CatalogCommand;

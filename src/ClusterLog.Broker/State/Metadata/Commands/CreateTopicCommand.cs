@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -13,13 +15,26 @@ namespace ClusterLog.Broker.State.Metadata;
 /// For each partition the brokers of its replicas, preferred leader first. Empty in a request that travels to the
 /// leader, who fills it in before proposing, since only the leader sees the newest load.
 /// </param>
-internal sealed record CreateTopicCommand(
+[Command(Kind)]
+internal sealed partial record CreateTopicCommand(
     string Name,
     int PartitionCount,
     int ReplicaCount,
     long CreationId,
     ImmutableArray<ImmutableArray<int>> Placement) : MetadataCommand
 {
+    public const int Kind = 2;
+
     /// <summary>The topic's settings.</summary>
+    [WireOptional]
+    [WireCodec(typeof(TopicConfigCodec))]
     public TopicConfig Config { get; init; } = TopicConfig.Default;
+
+    public override (int Level, string What) NeededByValues() => Name switch
+    {
+        _ when CreationId != InternalTopics.CreationId || Config.IsRestoring => SettingsGate.Needed(Config),
+        InternalTopics.Audit => (FeatureLevel.Security, "the audit topic"),
+        InternalTopics.Transactions => (FeatureLevel.Transactions, "a transaction"),
+        _ => (FeatureLevel.Groups, "using consumer groups"),
+    };
 }

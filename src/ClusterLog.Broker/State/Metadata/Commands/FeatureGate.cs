@@ -1,13 +1,19 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Keeps out of the metadata's log what not every broker can read yet. Pure.</summary>
 internal static class FeatureGate
 {
+    public const string ManagingTenants = "managing tenants";
+
+    /// <summary>What a command needs if every version can read it.</summary>
+    public static (int Level, string What) None => (FeatureLevel.First, string.Empty);
+
+    public static (int Level, string What) Tenants => (FeatureLevel.Tenants, ManagingTenants);
+
     /// <summary>
     /// Why a command must not be proposed, or asked of the leader, at the cluster's level; null where it may be. A level
     /// never falls, so what may be proposed now may be applied whenever it comes to that.
@@ -62,46 +68,9 @@ internal static class FeatureGate
         $"The cluster's feature level is {snapshot.FeatureLevel}, and {what} needs {needed}: {WhoHoldsBack(snapshot, needed)}.";
 
     /// <summary>The level from which on a command may be in the metadata's log, and what it is for, in words.</summary>
-    public static (int Level, string What) Needed(MetadataCommand command) => command switch
+    public static (int Level, string What) Needed(MetadataCommand command)
     {
-        AlterTenantCommand or AlterSecurityCommand { TenantAdministrator: not null } or { IgnoresTenantLimits: true }
-            or FinishRestoreCommand { Accounts: { Tenants.IsEmpty: false } or { DelegatedAcls.IsEmpty: false } } =>
-            (FeatureLevel.Tenants, "managing tenants"),
-        FinishRestoreCommand or CreateTopicCommand { Config.IsRestoring: true } => (FeatureLevel.ObjectStorage, "a restore"),
-        NameClusterCommand => (FeatureLevel.Joining, "giving the cluster an id"),
-        JoinBrokerCommand => (FeatureLevel.Joining, "taking a broker in"),
-        RemoveBrokerCommand => (FeatureLevel.Joining, "removing a broker"),
-        SetMetadataVotersCommand => (FeatureLevel.Joining, "choosing who votes on the metadata"),
-        CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Audit } => (FeatureLevel.Security, "the audit topic"),
-        CreateTopicCommand { CreationId: InternalTopics.CreationId, Name: InternalTopics.Transactions } => (FeatureLevel.Transactions, "a transaction"),
-        CreateTopicCommand { CreationId: InternalTopics.CreationId } => (FeatureLevel.Groups, "having consumer groups"),
-        CreateTopicCommand { Config.RemoteStorage: true } or AlterTopicCommand { Change.HasTiering: true } => (FeatureLevel.ObjectStorage, "tiered storage"),
-        CreateTopicCommand { Config.SegmentBytes: not TopicConfig.Unlimited } or AlterTopicCommand { Change.SegmentBytes: not null } =>
-            (FeatureLevel.Kafka, "segment.bytes"),
-        CreateTopicCommand { Config.Depth.Overflow: Overflow.DropOldest } or AlterTopicCommand { Change.Depth.Overflow: Overflow.DropOldest } =>
-            (FeatureLevel.WideQueues, "overflow=drop-oldest of a topic"),
-        CreateTopicCommand { Config.IsOfQueueControl: true } or AlterTopicCommand { Change.IsOfQueueControl: true } =>
-            (FeatureLevel.QueueControl, "limits of depth, cleanup=acked, and deduplication.window"),
-        CreateTopicCommand { Config.MaxRecordBytes: not TopicConfig.Unlimited } => (FeatureLevel.Settings, "max.record.bytes"),
-        AlterTopicCommand { IsWide: true } => (FeatureLevel.Settings, "changing durability or max.record.bytes"),
-        ReachDurabilityCommand => (FeatureLevel.Settings, "changing durability"),
-        AlterCatalogCommand alter when alter.Changes.Any(static change => change.Entry.CheckedTargets != 0) =>
-            (FeatureLevel.QueueModel, "a route that grants access"),
-        CatalogCommand => (FeatureLevel.Gateways, "using the catalog or managing queues"),
-        CreateSubscriptionCommand { Settings.Policy.IsSet: true } or CreatePatternSubscriptionCommand { Settings.Policy.IsSet: true }
-            or AlterSubscriptionCommand { Change.Policy.IsSet: true } =>
-            (FeatureLevel.Gateways, "ttl, discards, requeue, crash.isolation, idle.timeout or auto.delete"),
-        CreatePatternSubscriptionCommand => (FeatureLevel.QueueControl, "a subscription to a pattern of topics"),
-        CreateSubscriptionCommand { Settings.Depth.IsSet: true } or AlterSubscriptionCommand { Change.Depth: not null } =>
-            (FeatureLevel.QueueControl, "limits of depth"),
-        CreateSubscriptionCommand { Settings.IsWide: true } or AlterSubscriptionCommand { Change.IsWide: true } =>
-            (FeatureLevel.Deliveries, "order, priority, routing.keys, filter and dead.keys of a subscription"),
-        CreateSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand => (FeatureLevel.Queues, "having subscriptions"),
-        RegisterBrokerCommand { Broker.KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
-        AlterSecurityCommand { Change.KeyId.Length: > 0 } => (FeatureLevel.Gateways, "managing access keys"),
-        AlterSecurityCommand alter when alter.Change.Acls.Any(static acl => acl.ResourceType == AclResourceType.TransactionalId) =>
-            (FeatureLevel.Transactions, "an ACL on transactional ids"),
-        AlterSecurityCommand => (FeatureLevel.Security, "managing users, ACLs and quotas"),
-        _ => (FeatureLevel.First, string.Empty),
-    };
+        var (ofKind, ofValues) = (MetadataCommandCodec.Needed(command), command.NeededByValues());
+        return command.IgnoresTenantLimits ? Tenants : ofValues.Level > ofKind.Level ? ofValues : ofKind;
+    }
 }

@@ -1,11 +1,18 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Makes all topics of a restore available at once, together with the ACLs that protect them. Existing users and quotas stay.</summary>
-internal sealed record FinishRestoreCommand(long RestoreId, SecuritySnapshot Accounts) : MetadataCommand
+[Command(83, Level = FeatureLevel.ObjectStorage, Feature = "a restore")]
+internal sealed partial record FinishRestoreCommand(
+    long RestoreId, [WireCodec(typeof(SecurityCodec))] SecuritySnapshot Accounts) : MetadataCommand
 {
+    public override (int Level, string What) NeededByValues() =>
+        Accounts.Tenants.IsEmpty && Accounts.DelegatedAcls.IsEmpty ? FeatureGate.None : FeatureGate.Tenants;
+
     public Applied ApplyTo(MetadataSnapshot before)
     {
         var existing = before.Security;

@@ -1,295 +1,92 @@
-using System.Buffers;
-using System.Collections.Immutable;
-using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
-/// The commands as MessagePack arrays that begin with their kind. They stand in logs for ever: never reuse a kind,
-/// append fields only at the end. A reader skips fields that it does not know. A kind that earlier versions do not know is
-/// proposed only from a feature level on: <see cref="FeatureGate.Needed"/>.
+/// Encodes and decodes metadata commands. The generator writes the codec from the <see cref="CommandAttribute"/> of
+/// each command; this part holds the kinds that have no record of their own.
 /// <code>
-/// 1 RegisterBroker       [1, brokerId, clientHost, clientPort, peerAddress, httpAddress, version, directoryId, rack?, kafkaAddress?]
-///                        empty fields at the end are absent
-/// 2 CreateTopic          [2, name, partitionCount, replicaCount, creationId, [[brokerId ...] ...], config?]
-///                        config: <see cref="TopicConfigCodec"/>; absent where it is the default
-/// 3 DeleteTopic          [3, name]
-/// 4 AllocateProducerIds  [4, count]
-/// 5 AssignReplicas       [5, group, [brokerId ...], expected?, askedAt?]     the last two or none of them
-/// 6 ReplaceReplica       [6, group, brokerId, incarnation, directoryId]
-/// 7 AlterTopic           [7, name, change]     change: <see cref="TopicConfigCodec"/>, nil for what stays
-/// 20 SetBrokerState      [20, brokerId, state]
-/// 21 RemoveBroker        [21, brokerId]
-/// 22 NameCluster         [22, clusterId, [founder ...]]
-/// 23 JoinBroker          [23, replacedDirectoryId, the fields of RegisterBroker, with the rack]
-/// 24 SetMetadataVoters   [24, [voter before ...], [voter ...]]
-/// 30 to 34: about moves, in MetadataCommandCodec.Moving.cs; 40 and 41: about settings, in MetadataCommandCodec.Settings.cs
-/// 45 SetFeatureLevel     [45, level]
-/// 50 to 53: about subscriptions, in MetadataCommandCodec.Subscriptions.cs
-/// 60 Guarded             [60, topic, topicId, command]     the command is not a Guarded one
-/// 70 AlterSecurity       [70, changeId, change]     change: <see cref="SecurityFields"/>
-/// 90 to 93: in <see cref="CatalogCodec"/>; never guarded or nested
-/// 123 to 125: in <see cref="TenantCommandCodec"/>
+/// 60   [60, topic, topicId, command]              Guard; the command is no envelope and no catalog command
+/// 123  [123, changeId, change, administrator]     kind 70 with a TenantAdministrator
+/// 125  [125, command]                             IgnoresTenantLimits; only as the outermost command
 /// </code>
 /// </summary>
+[CommandFamily(typeof(MetadataCommand), "a metadata command")]
 internal static partial class MetadataCommandCodec
 {
-    private const int RegisterBroker = 1;
-    private const int CreateTopic = 2;
-    private const int DeleteTopic = 3;
-    private const int AllocateProducerIds = 4;
-    private const int AssignReplicas = 5;
-    private const int ReplaceReplica = 6;
-    private const int AlterTopic = 7;
-    private const int SetFeatureLevel = 45;
     private const int Guarded = 60;
-    private const int AlterSecurity = 70;
-    private const int FinishRestore = 83;
+    private const int AlterTenantSecurity = 123;
+    private const int IgnoreTenantLimits = 125;
 
-    /// <summary>Encodes a command.</summary>
-    public static ReadOnlyMemory<byte> Encode(MetadataCommand command)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        Write(ref writer, command);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    /// <summary>Decodes a command; null with the reason in words where the bytes are none that this version knows.</summary>
-    public static MetadataCommand? Decode(ReadOnlyMemory<byte> bytes, out string? error)
-    {
-        var reader = new WireReader(bytes);
-        var command = Read(ref reader);
-        error = reader.Error;
-        return reader.Ok ? command : null;
-    }
-
-    /// <summary>Whether the bytes are a command of a kind that this version does not know, and so of a later one.</summary>
-    public static bool IsOfALaterVersion(ReadOnlyMemory<byte> bytes, out int kind)
-    {
-        var reader = new WireReader(bytes);
-        reader.ReadArrayHeader();
-        kind = reader.ReadInt32();
-        return reader.Ok && FieldCount(kind) == 0;
-    }
-
-    /// <summary>Writes a command as one MessagePack value.</summary>
-    public static void Write(ref WireWriter writer, MetadataCommand command)
+    private static bool TryWrite(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
-            case var _ when TenantCommandCodec.TryWrite(ref writer, command):
-                break;
+            case { IgnoresTenantLimits: true }:
+                WriteHeader(ref writer, IgnoreTenantLimits, 1);
+                Write(ref writer, command with { IgnoresTenantLimits = false });
+                return true;
             case { Guard: { } guard }:
-                WriteGuarded(ref writer, guard, command);
-                break;
-            case CreateTopicCommand create:
-                WriteCreateTopic(ref writer, create);
-                break;
-            case CatalogCommand catalog:
-                CatalogCodec.Write(ref writer, catalog);
-                break;
-            case DeleteTopicCommand delete:
-                WriteHeader(ref writer, DeleteTopic, 2);
-                writer.Write(delete.Name);
-                break;
-            case AllocateProducerIdsCommand allocate:
-                WriteHeader(ref writer, AllocateProducerIds, 2);
-                writer.Write(allocate.Count);
-                break;
-            case AssignReplicasCommand assign:
-                WriteAssign(ref writer, assign);
-                break;
-            case ReplaceReplicaCommand replace:
-                WriteReplace(ref writer, replace);
-                break;
-            case AlterTopicCommand or ReachDurabilityCommand:
-                WriteSettings(ref writer, command);
-                break;
-            case CreateSubscriptionCommand or CreatePatternSubscriptionCommand or AlterSubscriptionCommand or DeleteSubscriptionCommand:
-                WriteSubscriptionCommand(ref writer, command);
-                break;
-            case SetFeatureLevelCommand set:
-                WriteHeader(ref writer, SetFeatureLevel, 2);
-                writer.Write(set.Level);
-                break;
-            case AlterSecurityCommand alter:
-                WriteHeader(ref writer, AlterSecurity, 3);
-                writer.Write(alter.ChangeId);
-                SecurityFields.Write(ref writer, alter.Change);
-                break;
-            case FinishRestoreCommand finish:
-                WriteHeader(ref writer, FinishRestore, 3);
-                writer.Write(finish.RestoreId);
-                SecurityCodec.Write(ref writer, finish.Accounts);
-                break;
+                WriteHeader(ref writer, Guarded, 3);
+                writer.Write(guard.Topic);
+                WireId.Write(ref writer, guard.Id);
+                Write(ref writer, command with { Guard = null });
+                return true;
+            case AlterSecurityCommand { TenantAdministrator: { } administrator } alter:
+                WriteHeader(ref writer, AlterTenantSecurity, 3);
+                alter.WriteFields(ref writer);
+                writer.Write(administrator);
+                return true;
             default:
-                if (!TryWriteBrokerCommand(ref writer, command))
-                {
-                    WriteMoving(ref writer, command);
-                }
-
-                break;
+                return false;
         }
     }
 
-    /// <summary>Reads a command; null, and a failed reader, where there is none.</summary>
-    public static MetadataCommand? Read(ref WireReader reader, bool isGuarded = false, bool isExempt = false)
+    [Command(Guarded)]
+    private static MetadataCommand? ReadGuarded(ref WireReader reader, int count)
     {
-        var count = reader.ReadArrayHeader();
-        var kind = reader.ReadInt32();
-        if (!reader.Ok)
-        {
-            return null;
-        }
-
-        var known = FieldCount(kind);
-        if (known == 0
-            || (isGuarded && kind is Guarded or (>= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue))
-            || ((isGuarded || isExempt) && kind == TenantCommandCodec.IgnoreTenantLimits))
-        {
-            reader.Fail("a metadata command of a known kind", $"kind {kind}");
-            return null;
-        }
-
-        if (count < known)
-        {
-            reader.Fail($"{known} fields of a metadata command of kind {kind}", $"{count}");
-            return null;
-        }
-
-        var command = kind == Guarded ? ReadGuarded(ref reader) : ReadBody(ref reader, kind);
-        if (command is CreateTopicCommand create && count > known)
-        {
-            command = create with { Config = TopicConfigCodec.Read(ref reader) };
-            known++;
-        }
-        else if (command is RegisterBrokerCommand register && count > known)
-        {
-            command = new RegisterBrokerCommand(register.Broker with { Rack = reader.ReadString(), KafkaAddress = count > known + 1 ? reader.ReadString() : "" });
-            known = Math.Min(count, known + 2);
-        }
-        else if (command is AssignReplicasCommand assign && count >= known + 2)
-        {
-            command = assign with { Expected = new LogIndex(reader.ReadUInt64()), AskedAt = reader.ReadInt64() };
-            known += 2;
-        }
-
-        for (var field = known; field < count && reader.Ok; field++)
-        {
-            reader.Skip();
-        }
-
-        return reader.Ok ? command : null;
-    }
-
-    private static void WriteGuarded(ref WireWriter writer, TopicGuard guard, MetadataCommand command)
-    {
-        WriteHeader(ref writer, Guarded, 4);
-        writer.Write(guard.Topic);
-        WireId.WriteAppended(ref writer, guard.Id);
-        Write(ref writer, command with { Guard = null });
-    }
-
-    private static MetadataCommand? ReadGuarded(ref WireReader reader)
-    {
+        StateFields.Require(ref reader, count, 3, "a guarded command");
         var guard = TopicGuard.Of(reader.ReadString(), WireId.Read(ref reader));
-        return Read(ref reader, isGuarded: true) is { } command ? command with { Guard = guard } : null;
+        var command = ReadInner(ref reader, Guarded);
+        if (command is CatalogCommand)
+        {
+            reader.Fail("a command about a topic", "a catalog command");
+        }
+
+        StateFields.SkipRest(ref reader, count, 3);
+        return command is null ? null : command with { Guard = guard };
     }
 
-    private static int FieldCount(int kind) => kind switch
+    [Command(AlterTenantSecurity)]
+    private static AlterSecurityCommand? ReadTenantSecurity(ref WireReader reader, int count)
     {
-        RegisterBroker => 8,
-        CreateTopic => 6,
-        >= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue => CatalogCodec.FieldCount(kind),
-        _ when TenantCommandCodec.Has(kind) => TenantCommandCodec.FieldCount(kind),
-        DeleteTopic => 2,
-        AllocateProducerIds => 2,
-        AssignReplicas => 3,
-        ReplaceReplica => 5,
-        AlterTopic or AlterTopicWide or ReachDurability => 3,
-        SetFeatureLevel => 2,
-        Guarded => 4,
-        AlterSecurity or FinishRestore => 3,
-        >= CreateSubscription and not AddPartitionsEmpty => SubscriptionCommandFieldCount(kind),
-        _ => Math.Max(BrokerCommandFieldCount(kind), MovingFieldCount(kind)),
-    };
-
-    private static MetadataCommand? ReadBody(ref WireReader reader, int kind) => kind switch
-    {
-        RegisterBroker => new RegisterBrokerCommand(ReadBroker(ref reader)),
-        CreateTopic => new CreateTopicCommand(
-            reader.ReadString(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), ReadPlacement(ref reader)),
-        >= CatalogCodec.AlterCatalog and <= CatalogCodec.DeleteQueue => CatalogCodec.Read(ref reader, kind),
-        _ when TenantCommandCodec.Has(kind) => TenantCommandCodec.Read(ref reader, kind),
-        DeleteTopic => new DeleteTopicCommand(reader.ReadString()),
-        AssignReplicas => new AssignReplicasCommand(new GroupId(reader.ReadUInt64()), ReadBrokers(ref reader)),
-        SetFeatureLevel => new SetFeatureLevelCommand(reader.ReadInt32()),
-        FinishRestore => new FinishRestoreCommand(reader.ReadInt64(), SecurityCodec.Read(ref reader)),
-        AlterSecurity => new AlterSecurityCommand(reader.ReadInt64(), SecurityFields.ReadChange(ref reader)),
-        AlterTopic or AlterTopicWide or ReachDurability => ReadSettings(ref reader, kind),
-        >= CreateSubscription and not AddPartitionsEmpty => ReadSubscriptionCommand(ref reader, kind),
-        >= ReachAssignment => ReadMoving(ref reader, kind),
-        ReplaceReplica => new ReplaceReplicaCommand(
-            new GroupId(reader.ReadUInt64()), new ReplicaId(reader.ReadInt32(), reader.ReadUInt32()), reader.ReadInt64()),
-        AllocateProducerIds => new AllocateProducerIdsCommand(reader.ReadInt32()),
-        _ => ReadBrokerCommand(ref reader, kind),
-    };
-
-    private static void WriteCreateTopic(ref WireWriter writer, CreateTopicCommand create)
-    {
-        var hasConfig = create.Config != TopicConfig.Default;
-        writer.WriteArrayHeader(hasConfig ? 7 : 6);
-        writer.Write(CreateTopic);
-        writer.Write(create.Name);
-        writer.Write(create.PartitionCount);
-        writer.Write(create.ReplicaCount);
-        writer.Write(create.CreationId);
-        writer.WriteArrayHeader(create.Placement.Length);
-        foreach (var replicas in create.Placement)
-        {
-            WriteBrokers(ref writer, replicas);
-        }
-
-        if (hasConfig)
-        {
-            TopicConfigCodec.Write(ref writer, create.Config);
-        }
+        StateFields.Require(ref reader, count, 3, "a security change by a tenant administrator");
+        var command = AlterSecurityCommand.ReadFields(ref reader, 2);
+        var administrator = reader.ReadString();
+        StateFields.SkipRest(ref reader, count, 3);
+        return reader.Ok ? command with { TenantAdministrator = administrator } : null;
     }
 
-    private static void WriteBrokers(ref WireWriter writer, ImmutableArray<int> brokers)
+    [Command(IgnoreTenantLimits)]
+    private static MetadataCommand? ReadIgnoringTenantLimits(ref WireReader reader, int count)
     {
-        writer.WriteArrayHeader(brokers.Length);
-        foreach (var broker in brokers)
-        {
-            writer.Write(broker);
-        }
+        StateFields.Require(ref reader, count, 1, "a command that ignores tenant limits");
+        var command = ReadInner(ref reader, IgnoreTenantLimits);
+        StateFields.SkipRest(ref reader, count, 1);
+        return command is null ? null : command with { IgnoresTenantLimits = true };
     }
 
-    private static ImmutableArray<ImmutableArray<int>> ReadPlacement(ref WireReader reader)
+    /// <summary>Reads the command in an envelope. Checking its kind first bounds the recursion.</summary>
+    private static MetadataCommand? ReadInner(ref WireReader reader, int envelope)
     {
-        // A header that announces more elements than bytes are left has failed the reader: the counts are safe to size by.
-        var partitions = ImmutableArray.CreateBuilder<ImmutableArray<int>>(reader.ReadArrayHeader());
-        for (var partition = 0; partition < partitions.Capacity && reader.Ok; partition++)
+        var (count, kind) = (reader.ReadArrayHeader(), reader.ReadInt32());
+        if (kind == envelope || kind == IgnoreTenantLimits)
         {
-            partitions.Add(ReadBrokers(ref reader));
+            reader.Fail($"a command that kind {envelope} can contain", $"kind {kind}");
         }
 
-        return partitions.ToImmutable();
-    }
-
-    private static ImmutableArray<int> ReadBrokers(ref WireReader reader)
-    {
-        var brokers = ImmutableArray.CreateBuilder<int>(reader.ReadArrayHeader());
-        for (var broker = 0; broker < brokers.Capacity && reader.Ok; broker++)
-        {
-            brokers.Add(reader.ReadInt32());
-        }
-
-        return brokers.ToImmutable();
+        return Read(ref reader, kind, count);
     }
 }

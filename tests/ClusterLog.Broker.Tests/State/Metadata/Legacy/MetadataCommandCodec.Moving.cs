@@ -1,20 +1,11 @@
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <content>
-/// Commands about partitions that move, and topics that grow.
-/// <code>
-/// 30 ReachAssignment     [30, group, assignedAt]
-/// 31 CancelMove          [31, group]
-/// 32 AddPartitions       [32, name, partitionCount, [[brokerId ...] ...]]
-/// 33 SetReplicaCount     [33, name, replicaCount]
-/// 34 SetRebalancing      [34, isOn]
-/// 66 AddPartitionsEmpty  as 32, for a topic without records
-/// </code>
-/// </content>
-internal static partial class MetadataCommandCodec
+namespace ClusterLog.Broker.Tests.State.Metadata.Legacy;
+
+internal static partial class OldMetadataCommandCodec
 {
     private const int ReachAssignment = 30;
     private const int CancelMove = 31;

@@ -1,10 +1,11 @@
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <content>The commands about brokers: kinds 1 and 20 to 29.</content>
-internal static partial class MetadataCommandCodec
+namespace ClusterLog.Broker.Tests.State.Metadata.Legacy;
+
+internal static partial class OldMetadataCommandCodec
 {
     private const int SetBrokerState = 20;
     private const int RemoveBroker = 21;
@@ -12,7 +13,6 @@ internal static partial class MetadataCommandCodec
     private const int JoinBroker = 23;
     private const int SetMetadataVoters = 24;
 
-    /// <summary>A broker's fields without its rack.</summary>
     private const int BrokerFields = 7;
 
     private static int BrokerCommandFieldCount(int kind) => kind switch

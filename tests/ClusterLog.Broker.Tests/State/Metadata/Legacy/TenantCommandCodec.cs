@@ -1,17 +1,11 @@
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>
-/// The commands about tenants. Changes are <see cref="TenantFields"/> and <see cref="SecurityFields"/>.
-/// <code>
-/// 123 AlterTenantSecurity  [123, changeId, change, administrator]
-/// 124 AlterTenant          [124, changeId, change]
-/// 125 IgnoreTenantLimits   [125, command]     the outermost command only
-/// </code>
-/// </summary>
-internal static class TenantCommandCodec
+namespace ClusterLog.Broker.Tests.State.Metadata.Legacy;
+
+internal static class OldTenantCommandCodec
 {
     public const int IgnoreTenantLimits = 125;
 
@@ -27,14 +21,13 @@ internal static class TenantCommandCodec
         _ => 2,
     };
 
-    /// <summary>Returns false, and writes nothing, for a command of another family.</summary>
     public static bool TryWrite(ref WireWriter writer, MetadataCommand command)
     {
         switch (command)
         {
             case { IgnoresTenantLimits: true }:
                 WriteHeader(ref writer, IgnoreTenantLimits);
-                MetadataCommandCodec.Write(ref writer, command with { IgnoresTenantLimits = false });
+                OldMetadataCommandCodec.Write(ref writer, command with { IgnoresTenantLimits = false });
                 return true;
             case AlterTenantCommand alter:
                 WriteHeader(ref writer, AlterTenant);
@@ -59,7 +52,7 @@ internal static class TenantCommandCodec
             TenantAdministrator = reader.ReadString(),
         },
         AlterTenant => new AlterTenantCommand(reader.ReadInt64(), TenantFields.ReadChange(ref reader)),
-        _ => MetadataCommandCodec.Read(ref reader, isExempt: true) is { } command
+        _ => OldMetadataCommandCodec.Read(ref reader, isExempt: true) is { } command
             ? command with { IgnoresTenantLimits = true }
             : null,
     };

@@ -1,18 +1,10 @@
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <content>
-/// Commands about subscriptions.
-/// <code>
-/// 50 CreateSubscription         [50, name, topic, creationId, [start ...], settings]
-/// 51 AlterSubscription          [51, name, change]
-/// 52 DeleteSubscription         [52, name]
-/// 53 CreatePatternSubscription  [53, name, pattern, creationId, topicStarts, settings]
-/// settings and change: <see cref="SubscriptionCodec"/>; topicStarts: <see cref="TopicStartsCodec"/>
-/// </code>
-/// </content>
-internal static partial class MetadataCommandCodec
+namespace ClusterLog.Broker.Tests.State.Metadata.Legacy;
+
+internal static partial class OldMetadataCommandCodec
 {
     private const int CreateSubscription = 50;
     private const int AlterSubscription = 51;

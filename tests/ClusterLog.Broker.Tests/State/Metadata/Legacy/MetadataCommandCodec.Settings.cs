@@ -1,16 +1,11 @@
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <content>
-/// Settings that change while a topic is in use, and need the partitions' own logs for that.
-/// <code>
-/// 40 AlterTopic       [40, name, change]     as 7, but it may change the durability
-/// 41 ReachDurability  [41, group, at]
-/// </code>
-/// </content>
-internal static partial class MetadataCommandCodec
+namespace ClusterLog.Broker.Tests.State.Metadata.Legacy;
+
+internal static partial class OldMetadataCommandCodec
 {
     private const int AlterTopicWide = 40;
     private const int ReachDurability = 41;
