@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Tests.State.Metadata;
 /// <summary>Pins the bytes and feature levels of metadata commands, which stay in logs permanently.</summary>
 public sealed class MetadataCommandFormatTests
 {
-    internal const string GoldenPath = "tests/ClusterLog.Broker.Tests/State/Metadata/metadata-commands.golden";
+    private const string GoldenPath = "tests/ClusterLog.Broker.Tests/State/Metadata/metadata-commands.golden";
 
     private const string Guard = "943CA161C410000102030405060708090A0B0C0D0E0F";
     private const string DeleteTopic = "9203A161";
