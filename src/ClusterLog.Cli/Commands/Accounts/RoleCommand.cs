@@ -1,6 +1,9 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client;
 using ClusterLog.Client.Managing;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Accounts;
@@ -97,11 +100,33 @@ internal static class RoleCommand
         return AccountRun.Bind(host, command, async run =>
         {
             var roles = await ReadAsync(run);
+
+            // A tenant's administrator cannot see who has the built-in role, so its empty row would be false.
+            if (roles.Any(IsEmptyAdmin) && await SeesTenantsAsync(run))
+            {
+                roles = Array.FindAll(roles, static role => !IsEmptyAdmin(role));
+            }
+
             return await run.ListAsync(
                 new RoleListJson(roles),
                 ["ROLE", "ACLS", "USERS"],
                 roles.Select(static role => new[] { role.Name, HumanFormat.Count(role.Acls), string.Join(", ", role.Users) }));
         });
+    }
+
+    private static bool IsEmptyAdmin(RoleJson role) => role is { Name: SecurityNames.Admin, Users.Count: 0, Acls: 0 };
+
+    private static async Task<bool> SeesTenantsAsync(AccountRun run)
+    {
+        try
+        {
+            return (await run.Client.Admin.Tenants.ListAsync(run.Cancel)).Count > 0;
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)
+        {
+            // Older brokers have no tenants.
+            return false;
+        }
     }
 
     private static async Task<RoleJson[]> ReadAsync(AccountRun run)
