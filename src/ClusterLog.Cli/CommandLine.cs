@@ -196,7 +196,7 @@ internal sealed class CommandLine
             InvalidDataException => new ErrorReport("InvalidInput", exception.Message, null),
             IOException or UnauthorizedAccessException => new ErrorReport("InputOutput", exception.Message, null),
             _ => new ErrorReport(
-                "Internal", $"{exception.GetType().Name}: {exception.Message}", "Run again with --verbose."),
+                "Internal", $"Unexpected error: {exception.Message}", "Run again with --verbose for a stack trace."),
         };
         await _host.Console.Error.WriteLineAsync(ErrorText.Line(report, _host.Console.ErrorPalette));
         return exception is UsageException ? ExitCode.Usage : ExitCode.Failed;

@@ -15,7 +15,7 @@ public sealed class SecretTests : IDisposable
     [InlineData("{}", "(a secret)", "--set", $"JoinToken={Secret}", "--otlp-endpoint", $"http://user:{Secret}@127.0.0.1:1")]
     [InlineData("{}", "--join-token=***", $"--join-token={Secret}")]
     [InlineData("{}", "JoinToken:***", "--set", $"JoinToken:{Secret}", "--set", $"JoinTokn={Secret}")]
-    [InlineData($$"""{"Shards": two, "JoinToken": "{{Secret}}"}""", "invalid JSON literal")]
+    [InlineData($$"""{"Shards": two, "JoinToken": "{{Secret}}"}""", "invalid JSON at line 1, column 13")]
     public async Task PrintConfig_ValidOrMistypedSecret_IsNotEchoed(string json, string expected, params string[] arguments)
     {
         var (file, cancellation) = (Path.Combine(_data, "broker.json"), TestContext.Current.CancellationToken);

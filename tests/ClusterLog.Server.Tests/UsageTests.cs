@@ -29,6 +29,7 @@ public sealed class UsageTests
                     .Order(StringComparer.Ordinal));
             Assert.Contains(
                 "  --broker-id: found \"abc\"; allowed: a whole number; 1 to 65,535", server.Error);
+            Assert.Contains("  --http-listen: found no value; allowed: one value", server.Error);
         }
         finally
         {

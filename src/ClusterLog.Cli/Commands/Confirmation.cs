@@ -26,7 +26,7 @@ internal static class Confirmation
 
         if (!context.Console.IsInputTerminal)
         {
-            throw new UsageException($"{action} needs --yes where nobody can be asked.");
+            throw new UsageException($"{action} needs --yes when standard input is not a terminal.");
         }
 
         var answer = await context.Console.AskAsync($"{question}? [y/N] ", cancellationToken);

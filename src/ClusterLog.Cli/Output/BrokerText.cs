@@ -35,7 +35,7 @@ internal static class BrokerText
         table.AppendTo(text, palette);
         if (brokers.Count > 0)
         {
-            text.Append(CultureInfo.InvariantCulture, $"feature level of the cluster: {brokers[0].ClusterFeatureLevel}\n");
+            text.Append(CultureInfo.InvariantCulture, $"Cluster feature level: {brokers[0].ClusterFeatureLevel}\n");
         }
 
         return text.ToString();
@@ -44,14 +44,15 @@ internal static class BrokerText
     /// <summary>What to start, and with which token.</summary>
     public static string Add(int id, string clusterName, IReadOnlyList<string> members) =>
         $"""
-        Start the new broker with an id that is free, such as {id}, on a machine that the others can reach, with the
-        cluster's join token in its environment or file:
+        Start the new broker with an unused id, such as {id}, on a machine that the other brokers can reach.
+        Put the cluster's join token in its environment or configuration file:
 
           CLUSTERLOG__JoinToken=... clusterlog-server run --broker-id {id} --cluster-name {clusterName} \
             --join {string.Join(",", members)} \
             --client-listen HOST:9400 --peer-listen HOST:9401 --http-listen HOST:9402 --data-dir DIR
 
-        It joins by itself; clusterlog broker list shows it then. Partitions do not move to it by themselves.
+        It joins automatically and appears in `clusterlog broker list`. To move existing partitions to it, run
+        `clusterlog rebalance --execute`.
 
         """;
 }

@@ -18,21 +18,31 @@ internal sealed record ClusterHealth(
     {
         var conditions = status.Groups.ToDictionary(group => group.GroupId, GroupConditions.Of);
         var problems = new List<string>();
-        Add(problems, status.Brokers.Count(broker => !broker.IsReachable), "broker", "not reachable");
+        Add(problems, status.Brokers.Count(broker => !broker.IsReachable), "broker", "unreachable");
         if (status.ControllerId is not { Value: not 0 })
         {
             problems.Add("no controller");
         }
 
-        Add(problems, Count(GroupCondition.Leaderless), "group", "without a leader");
-        Add(problems, Count(GroupCondition.Failed), "group", "with a failed replica");
-        Add(problems, Count(GroupCondition.Differ), "group", "with replicas that differ");
+        AddLogs(GroupCondition.Leaderless, "without a leader");
+        AddLogs(GroupCondition.Failed, "with a failed replica");
+        AddLogs(GroupCondition.Differ, "with diverged replicas");
         Add(problems, status.Totals.Lost, "partition", "lost");
-        Add(problems, status.Unanswered.Count, "partition", "of which no broker that answers has a replica");
-        problems.AddRange(status.TopicsLackingReplicas.Select(static topic => $"topic {topic} has yet to gain replicas on the added brokers"));
+        Add(problems, status.Unanswered.Count, "partition", "without a reachable replica");
+        problems.AddRange(status.TopicsLackingReplicas.Select(
+            static topic => $"topic {topic} is waiting for replicas on the added brokers"));
         return new ClusterHealth(problems, conditions);
 
-        int Count(GroupCondition condition) => conditions.Values.Count(value => value == condition);
+        void AddLogs(GroupCondition condition, string what)
+        {
+            var groups = status.Groups.Where(group => conditions[group.GroupId] == condition).ToList();
+            if (groups.Exists(static group => group.Topic is null))
+            {
+                problems.Add($"metadata log {what}");
+            }
+
+            Add(problems, groups.Count(static group => group.Topic is not null), "partition", what);
+        }
     }
 
     private static void Add(List<string> problems, int count, string noun, string what)

@@ -94,7 +94,7 @@ internal static class ConsumerGroupText
         if (!changes.IsDone && changes.MemberCount > 0)
         {
             var members = HumanFormat.Count(changes.MemberCount, "member");
-            text.Append(palette.Paint(Tone.Warning, $"It has {members}, which must stop first.")).Append('\n');
+            text.Append(palette.Paint(Tone.Warning, $"Stop its {members} first.")).Append('\n');
         }
 
         return text.ToString();
@@ -118,7 +118,8 @@ internal static class ConsumerGroupText
 
     private static TextTable Members(ConsumerGroupDescription group)
     {
-        var table = new TextTable("MEMBER", "INSTANCE", "CLIENT", "HOST", "RACK", ">SESSION", ">PARTITIONS", ">LETTING GO");
+        var table = new TextTable(
+            "MEMBER", "INSTANCE", "CLIENT", "HOST", "RACK", ">SESSION", ">PARTITIONS", ">REVOKING");
         foreach (var member in group.Members)
         {
             table.Add(
@@ -162,9 +163,10 @@ internal static class ConsumerGroupText
             var warning = partition switch
             {
                 { Missed: > 0 and var missed } =>
-                    $"{HumanFormat.Count(missed, "record")} of {partition.Partition} were deleted before the group came to them.",
+                    $"{partition.Partition}: {HumanFormat.Count(missed, "unread record")} already deleted.",
                 { CommittedOffset: { } committed, LatestOffset: { } latest } when committed > latest =>
-                    $"{partition.Partition} ends at {latest}, before the group's offset: it cannot go on there.",
+                    $"{partition.Partition}: committed offset {committed} is past the end ({latest}); "
+                    + "use `clusterlog group reset`.",
                 _ => null,
             };
             if (warning is not null)

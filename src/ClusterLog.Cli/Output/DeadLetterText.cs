@@ -31,11 +31,11 @@ internal static class DeadLetterText
     /// <summary>What has come of a redrive.</summary>
     public static string Redriven(string subscription, RedriveResult result, bool areCopies)
     {
-        var others = HumanFormat.Count(result.Gone, "other");
+        var kept = $"Kept {HumanFormat.Count(result.Gone, "dead letter")}";
         var gone = result.Gone == 0 ? string.Empty
             : areCopies
-                ? $"The subscription no longer has the topic of {others}, or filters them out: their letters stay.\n"
-            : $"The topic no longer holds {others}: their letters stay, and --copies produces them anew.\n";
-        return $"{HumanFormat.Count(result.Redriven, "record")} of {subscription} will be worked on again.\n{gone}";
+                ? $"{kept} whose topic or filter the subscription no longer matches.\n"
+            : $"{kept} whose original is no longer in the topic. Use --copies to produce copies.\n";
+        return $"Redrove {HumanFormat.Count(result.Redriven, "record")} to {subscription}.\n{gone}";
     }
 }

@@ -29,18 +29,19 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.UnknownTenant => "See `clusterlog tenant list`.",
         ErrorCode.TenantAlreadyExists or ErrorCode.TenantLimitExceeded => "See `clusterlog tenant describe NAME`.",
         ErrorCode.InvalidReplicaCount => "There cannot be more replicas than brokers: `clusterlog cluster status`.",
-        ErrorCode.OffsetOutOfRange => "See `clusterlog topic describe NAME` for the first and the next offset.",
-        ErrorCode.RecordTooLarge => "Raise the brokers' limit on records, or send less in one.",
+        ErrorCode.OffsetOutOfRange => "See `clusterlog topic describe NAME` for the valid offsets.",
+        ErrorCode.RecordTooLarge =>
+            "Send smaller records, or raise Limits.RecordBytesMax or max.record.bytes.",
         ErrorCode.FrameTooLarge => "Lower --batch-bytes.",
-        ErrorCode.StorageFull => "Make room on the broker's disk; it goes on by itself.",
+        ErrorCode.StorageFull => "Free disk space on the broker; writes then resume automatically.",
         ErrorCode.NotLeader or ErrorCode.StorageFailed => "See `clusterlog cluster status`.",
         // Also what the client says when it reaches no broker at all.
         ErrorCode.RequestTimedOut or ErrorCode.LeaderNotAvailable or ErrorCode.MetadataNotAvailable =>
-            "Is a broker running there? Name the brokers with --bootstrap or CLUSTERLOG_BOOTSTRAP; "
-            + "allow more time with --timeout.",
+            "Check that the brokers are running and that --bootstrap or CLUSTERLOG_BOOTSTRAP is correct, "
+            + "or raise --timeout.",
         ErrorCode.UnsupportedVersion or ErrorCode.UnknownApi =>
-            "This program and the broker are of different versions.",
-        _ when exception.IsTransient => "This may pass: try again.",
+            "The broker does not support this request; compare its version with `clusterlog --version`.",
+        _ when exception.IsTransient => "This error is transient; try again.",
         _ => null,
     };
 }

@@ -8,6 +8,6 @@ internal static class OffsetResetText
 {
     /// <summary>A line for standard error.</summary>
     public static string Warning(OffsetReset reset) =>
-        $"warning: {reset.Partition} does not hold offset {reset.From}: "
-        + $"{HumanFormat.Count(reset.Skipped, "record")} skipped, going on at {reset.To}.";
+        $"warning: {reset.Partition} offset {reset.From} is out of range: "
+        + $"{HumanFormat.Count(reset.Skipped, "record")} skipped, resuming at {reset.To}.";
 }

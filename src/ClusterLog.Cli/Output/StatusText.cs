@@ -68,7 +68,7 @@ internal static class StatusText
         var draining = broker.IsDraining ? ", draining" : string.Empty;
         if (!broker.IsReachable)
         {
-            return new Cell("not reachable: " + (broker.Error ?? "no answer") + draining, Tone.Bad);
+            return new Cell("unreachable: " + (broker.Error ?? "no response") + draining, Tone.Bad);
         }
 
         var state = (isController ? "controller" : "up") + draining;
@@ -180,7 +180,7 @@ internal static class StatusText
                     "",
                     "",
                     "",
-                    new Cell($"{follower.BrokerId} silent", Tone.Bad),
+                    new Cell($"{follower.BrokerId} unreachable", Tone.Bad),
                     TopicText.Unknown,
                     TopicText.Unknown,
                     TopicText.Unknown,
@@ -225,7 +225,7 @@ internal static class StatusText
             .Append(", failed: ").Append(HumanFormat.Count(totals.Failed))
             .Append(", lost: ").Append(HumanFormat.Count(totals.Lost))
             .Append(", unanswered: ").Append(HumanFormat.Count(totals.Unanswered))
-            .Append("; the furthest follower lacks ").Append(HumanFormat.Count(totals.EntriesBehind))
+            .Append("; maximum follower lag: ").Append(HumanFormat.Count(totals.EntriesBehind))
             .Append(totals.EntriesBehind == 1 ? " entry, " : " entries, ").Append(HumanFormat.Bytes(totals.BytesBehind))
             .Append("\n\n");
     }
@@ -236,14 +236,14 @@ internal static class StatusText
         {
             var named = status.Unanswered.Take(StatusSelection.GroupsMax).ToArray();
             var more = status.Unanswered.Count - named.Length;
-            text.Append("\nNo broker that answers has a replica of ").AppendJoin(", ", named)
+            text.Append("\nNo reachable broker has a replica of ").AppendJoin(", ", named)
                 .Append(more > 0 ? $" and {HumanFormat.Count(more)} more" : string.Empty).Append('\n');
         }
 
         if (selection.LeftOut > 0)
         {
-            text.Append('\n').Append(HumanFormat.Count(selection.LeftOut, "group")).Append(" not shown, ")
-                .Append(HumanFormat.Count(selection.UnwellLeftOut)).Append(" of them not well; --all shows all\n");
+            text.Append('\n').Append(HumanFormat.Count(selection.LeftOut, "Raft group")).Append(" not shown, ")
+                .Append(HumanFormat.Count(selection.UnwellLeftOut)).Append(" of them unhealthy; use --all\n");
         }
     }
 

@@ -50,7 +50,7 @@ internal static class SubscriptionText
         text.Append(Describe(LastMinute(subscription.Partitions))).Append('\n');
         if (subscription.Unanswered.Count > 0)
         {
-            var missing = $"Nobody tells of {HumanFormat.Count(subscription.Unanswered.Count, "partition")} now: "
+            var missing = $"No response for {HumanFormat.Count(subscription.Unanswered.Count, "partition")}: "
                 + $"{string.Join(", ", subscription.Unanswered.Select(partition => Partition(isPattern, partition)))}.";
             text.Append(palette.Paint(Tone.Warning, missing)).Append('\n');
         }
@@ -71,7 +71,7 @@ internal static class SubscriptionText
     /// <summary>From where on the records of each partition are new to a subscription.</summary>
     public static string Sought(string name, IReadOnlyList<PartitionOffset> places, Palette palette)
     {
-        var text = new StringBuilder($"Subscription {name} goes on with these records:\n");
+        var text = new StringBuilder($"Subscription {name} now resumes at these offsets:\n");
         var table = new TextTable("PARTITION", ">OFFSET");
         foreach (var place in places)
         {

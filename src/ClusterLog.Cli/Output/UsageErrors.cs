@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -45,7 +46,8 @@ internal static class UsageErrors
             .Select(candidate => candidate.Name)
             .FirstOrDefault();
         var kind = word.StartsWith('-') ? "an option" : command.Subcommands.Count > 0 ? "a command" : "expected";
-        return $"'{word}' is not {kind} here." + (nearest is null ? string.Empty : $" Did you mean '{nearest}'?");
+        var suggestion = nearest is null ? string.Empty : $" Did you mean '{nearest}'?";
+        return $"'{PrintableText.Shorten(word)}' is not {kind} here.{suggestion}";
     }
 
     /// <summary>The options of a command, including inherited ones.</summary>

@@ -9,17 +9,6 @@ namespace ClusterLog.Cli.Output;
 /// <summary>What has become of a record, for people.</summary>
 internal static class WorkEventText
 {
-    /// <summary>The event's name in tables and JSON.</summary>
-    public static string NameOf(WorkEventKind kind) => kind switch
-    {
-        WorkEventKind.Acked => "done",
-        WorkEventKind.Released => "given back",
-        WorkEventKind.DeadLettered => "dead letter",
-        WorkEventKind.Filtered => "not wanted",
-        WorkEventKind.Sought => "work again",
-        _ => kind.ToString().ToLowerInvariant(),
-    };
-
     /// <summary>An event a line.</summary>
     public static string Table(IReadOnlyList<WorkEvent> events, Palette palette)
     {
@@ -34,12 +23,21 @@ internal static class WorkEventText
         return text.ToString();
     }
 
+    private static string NameOf(WorkEventKind kind) => kind switch
+    {
+        WorkEventKind.Acked => "acknowledged",
+        WorkEventKind.Redelivered => "redriven",
+        WorkEventKind.DeadLettered => "dead-lettered",
+        WorkEventKind.Sought => "replayed",
+        _ => kind.ToString().ToLowerInvariant(),
+    };
+
     private static string Details(WorkEvent one)
     {
         List<string> details = [];
         if (one.IsTooLate)
         {
-            details.Add("too late: the lease was over, and this had no effect");
+            details.Add("ignored: the lease had ended");
         }
 
         if (one.Deliveries > 0)
@@ -49,7 +47,8 @@ internal static class WorkEventText
 
         if (one.Until is { } until)
         {
-            details.Add($"{(one.Kind is WorkEventKind.Leased or WorkEventKind.Extended ? "until" : "again from")} {Time(until)}");
+            var label = one.Kind is WorkEventKind.Leased or WorkEventKind.Extended ? "until" : "due at";
+            details.Add($"{label} {Time(until)}");
         }
 
         if (one.Reason.Length > 0)

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Output;
 
@@ -12,12 +13,23 @@ internal sealed record WorkEventsJson(string Name, int Partition, long Offset, I
         record.Offset.Value,
         [.. events.Select(static one => new WorkEventJson(
             one.At.UtcDateTime,
-            WorkEventText.NameOf(one.Kind),
+            NameOf(one.Kind),
             one.Worker,
             one.Deliveries,
             one.Until?.UtcDateTime,
             one.Reason,
             one.IsTooLate))]);
+
+    // Released programs compare these values, so they differ from the names in the table.
+    private static string NameOf(WorkEventKind kind) => kind switch
+    {
+        WorkEventKind.Acked => "done",
+        WorkEventKind.Released => "given back",
+        WorkEventKind.DeadLettered => "dead letter",
+        WorkEventKind.Filtered => "not wanted",
+        WorkEventKind.Sought => "work again",
+        _ => kind.ToString().ToLowerInvariant(),
+    };
 }
 
 /// <summary>One of these events.</summary>

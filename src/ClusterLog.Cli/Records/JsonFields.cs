@@ -85,7 +85,7 @@ internal static class JsonFields
     public static FormatException Missing(string name) => new($"the field '{name}' is missing");
 
     /// <summary>Cuts input to a length that fits in a message.</summary>
-    public static string Shorten(string text) => text.Length > QuotedCharsMax ? text[..QuotedCharsMax] + "..." : text;
+    public static string Shorten(string text) => PrintableText.Shorten(text, QuotedCharsMax);
 
     private static FormatException UnpairedSurrogate(Exception error) =>
         new("a string has a \\u escape that is half of a surrogate pair", error);

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 
@@ -80,10 +81,10 @@ internal sealed class JsonObjectReader(LineReader input)
         }
         catch (JsonException error)
         {
-            // The library appends a position that counts from 0, and from the start of this object.
+            // The library's position counts from 0, and from the start of this object.
             var start = error.LineNumber > 0 ? $" in the object that starts on line {Line}" : string.Empty;
             Line += error.LineNumber ?? 0;
-            throw new FormatException($"invalid JSON{start}: {error.Message.Split(" LineNumber:")[0]}", error);
+            throw new FormatException($"invalid JSON{start} at '{TextAt(bytes, error)}'", error);
         }
 
         var length = (int)reader.BytesConsumed;
@@ -96,5 +97,18 @@ internal sealed class JsonObjectReader(LineReader input)
         _incompleteBytes = 0;
         input.Skip(length);
         return document;
+    }
+
+    /// <summary>The rest of the line from the position of the error.</summary>
+    private static string TextAt(ReadOnlySpan<byte> bytes, JsonException error)
+    {
+        for (var line = 0; line < error.LineNumber; line++)
+        {
+            bytes = bytes[(bytes.IndexOf((byte)'\n') + 1)..];
+        }
+
+        bytes = bytes[(int)Math.Min(error.BytePositionInLine ?? 0, bytes.Length)..];
+        var end = bytes.IndexOfAny("\r\n"u8);
+        return JsonFields.Shorten(Encoding.UTF8.GetString(end < 0 ? bytes : bytes[..end]));
     }
 }

@@ -58,7 +58,7 @@ internal static class OffsetLines
                     var position = Read(document.RootElement, byTime);
                     if (!positions.TryAdd(position.Partition, position))
                     {
-                        throw new FormatException($"{position.Partition} has an offset already");
+                        throw new FormatException($"{position.Partition} is given twice");
                     }
                 }
             }
@@ -78,7 +78,7 @@ internal static class OffsetLines
         var topic = json.Text("topic") ?? throw JsonFields.Missing("topic");
         if (!TopicName.IsValid(topic))
         {
-            throw new FormatException($"'{JsonFields.Shorten(topic)}' is not the name of a topic");
+            throw new FormatException($"'{JsonFields.Shorten(topic)}' is not a valid topic name");
         }
 
         var partition = new TopicPartition(topic, (int?)json.Integer("partition", int.MaxValue) ?? throw JsonFields.Missing("partition"));
@@ -104,7 +104,7 @@ internal static class OffsetLines
 
     private static StartPosition ReadTime(JsonElement json, TopicPartition partition) => json.Text("time")?.ToLowerInvariant() switch
     {
-        null => throw new FormatException($"{partition} has no time, so it can be set by its offset only"),
+        null => throw new FormatException($"{partition} has no time, so --by-time cannot set it"),
         Latest => StartPosition.Latest,
         "earliest" => StartPosition.Earliest,
         _ => StartPosition.AtTimestamp(json.Time("time")!.Value),

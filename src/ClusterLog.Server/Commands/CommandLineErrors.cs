@@ -23,7 +23,7 @@ internal static class CommandLineErrors
             .ToList();
         errors.AddRange(parsed.Errors
             .Where(error => error.SymbolResult is OptionResult or ArgumentResult)
-            .Select(error => new OptionError(NameOf(error.SymbolResult!), error.Message, "one value")));
+            .Select(error => new OptionError(NameOf(error.SymbolResult!), Found(error), "one value")));
         if (errors.Count == 0)
         {
             errors.Add(new OptionError("the command line", "no command", string.Join(", ", names)));
@@ -36,10 +36,18 @@ internal static class CommandLineErrors
     private static IEnumerable<string> Unknown(IReadOnlyList<string> tokens) => tokens.Where((token, index) =>
         token.StartsWith('-') || index == 0 || !tokens[index - 1].StartsWith('-'));
 
+    private static string Found(ParseError error) => error.SymbolResult!.Tokens switch
+    {
+        [] => "no value",
+        [var token] => $"\"{token.Value}\"",
+        var tokens => $"{tokens.Count} values",
+    };
+
     private static string NameOf(SymbolResult result) => result switch
     {
         OptionResult option => option.Option.Name,
         ArgumentResult { Parent: OptionResult parent } => parent.Option.Name,
+        ArgumentResult argument => argument.Argument.Name,
         _ => "the command line",
     };
 

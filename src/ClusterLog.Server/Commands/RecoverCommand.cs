@@ -26,7 +26,12 @@ internal sealed class RecoverCommand
           clusterlog-server recover --config broker-1.json --lost 3,4,5 --report 1.report 2.report --execute
         """;
 
-    private readonly Option<string> _lost = new("--lost") { Description = "The brokers to give up and fence, such as 2,3.", HelpName = "IDS" };
+    private readonly Option<string> _lost = new("--lost")
+    {
+        Description = "The permanently lost brokers to remove and fence, such as 2,3.",
+        HelpName = "IDS",
+    };
+
     private readonly Option<string> _save = new("--save-report") { Description = "With several survivors: describe this one in a new file, then exit.", HelpName = "FILE" };
     private readonly Option<bool> _discard = new("--discard-unrecoverable") { Description = "Recreate partitions without a replica empty, and delete replicas without a topic." };
     private readonly Option<bool> _execute = new("--execute") { Description = "Apply the plan. This cannot be undone." };
@@ -94,7 +99,8 @@ internal sealed class RecoverCommand
     {
         var files = parsed.GetValue(_reports) ?? [];
         var recovery = new OfflineRecovery(broker, [.. files.SelectMany(static file => ReportCodec.Decode(File.ReadAllBytes(HomePath.Expand(file)), file))]);
-        recovery.EmptyDirectories.ForEach(directory => _console.Output.WriteLine($"Warning: {directory} has no readable data. What it held counts as lost."));
+        recovery.EmptyDirectories.ForEach(directory =>
+            _console.Output.WriteLine($"Warning: {directory} has no readable data. Its replicas count as lost."));
         if (parsed.GetValue(_save) is { } path)
         {
             SecretFile.Create(HomePath.Expand(path), ReportCodec.Encode([recovery.Own]));
@@ -116,7 +122,8 @@ internal sealed class RecoverCommand
 
         if (needsConsent)
         {
-            throw new RecoveryException($"Some partitions are unrecoverable. Nothing was changed. To give them up, add {_discard.Name}.");
+            throw new RecoveryException(
+                $"Some partitions are unrecoverable. Nothing was changed. To discard them, add {_discard.Name}.");
         }
 
         await recovery.ExecuteAsync(plan, TimeProvider.System, _console.DiskLayer);

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Server.Commands;
 
@@ -16,14 +17,19 @@ internal static class RecoveryText
         output.WriteLine($"Partitions that keep their majority and lose nothing: {partitions.Count(static group => group.HasMajority)} of {partitions.Length}.");
         Section("May be lost, if only the lost replicas had it", plan.Groups.Where(static group => group is { HasMajority: false, Source: not null }).Select(DescribeLoss));
         Section("Unrecoverable: no replica survives, so these restart empty", plan.Groups.Where(static group => group.Source is null).Select(static group => $"{group.Partition}"));
-        Section("Unrecoverable: the metadata lacks their topic, so these are deleted", plan.Orphans.Select(static one => $"Raft group {one.Group}, up to offset {one.NextOffset}"));
+        Section(
+            "Unrecoverable: the metadata lacks their topic, so these are deleted",
+            plan.Orphans.Select(static one =>
+                $"{GroupNames.ByDirectory(new(one.Group))}, up to offset {one.NextOffset}"));
         Section("Positions moved back to the recovered end", plan.Rewinds.Select(static one => $"{one.Reader}, {one.Topic}/{one.Partition}: from {one.From} to {one.To}"));
         Section("Open transactions, which may be partial where a majority is lost", plan.Groups.SelectMany(static group =>
             group.Outcomes.Select(one => $"{group.Partition}: {one.Producer} is {(one.IsCommitted == true ? "committed" : "aborted")}")));
         output.WriteLine();
         if (!after.Founders.Overlaps(after.Brokers.Keys))
         {
-            output.WriteLine("No founder survives. Start the replacements with Join and without Cluster, or they found a separate cluster.");
+            output.WriteLine(
+                "No founding broker survives. Start the replacements with Join and without Cluster; "
+                + "otherwise they form a separate cluster.");
         }
 
         void Section(string title, IEnumerable<string> lines)

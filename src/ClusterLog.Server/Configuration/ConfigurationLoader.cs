@@ -39,7 +39,7 @@ internal static class ConfigurationLoader
 
         if (options.Broker.ChooseEntry())
         {
-            origins["Cluster"] += $", left out: broker {options.Broker.BrokerId} is none of them and joins";
+            origins["Cluster"] += $", ignored: broker {options.Broker.BrokerId} is not listed and uses Join";
         }
 
         // A value that could not be read leaves the default behind, of which nobody wants to hear.

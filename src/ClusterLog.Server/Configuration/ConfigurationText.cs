@@ -14,7 +14,8 @@ internal static class ConfigurationText
             : $"clusterlog-server: the configuration has {errors.Count} errors:");
         foreach (var error in errors)
         {
-            writer.WriteLine(PrintableText.Escape(SecretText.Mask($"  {error}")));
+            // Masked before it is cut, because a partial secret may no longer match.
+            writer.WriteLine(PrintableText.ForError(SecretText.Mask($"  {error}")));
         }
     }
 

@@ -62,17 +62,16 @@ internal static class JsonSource
         {
             return Failed(file, string.IsNullOrWhiteSpace(json) ? "an empty file" : Describe(error));
         }
-        catch (InvalidOperationException error)
+        catch (InvalidOperationException)
         {
             // An escaped lone surrogate is only detected when its string is read.
-            return Failed(file, error.Message);
+            return Failed(file, "a \\u escape that is half of a surrogate pair");
         }
     }
 
-    // The library's message ends with a zero-based position.
+    // The library's message is left out: it can quote the rest of the file, secrets included.
     private static string Describe(JsonException error) =>
-        $"invalid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}: "
-        + error.Message.Split(" LineNumber:")[0].TrimEnd('.');
+        $"invalid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}";
 
     // Not an error: a broker may already have its data under such a name.
     private static IEnumerable<string> EncodingWarnings(List<ConfiguredValue> values) => values

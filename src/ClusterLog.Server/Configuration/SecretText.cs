@@ -7,9 +7,9 @@ internal static partial class SecretText
 {
     public static string Mask(string text) => Secrets().Replace(text, "***");
 
-    // A URL's credentials; a value attached to a secret's name; the rest of the file, which the JSON parser quotes after a bad literal.
+    // A URL's credentials, or a value attached to a secret's name.
     [GeneratedRegex(
-        """(?<=://)[^/\s]+(?=@)|(?<=(token|password|secret)[=:])[^\s"]+|(?<=').*(?=' is an invalid JSON literal)""",
-        RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.CultureInvariant)]
+        """(?<=://)[^/\s]+(?=@)|(?<=(token|password|secret)[=:])[^\s"]+""",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Secrets();
 }

@@ -108,7 +108,7 @@ internal sealed record Setting(
             path,
             option,
             description,
-            "a time, such as \"30 s\", \"500 ms\" or \"10 min\"",
+            "a duration, such as \"30 s\", \"500 ms\" or \"10 min\"",
             options => OptionText.FormatTime(get(options.Broker)),
             (options, text) =>
             {
@@ -157,7 +157,7 @@ internal sealed record Setting(
             path,
             option,
             description,
-            "a text",
+            "a string",
             options => get(options.Broker),
             (options, text) =>
             {

@@ -34,7 +34,7 @@ internal static partial class SettingTable
             "Shared secret required to join. Set it in the file or environment. Empty disables joining.",
             o => o.JoinToken, (o, v) => o.JoinToken = v) with
         {
-            Form = "a text",
+            Form = "a string",
             IsSecret = true,
         },
         Setting.Address("ClientListen", "--client-listen", "Listen address for clients.",
@@ -49,13 +49,13 @@ internal static partial class SettingTable
             "PeerAdvertised", "--peer-advertise", "Address that a joining broker advertises to other brokers.",
             o => o.PeerAdvertised, (o, v) => o.PeerAdvertised = v) with { DefaultText = "PeerListen" },
         Setting.Text("Rack", "--rack", "Failure domain, such as a rack or zone. Replicas are spread across racks.",
-            o => o.Rack, (o, v) => o.Rack = v) with { Form = "a text" },
+            o => o.Rack, (o, v) => o.Rack = v) with { Form = "a string" },
         Setting.Text("DataDirectory", "--data-dir", "Data directories, one per disk. Created if missing.",
             o => o.DataDirectory, (o, v) => o.DataDirectory = v).Normalized(ExpandPaths) with
         {
             Form = "a path, or several separated by commas",
         },
-        Setting.Number("Shards", null, "Number of single-threaded event loops that run Raft groups.",
+        Setting.Number("Shards", null, "Number of single-threaded event loops that run partitions.",
             o => o.Shards, (o, v) => o.Shards = v) with { DefaultText = "cores, at most 4" },
         Setting.Time("StallThreshold", null, "An fsync, GC pause or shard turn that takes this long is counted and logged.",
             o => o.StallThreshold, (o, v) => o.StallThreshold = v),
@@ -167,7 +167,7 @@ internal static partial class SettingTable
             o => o.Storage.SegmentFilesOpenMax, (o, v) => o.Storage.SegmentFilesOpenMax = v),
         Setting.SmallBytes(
             "Storage.SegmentFlushBytes",
-            "Committed bytes per Raft group that trigger a segment flush; 8 times this for records kept in the WAL.",
+            "Committed bytes per partition that trigger a segment flush; 8 times this for records kept in the WAL.",
             o => o.Storage.SegmentFlushBytes, (o, v) => o.Storage.SegmentFlushBytes = v),
         Setting.Time("Storage.SegmentFlushInterval", null,
             "Maximum delay before committed entries are flushed to a segment.",
@@ -187,9 +187,9 @@ internal static partial class SettingTable
             o => o.Storage.DamagedBytesMax, (o, v) => o.Storage.DamagedBytesMax = v),
         Setting.Number("Storage.DamagedFilesMax", null, "Maximum number of files kept in `damaged/`.",
             o => o.Storage.DamagedFilesMax, (o, v) => o.Storage.DamagedFilesMax = v),
-        Setting.Bytes("Storage.CheckpointBytes", "Bytes that a Raft group applies between checkpoints.",
+        Setting.Bytes("Storage.CheckpointBytes", "Bytes that a partition applies between checkpoints.",
             o => o.Storage.CheckpointBytes, (o, v) => o.Storage.CheckpointBytes = v),
-        Setting.Number("Storage.CheckpointEntries", null, "Entries that a Raft group applies between checkpoints.",
+        Setting.Number("Storage.CheckpointEntries", null, "Entries that a partition applies between checkpoints.",
             o => o.Storage.CheckpointEntries, (o, v) => o.Storage.CheckpointEntries = v),
     ];
 

@@ -124,7 +124,7 @@ internal sealed class BrokerRunner
             var reason = await failure;
             Logger.BrokerCannotGoOn(options.BrokerId, reason);
             await _console.Error.WriteLineAsync(
-                $"clusterlog-server: broker {options.BrokerId} cannot go on: {StartFailure.OneLine(reason.Message)}");
+                $"clusterlog-server: broker {options.BrokerId} failed: {StartFailure.OneLine(reason.Message)}");
         }
 
         return failures.Exists(failure => failure.IsCompleted);
@@ -138,7 +138,7 @@ internal sealed class BrokerRunner
         await Task.WhenAll(_brokers.Select(broker => broker.StopAsync(!isWholeCluster, hurry.Token)));
         if (hurry.IsCancellationRequested)
         {
-            Logger.StopCutShort(timeout.IsCancellationRequested ? "its time was up" : "a second signal came");
+            Logger.StopCutShort(timeout.IsCancellationRequested ? "it timed out" : "a second signal was received");
         }
 
         foreach (var broker in _brokers)

@@ -33,7 +33,7 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
 
     public string Describe(IReadOnlyList<BrokerOptions> brokers) => (Of(brokers[0]).Alias ?? Of(brokers[0]).Listen) is { } address
         ? $"{Name}: {(brokers[0].Tls.ClientMode == TlsMode.Off ? Prefix.Plain : Prefix.Tls)}{address}"
-        : $"{Name}: off, because one of {string.Join(", ", brokers.Select(AddressOf))} is not free";
+        : $"{Name}: off, because one of {string.Join(", ", brokers.Select(AddressOf))} is unavailable";
 
     private ListenAddress AddressOf(BrokerOptions broker) => broker.ClientListen with { Port = broker.ClientListen.Port + PortOffset };
 

@@ -36,9 +36,9 @@ public sealed class LocationTests : BackupTestBase
         var alternating = await repository.BeginAsync(first, DateTimeOffset.UnixEpoch, Token);
         await AssertFailsAsync("Choose one with --cluster-id", "restore");
         await repository.AbandonAsync(alternating, Token);
-        await AssertFailsAsync($"Cluster {second} is the one to restore into", "restore");
+        await AssertFailsAsync($"Cluster {second} is the restore target", "restore");
         var verified = await RunAsync(0, "verify");
-        Assert.Contains($"Only that of cluster {second}", verified.Error, StringComparison.Ordinal);
+        Assert.Contains($"Verifying the backup of cluster {second}", verified.Error, StringComparison.Ordinal);
         await BackupAsync("restore", "--topic", "t", "--as", "own");
         await BackupAsync("restore", "--topic", "t", "--as", "other", "--cluster-id", first);
         Assert.Equal(("0b", "0a"), (await ReadAsync("own"), await ReadAsync("other")));
@@ -63,7 +63,7 @@ public sealed class LocationTests : BackupTestBase
 
         var (_, error) = await RunAsync(0, "restore");
 
-        Assert.Contains($"Restoring that of cluster {successor}", error, StringComparison.Ordinal);
+        Assert.Contains($"Restoring the backup of cluster {successor}", error, StringComparison.Ordinal);
         Assert.Equal("0a 1b", await ReadAsync("t"));
     }
 
@@ -88,7 +88,7 @@ public sealed class LocationTests : BackupTestBase
         await AssertFailsAsync("Choose one with --cluster-id", "restore");
         await BackupAsync("prune", "--keep", "0", "--cluster-id", lost);
         await repository.AbandonAsync((await repository.ListAsync(Token))[^1].Id, Token);
-        await AssertFailsAsync("Each has no topics or is of the cluster to restore into", "restore");
+        await AssertFailsAsync("Each is empty or belongs to the target cluster", "restore");
     }
 
     [Fact]

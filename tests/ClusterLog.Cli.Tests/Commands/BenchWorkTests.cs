@@ -40,7 +40,10 @@ public sealed class BenchWorkTests
     {
         using var runner = WithRecords(50);
         Assert.Equal(0, await runner.RunAsync("bench", "work", "--topic", "T", "--warm-up", "1ms"));
-        Assert.StartsWith("Worked on 50 records of T (2 partitions, 3 replicas, 64 handlers)", runner.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Processed 50 records of T (2 partitions, 3 replicas, 64 handlers)",
+            runner.Output,
+            StringComparison.Ordinal);
         Assert.True(runner.Cluster.Acked.Count > 50);
     }
 

@@ -56,7 +56,7 @@ public sealed class CommonOptionsTests
     [InlineData("completion BASH", 0, "complete")]
     [InlineData("consume T --from -5", 2, "--last 5")]
     [InlineData("consume T --group g --from x", 2, "--from must be")]
-    [InlineData("consume T --last 1 --group g", 2, "use one of them")]
+    [InlineData("consume T --last 1 --group g", 2, "--last cannot be combined with --group.")]
     [InlineData("consume T --limit 0", 2, "--limit must be")]
     [InlineData("produce T -Z", 2, "needs --key")]
     [InlineData("produce T -H a", 2, "NAME=VALUE")]

@@ -99,7 +99,10 @@ public sealed class ConsumeGroupTests
             }
         };
         Assert.Equal(0, await runner.RunAsync("consume", "T", "--group", "g"));
-        Assert.Contains("warning: The session has ended: records of T/0 since the last commit", runner.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "warning: The group session ended. Records of T/0 since the last commit",
+            runner.Error,
+            StringComparison.Ordinal);
         Assert.Equal([Second], cluster.Committed.Keys);
     }
 

@@ -194,7 +194,9 @@ public sealed class ConsumeTests
         Assert.Equal(0, await runner.RunAsync(policy is null ? ["consume", "orders"] : ["consume", "orders", "--reset", policy]));
         Assert.Equal(expected, runner.Cluster.ConsumeOptions!.WhenOutOfRange);
         Assert.Contains(
-            "warning: orders/2 does not hold offset 5: 100 records skipped, going on at 105.", runner.Error, StringComparison.Ordinal);
+            "warning: orders/2 offset 5 is out of range: 100 records skipped, resuming at 105.",
+            runner.Error,
+            StringComparison.Ordinal);
         Assert.Empty(runner.Output);
     }
 }

@@ -43,8 +43,8 @@ public sealed class DeadLetterTests : IAsyncDisposable
     public async Task Redrive_ByAHeader_TakesThoseAndTellsWhatIsGone()
     {
         Assert.Equal(
-            "1 record of mails will be worked on again.\n"
-            + "The topic no longer holds 1 other: their letters stay, and --copies produces them anew.\n",
+            "Redrove 1 record to mails.\n"
+            + "Kept 1 dead letter whose original is no longer in the topic. Use --copies to produce copies.\n",
             await RunAsync("dlq", "redrive", "mails", "--where", "tenant=8", "--rate", "10", "--limit", "5"));
         Assert.Equal((10.0, 5), (_cluster.RedriveOptions!.Rate, _cluster.RedriveOptions.RecordsMax));
         using var document = JsonDocument.Parse(await RunAsync("dlq", "redrive", "mails", "--copies", "-o", "json"));

@@ -34,7 +34,7 @@ public sealed class GlobalOptionsTests
         runner.Variables["CLUSTERLOG_BOOTSTRAP"] = "nowhere";
         Assert.Equal(ExitCode.Usage, await runner.RunAsync("topic", "list"));
         Assert.Contains(
-            "CLUSTERLOG_BOOTSTRAP must be a comma list of HOST:PORT; found 'nowhere'.",
+            "CLUSTERLOG_BOOTSTRAP must be a comma-separated list of HOST:PORT; found 'nowhere'.",
             runner.Error,
             StringComparison.Ordinal);
     }

@@ -69,8 +69,8 @@ public sealed class GroupTests
             """
             billing: stable, 1 member, 1,234 records behind, the oldest 3 min 05 s old, nothing committed in 1 partition with records
 
-            MEMBER  INSTANCE  CLIENT  HOST      RACK  SESSION  PARTITIONS  LETTING GO
-            m-1     -         app     10.0.0.7  a      45.0 s           2           0
+            MEMBER  INSTANCE  CLIENT  HOST      RACK  SESSION  PARTITIONS  REVOKING
+            m-1     -         app     10.0.0.7  a      45.0 s           2         0
 
             TOPIC     PARTITION  COMMITTED  LATEST   LAG      BEHIND  MEMBER
             orders            0       1200    2434  1234  3 min 05 s  m-1
@@ -78,8 +78,8 @@ public sealed class GroupTests
             orders            2         10      30     0         0 s  -
             orders            3        100      30     0         0 s  -
             payments          0          7       ?     ?           ?  -
-            20 records of orders/2 were deleted before the group came to them.
-            orders/3 ends at 30, before the group's offset: it cannot go on there.
+            orders/2: 20 unread records already deleted.
+            orders/3: committed offset 100 is past the end (30); use `clusterlog group reset`.
 
             """,
             runner.Output);
@@ -162,7 +162,7 @@ public sealed class GroupTests
         using var runner = new CommandRunner { Cluster = NewCluster(hasMembers: true) };
         Assert.Equal(0, await runner.RunAsync("group", "reset", "billing", "--all-topics", "--to", "40", "--dry-run"));
         Assert.EndsWith(
-            "\nNothing was changed: 5 offsets of group billing would be set.\nIt has 1 member, which must stop first.\n",
+            "\nNothing was changed: 5 offsets of group billing would be set.\nStop its 1 member first.\n",
             runner.Output,
             StringComparison.Ordinal);
 
@@ -183,7 +183,7 @@ public sealed class GroupTests
     [InlineData("--all-topics --to earliest --create", "--create needs --topic and --to")]
     [InlineData("--topic orders --to yesterday", "--to must be earliest, latest, an offset")]
     [InlineData("--topic orders --shift 1.5", "--shift must be a whole number, such as 1 or -100; found '1.5'.")]
-    [InlineData("--topic orders --to earliest --partition 1,x", "--partition must be numbers of partitions")]
+    [InlineData("--topic orders --to earliest --partition 1,x", "--partition must be comma-separated")]
     public async Task Reset_OptionsThatMakeNoSense_AreAUsageError(string options, string expected)
     {
         using var runner = new CommandRunner { Cluster = NewCluster() };
@@ -273,10 +273,12 @@ public sealed class GroupTests
     [InlineData("", "There are no offsets to set: the input is empty.")]
     [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":1}\nhello", "Line 2: expected a JSON object")]
     [InlineData("{\"topic\":\"a\",\"partition\":0}", "Line 1: the field 'offset' is missing")]
-    [InlineData("{\"topic\":\"a/b\",\"partition\":0,\"offset\":1}", "'a/b' is not the name of a topic")]
+    [InlineData("{\"topic\":\"a/b\",\"partition\":0,\"offset\":1}", "'a/b' is not a valid topic name")]
     [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":-1}", "the field 'offset' must be a whole number, 0 or more; found -1")]
     [InlineData("null", "Line 1: expected a JSON object")]
-    [InlineData("{\"topic\":\"a\",\"partition\":0,\"offset\":1}\n{\"topic\":\"a\",\"partition\":0,\"offset\":2}", "a/0 has an offset already")]
+    [InlineData(
+        "{\"topic\":\"a\",\"partition\":0,\"offset\":1}\n{\"topic\":\"a\",\"partition\":0,\"offset\":2}",
+        "a/0 is given twice")]
     public async Task Import_OfSomethingElse_FailsAndNamesTheLine(string input, string expected)
     {
         using var runner = new CommandRunner { Cluster = NewCluster(), Input = Text(input) };

@@ -55,7 +55,7 @@ public sealed class ProduceInputTests
     [InlineData("""{"value":1,"priority":32}""", "from 0 to 31")]
     [InlineData("""{"value":1,"timestamp":"01/02/2026"}""", "must be a time")]
     [InlineData("""{"value":1,"messageId":""}""", "1 to 255 bytes")]
-    [InlineData("""{"value":'a'}""", "invalid JSON")]
+    [InlineData("""{"value":'a'}""", "invalid JSON at ''a'}'")]
     [InlineData("""{"value":1""", "ends inside a JSON object")]
     [InlineData("[", "ends inside a JSON array")]
     public async Task Produce_BadSecondLine_SendsTheFirstAndNamesTheProblem(string line, string expected, string options = "--format json")

@@ -137,7 +137,7 @@ public sealed class ProduceTests
         using var runner = NewRunner("x\n");
         Assert.Equal(ExitCode.Failed, await runner.RunAsync("produce", "T", "--partition", "3"));
         Assert.Contains(
-            "error: UnknownPartition: Topic 'T' has the partitions 0 to 0", runner.Error, StringComparison.Ordinal);
+            "error: UnknownPartition: Topic 'T' has partitions 0 to 0", runner.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class ProduceTests
         Assert.Equal(ExitCode.Failed, await runner.RunAsync("produce", "T"));
         Assert.Equal(["ok", "ok"], Values(runner.Cluster.Topic("T")[0]));
         Assert.Contains(
-            "error: RecordTooLarge: 2 records failed; line 2 is the first.", runner.Error, StringComparison.Ordinal);
+            "error: RecordTooLarge: 2 records failed, starting at line 2.", runner.Error, StringComparison.Ordinal);
         Assert.StartsWith("Produced 2 records (4 B)", runner.Output, StringComparison.Ordinal);
     }
 
@@ -162,7 +162,7 @@ public sealed class ProduceTests
         Assert.Equal(10, json.RootElement.GetProperty("records").GetInt64());
         Assert.InRange(json.RootElement.GetProperty("failed").GetInt64(), 1, 49_990);
         Assert.Contains("error: StorageFull:", runner.Error, StringComparison.Ordinal);
-        Assert.Contains("The disk of broker 2 is full. Make room", runner.Error, StringComparison.Ordinal);
+        Assert.Contains("The disk of broker 2 is full. Free disk space", runner.Error, StringComparison.Ordinal);
         Assert.Single(runner.Error.TrimEnd().Split('\n'));
     }
 
@@ -209,7 +209,7 @@ public sealed class ProduceTests
         Assert.Equal(["a", "b"], Values(runner.Cluster.Topic("T")[0]));
         Assert.StartsWith("Produced 2 records", runner.Output, StringComparison.Ordinal);
         Assert.Contains(
-            "error: Interrupted: The input was not read to its end; every record that was read is acknowledged.",
+            "error: Interrupted: Stopped before the end of the input; all records read so far were acknowledged.",
             runner.Error,
             StringComparison.Ordinal);
     }
@@ -228,7 +228,7 @@ public sealed class ProduceTests
         using var json = JsonDocument.Parse(runner.Output);
         Assert.Equal(2, json.RootElement.GetProperty("unacknowledged").GetInt64());
         Assert.True(json.RootElement.GetProperty("interrupted").GetBoolean());
-        Assert.Contains("2 records got no answer", runner.Error, StringComparison.Ordinal);
+        Assert.Contains("2 records unacknowledged", runner.Error, StringComparison.Ordinal);
     }
 
     private static CommandRunner NewRunner(string input, MemoryCluster? cluster = null) => new()

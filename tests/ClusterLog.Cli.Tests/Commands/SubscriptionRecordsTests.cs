@@ -16,7 +16,8 @@ public sealed class SubscriptionRecordsTests
     {
         using var runner = NewRunner();
         Assert.Equal(0, await runner.RunAsync("subscription", "seek", "mails", "--to", "2026-01-31T12:00:00Z", "--partition", "0"));
-        Assert.Equal("Subscription mails goes on with these records:\nPARTITION  OFFSET\norders/0      100\n", runner.Output);
+        Assert.Equal(
+            "Subscription mails now resumes at these offsets:\nPARTITION  OFFSET\norders/0      100\n", runner.Output);
         Assert.Equal((StartPosition.AtTimestamp(Noon), new SeekOptions { Partition = 0 }), runner.Cluster.Sought);
 
         using var json = NewRunner();
@@ -73,11 +74,11 @@ public sealed class SubscriptionRecordsTests
         Assert.Equal(0, await runner.RunAsync("subscription", "trace", "mails", "0", "4711"));
         Assert.Equal(
             """
-            TIME                      EVENT     WORKER   DETAILS
-            2026-01-31T12:00:00.000Z  appended  -
-            2026-01-31T12:00:00.000Z  leased    me@here  delivery 1; until 2026-01-31T12:00:30.000Z
-            2026-01-31T12:00:00.000Z  failed    me@here  again from 2026-01-31T12:00:01.000Z; no route
-            2026-01-31T12:00:00.000Z  done      me@here  too late: the lease was over, and this had no effect
+            TIME                      EVENT         WORKER   DETAILS
+            2026-01-31T12:00:00.000Z  appended      -
+            2026-01-31T12:00:00.000Z  leased        me@here  delivery 1; until 2026-01-31T12:00:30.000Z
+            2026-01-31T12:00:00.000Z  failed        me@here  due at 2026-01-31T12:00:01.000Z; no route
+            2026-01-31T12:00:00.000Z  acknowledged  me@here  ignored: the lease had ended
 
             """,
             runner.Output);
@@ -86,6 +87,7 @@ public sealed class SubscriptionRecordsTests
         Assert.Equal(0, await json.RunAsync("subscription", "trace", "mails", "0", "4711", "-o", "json"));
         using var document = JsonDocument.Parse(json.Output);
         Assert.Equal("me@here", document.RootElement.GetProperty("events")[1].GetProperty("worker").GetString());
+        Assert.Equal("done", document.RootElement.GetProperty("events")[3].GetProperty("event").GetString());
 
         using var gone = NewRunner();
         Assert.Equal(ExitCode.Failed, await gone.RunAsync("subscription", "trace", "mails", "0", "5"));

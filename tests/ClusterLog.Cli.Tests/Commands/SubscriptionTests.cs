@@ -82,7 +82,7 @@ public sealed class SubscriptionTests
             all               9        0          0         0               0       0     0 s
             Dead letters: ?
             Last minute: ? produced, 0 acknowledged, 0 failed, 0 delivered (0 redelivered).
-            Nobody tells of 1 partition now: orders.us/0.
+            No response for 1 partition: orders.us/0.
 
             """,
             describing.Output);
@@ -121,7 +121,7 @@ public sealed class SubscriptionTests
                   all   1003       20         10         5               1       2  3 min 05 s
             Dead letters: 17
             Last minute: 4,200 produced, 4,000 acknowledged after 40.0 ms on average, 5 failed, 1,500 delivered (20 redelivered).
-            Nobody tells of 1 partition now: 1.
+            No response for 1 partition: 1.
 
             """,
             runner.Output);

@@ -11,6 +11,8 @@ public sealed class UsageTests
     [InlineData("topic list --nope", "'--nope' is not an option here.")]
     [InlineData("consume T --folow", "Did you mean '--follow'?")]
     [InlineData("topic create", "Required argument missing")]
+    [InlineData("broker drain abc", "ID must be a whole number; found 'abc'.")]
+    [InlineData("partition move T x --to 1", "PARTITION must be a whole number; found 'x'.")]
     [InlineData("topic create a b", "'b' is not expected here.")]
     [InlineData("topic create a/b", "A topic's name is 1 to 249 letters")]
     [InlineData("topic create a --partitions 0", "--partitions must be a whole number from 1 to 100000; found '0'.")]
@@ -30,9 +32,9 @@ public sealed class UsageTests
     [InlineData("consume T --from -5", "--from must be earliest, latest, an offset")]
     [InlineData("consume T --until now", "--until must be 'end'; found 'now'.")]
     [InlineData("consume T --max 0", "--max must be a whole number, 1 or more; found '0'.")]
-    [InlineData("consume T --follow --until end", "use one of them")]
+    [InlineData("consume T --follow --until end", "--follow cannot be combined with --until end.")]
     [InlineData("consume T --group a/b", "A group's name is 1 to 249 letters")]
-    [InlineData("consume T --group g --partition 1", "--group does not go with --partition")]
+    [InlineData("consume T --group g --partition 1", "--group cannot be combined with --partition")]
     [InlineData("consume T --group g --from 5", "--from is earliest or latest")]
     [InlineData("bench produce", "Option '--topic' is required.")]
     [InlineData("bench produce --topic T --record-size 2MiB", "from 0 to 1048576; found '2MiB'.")]
@@ -42,8 +44,9 @@ public sealed class UsageTests
     [InlineData("bench latency --topic T --record-size 8", "from 16 to 1048576; found '8'.")]
     [InlineData("bench group --topic T --members 0", "--members must be a whole number from 1 to 1000; found '0'.")]
     [InlineData("topic list --output xml", "--output must be one of json, text; found 'xml'.")]
-    [InlineData("topic list --bootstrap nowhere", "--bootstrap must be a comma list of HOST:PORT; found 'nowhere'.")]
-    [InlineData("topic list --bootstrap a:1,b:99999", "--bootstrap must be a comma list of HOST:PORT")]
+    [InlineData("topic list --bootstrap nowhere",
+        "--bootstrap must be a comma-separated list of HOST:PORT; found 'nowhere'.")]
+    [InlineData("topic list --bootstrap a:1,b:99999", "--bootstrap must be a comma-separated list of HOST:PORT")]
     [InlineData("topic list --timeout 0s", "--timeout must be a number with a unit")]
     [InlineData("completion tcsh", "SHELL must be one of bash, zsh, fish; found 'tcsh'.")]
     public async Task RunAsync_LineThatMakesNoSense_ExitsWithTwoAndSaysWhy(string line, string expected)
@@ -60,7 +63,7 @@ public sealed class UsageTests
     {
         using var runner = new CommandRunner();
         Assert.Equal(ExitCode.Usage, await runner.RunAsync("produce", "T", "--key-separator", ""));
-        Assert.Contains("--key-separator must be a text that is not empty", runner.Error, StringComparison.Ordinal);
+        Assert.Contains("--key-separator must be a non-empty string", runner.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class StatusTests
             """
             Cluster test: healthy
 
-            Partitions: 1; leaderless: 0, under-replicated: 0, failed: 0, lost: 0, unanswered: 0; the furthest follower lacks 0 entries, 0 B
+            Partitions: 1; leaderless: 0, under-replicated: 0, failed: 0, lost: 0, unanswered: 0; maximum follower lag: 0 entries, 0 B
 
             BROKER  CLIENTS         PEERS           HTTP            RACK  VERSION  UPTIME      STATE
             1       127.0.0.1:9401  127.0.0.1:9501  127.0.0.1:9601  -     0.1.0    2 min 05 s  up
@@ -44,9 +44,9 @@ public sealed class StatusTests
     }
 
     [Theory]
-    [InlineData("differ", "1 group with replicas that differ")]
-    [InlineData("failed", "1 group with a failed replica")]
-    [InlineData("leaderless", "1 group without a leader")]
+    [InlineData("differ", "1 partition with diverged replicas")]
+    [InlineData("failed", "1 partition with a failed replica")]
+    [InlineData("leaderless", "1 partition without a leader")]
     public async Task Status_GroupThatIsUnwell_ExitsWithOne(string state, string problem)
     {
         var group = state switch
@@ -62,6 +62,14 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public async Task Status_MetadataLogWithoutALeader_IsNotCountedAsAPartition()
+    {
+        var status = NewStatus(Group(1, Replica(1)));
+        var (_, output) = await RunAsync(status with { Groups = [status.Groups[0] with { Leader = null }] });
+        Assert.StartsWith("Cluster test: metadata log without a leader\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Status_BrokerThatDoesNotAnswer_IsNamedWithItsReason()
     {
         var status = NewStatus(Group(1, Replica(1)));
@@ -69,8 +77,8 @@ public sealed class StatusTests
             status.Brokers[2] with { IsReachable = false, Version = null, Uptime = null, Error = "connection refused" };
         var (exitCode, output) = await RunAsync(status with { Brokers = [status.Brokers[0], status.Brokers[1], gone] });
         Assert.Equal(ExitCode.Failed, exitCode);
-        Assert.StartsWith("Cluster test: 1 broker not reachable\n", output, StringComparison.Ordinal);
-        Assert.Contains("not reachable: connection refused", output, StringComparison.Ordinal);
+        Assert.StartsWith("Cluster test: 1 broker unreachable\n", output, StringComparison.Ordinal);
+        Assert.Contains("unreachable: connection refused", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,8 +162,8 @@ public sealed class StatusTests
         Assert.Equal(ExitCode.Success, exitCode);
         Assert.StartsWith("Cluster test: healthy, but under-replicated: do not stop", output, StringComparison.Ordinal);
         Assert.Contains("under-replicated: 1, ", output, StringComparison.Ordinal);
-        Assert.Contains("the furthest follower lacks 1,234 entries, 5.60 MB", output, StringComparison.Ordinal);
-        Assert.Matches(@"2 silent .* 1234 +5.60 MB", output);
+        Assert.Contains("maximum follower lag: 1,234 entries, 5.60 MB", output, StringComparison.Ordinal);
+        Assert.Matches(@"2 unreachable .* 1234 +5.60 MB", output);
         Assert.Matches(@"1.20 MB  under-replicated\n", output);
         var (_, json) = await RunAsync(NewStatus(group), "--output", "json");
         var first = JsonDocument.Parse(json).RootElement.GetProperty("groups")[1];
@@ -208,7 +216,8 @@ public sealed class StatusTests
         Assert.Contains(" orders/3001 ", output, StringComparison.Ordinal);
         Assert.Contains(" orders/4099 ", output, StringComparison.Ordinal);
         Assert.DoesNotContain(" orders/4100 ", output, StringComparison.Ordinal);
-        Assert.Contains("\n4,900 groups not shown, 101 of them not well; --all shows all\n", output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\n4,900 Raft groups not shown, 101 of them unhealthy; use --all\n", output, StringComparison.Ordinal);
         Assert.Contains("gone/99 and 50 more\n", output, StringComparison.Ordinal);
 
         var (_, json) = await RunAsync(status, "--output", "json");

@@ -38,7 +38,7 @@ public sealed class ConfigurationInputTests : IDisposable
         Assert.Contains(expected, Assert.Single(Load(path, text).Errors).Allowed, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("{\n\"BrokerId\": 1\n  \"Rack\": \"a\"}", "invalid JSON at line 3, column 3: ")]
+    [InlineData("{\n\"BrokerId\": 1\n  \"Rack\": \"a\"}", "invalid JSON at line 3, column 3")]
     [InlineData("{\"Rack\": \"\\ud800\"}", "surrogate")]
     [InlineData("\n", "an empty file")]
     public void Load_UnreadableFile_ReportsOneError(string json, string expected)

@@ -39,7 +39,7 @@ public sealed class ConfigurationLoaderTests
 
     [Theory]
     [InlineData(1, "1=a:1,2=b:2", "CLUSTERLOG__Cluster")]
-    [InlineData(3, "", "CLUSTERLOG__Cluster, left out: broker 3 is none of them and joins")]
+    [InlineData(3, "", "CLUSTERLOG__Cluster, ignored: broker 3 is not listed and uses Join")]
     public void Load_ClusterAndJoin_FirstMembersFoundAndOthersJoin(int id, string cluster, string origin)
     {
         var loaded = ConfigurationLoader.Load(
@@ -91,7 +91,7 @@ public sealed class ConfigurationLoaderTests
     [InlineData("Shards", "1.5", "a whole number; 1 to 64")]
     [InlineData("Shards", "99999999999", "a whole number; 1 to 64")]
     [InlineData("Limits.FrameBytesMax", "3 GiB", "bytes, such as 8388608 or \"8 MiB\"; 64 KiB to 64 MiB")]
-    [InlineData("Limits.IdleTimeout", "10", "a time, such as \"30 s\", \"500 ms\" or \"10 min\"; 1 s to 24 h")]
+    [InlineData("Limits.IdleTimeout", "10", "a duration, such as \"30 s\", \"500 ms\" or \"10 min\"; 1 s to 24 h")]
     [InlineData("PeerListen", "9401", "HOST:PORT, with a port from 0 to 65535, such as 127.0.0.1:9400 or [::1]:9400")]
     [InlineData("Log.Level", "3", "one of trace, debug, information, warning, error, critical, none")]
     [InlineData("Log.Format", "xml", "one of text, json")]

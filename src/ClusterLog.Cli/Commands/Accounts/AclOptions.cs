@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Accounts;
 
@@ -93,7 +94,8 @@ internal sealed class AclOptions
     private static AclOperation ToOperation(string text) =>
         text.All(char.IsAsciiLetter) && Enum.TryParse<AclOperation>(text, ignoreCase: true, out var operation)
             ? operation
-            : throw new UsageException($"--operation must be one of {OperationNames}; found '{text}'.");
+            : throw new UsageException(
+                $"--operation must be one of {OperationNames}; found '{PrintableText.Shorten(text)}'.");
 
     private static Option<string[]> Names(string kind) =>
         new($"--{kind}") { Description = $"A {kind} name, 'PREFIX*' or '*'. Repeatable", HelpName = "NAME" };

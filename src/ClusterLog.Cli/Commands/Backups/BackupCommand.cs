@@ -124,7 +124,9 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
         var (topic, newName) = (parse.GetValue(flags.Topic), parse.GetValue(flags.As));
         if (newName is not null && (topic is null || !TopicName.IsValid(newName)))
         {
-            throw new UsageException(topic is null ? "--as needs --topic." : $"--as must be a valid topic name; found '{newName}'.");
+            throw new UsageException(topic is null
+                ? "--as needs --topic."
+                : $"--as must be a valid topic name; found '{PrintableText.Shorten(newName)}'.");
         }
 
         var file = await Select(repository)
@@ -199,7 +201,7 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
 
         if (keep > 0 && clusterId == StoredBackup.UnknownCluster)
         {
-            throw new UsageException("--cluster-id unknown needs --keep 0: those backups may be of several clusters.");
+            throw new UsageException("--cluster-id unknown needs --keep 0: the backups may span several clusters.");
         }
 
         var pruner = new BackupPruner(repository, context.Warn);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterLog.Backup;
 using ClusterLog.ObjectStorage;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
 
@@ -60,7 +61,8 @@ internal sealed class BackupFlags
         null => null,
         StoredBackup.UnknownCluster => StoredBackup.UnknownCluster,
         var id when ClusterIdentity.IsId(id.ToLowerInvariant()) => id.ToLowerInvariant(),
-        var id => throw new UsageException($"--cluster-id must be 16 hexadecimal digits or 'unknown'; found '{id}'."),
+        var id => throw new UsageException(
+            $"--cluster-id must be 16 hexadecimal digits or 'unknown'; found '{PrintableText.Shorten(id)}'."),
     };
 
     public BackupRepository Open(ParseResult parse)

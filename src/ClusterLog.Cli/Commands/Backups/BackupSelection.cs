@@ -13,7 +13,7 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
     {
         if (NewestOfEach(await ListAsync(cancellationToken)) is [_, .., var newest] candidates)
         {
-            warn($"{Describe(candidates)} Only that of cluster {newest.ClusterId} is verified; "
+            warn($"{Describe(candidates)} Verifying the backup of cluster {newest.ClusterId}; "
                 + "use --cluster-id for another.");
         }
 
@@ -50,7 +50,7 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
             if (candidate.ClusterId == own && summary is { SizeBytes: > 0 })
             {
                 // It may have lost its topics, and then another cluster's backup would bring back outdated records.
-                throw Ambiguous(candidates, $" Cluster {own} is the one to restore into.");
+                throw Ambiguous(candidates, $" Cluster {own} is the restore target.");
             }
 
             if (candidate.ClusterId == own || summary is { Topics: 0 })
@@ -60,13 +60,13 @@ internal sealed class BackupSelection(BackupRepository repository, string? id, s
         }
 
         var newest = all.LastOrDefault()?.ClusterId
-            ?? throw Ambiguous(candidates, " Each has no topics or is of the cluster to restore into.");
+            ?? throw Ambiguous(candidates, " Each is empty or belongs to the target cluster.");
         if (all.SkipWhile(one => one.ClusterId != newest).Any(one => one.ClusterId != newest))
         {
             throw Ambiguous(candidates);
         }
 
-        warn($"{Describe(candidates)} Restoring that of cluster {newest}; use --cluster-id for another.");
+        warn($"{Describe(candidates)} Restoring the backup of cluster {newest}; use --cluster-id for another.");
 
         // Without the filter, a newer backup whose cluster is unknown is reported instead of passed over.
         return await repository.FindAsync(id, newest == candidates[^1].ClusterId ? null : newest, cancellationToken);

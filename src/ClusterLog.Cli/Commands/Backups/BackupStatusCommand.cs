@@ -16,7 +16,7 @@ internal static class BackupStatusCommand
     {
         var command = new CliCommand(
             "status",
-            "Show the last good backup of the brokers' schedule",
+            "Show the last successful scheduled backup",
             new("Print its age", "clusterlog backup status"),
             new("In a script", "clusterlog backup status -o json | jq .ageSeconds"))
         {

@@ -40,7 +40,7 @@ internal static class BenchCharts
     }
 
     private static Chart OverTime(MeasuredSpan span) => new(
-        "Records a second over time",
+        "Records per second over time",
         ChartAxis.Linear(span.Elapsed.TotalSeconds, static seconds => HumanFormat.Duration(TimeSpan.FromSeconds(seconds))),
         ChartAxis.Linear(
             span.Rates.Select(static rate => rate.PerSecond).DefaultIfEmpty(1).Max(),

@@ -136,7 +136,8 @@ internal sealed class BenchConsumeRun
     {
         var text = new StringBuilder().Append("Consumed ").Append(what).Append("\n\n");
         BenchText.AppendThroughput(
-            text, _context.Console.Palette, throughput, $"; the first after {HumanFormat.Duration(tally.FirstRecord)}");
+            text, _context.Console.Palette, throughput,
+            $"; first record after {HumanFormat.Duration(tally.FirstRecord)}");
         BenchText.AppendLatencies(text, "record age", tally.Ages);
         setup.AppendTo(text, span.ClientCores);
         return text.ToString();

@@ -130,7 +130,8 @@ internal sealed class BenchGroupRun
         }
         catch (ClusterLogException e)
         {
-            await _context.Console.Error.WriteLineAsync($"warning: The group {_group} stays: {e.Message}");
+            await _context.Console.Error.WriteLineAsync(
+                $"warning: Could not delete the temporary group {_group}: {PrintableText.Escape(e.Message)}");
         }
     }
 
@@ -177,11 +178,11 @@ internal sealed class BenchGroupRun
     {
         var text = new StringBuilder().Append("Consumed ").Append(what).Append("\n\n");
         BenchText.AppendThroughput(text, _context.Console.Palette, throughput);
-        text.Append("  joining     first record after ").Append(HumanFormat.Duration(first))
-            .Append(", one of every partition after ").Append(HumanFormat.Duration(spread)).Append('\n');
+        text.Append("  join time   first record after ").Append(HumanFormat.Duration(first))
+            .Append(", all partitions after ").Append(HumanFormat.Duration(spread)).Append('\n');
         text.Append("  members     ").Append(HumanFormat.Count(_recordsByMember.Min())).Append(" to ")
             .Append(HumanFormat.Count(_recordsByMember.Max())).Append(" records each, ")
-            .Append(HumanFormat.Count(repeated)).Append(" came again\n");
+            .Append(HumanFormat.Count(repeated)).Append(" duplicates\n");
         setup.AppendTo(text, span.ClientCores);
         return text.ToString();
     }

@@ -11,7 +11,7 @@ internal static class BenchLatencyCommand
 
     private static readonly CommandExample[] Examples =
     [
-        new("1,000 records a second for 10 seconds", "clusterlog bench latency --topic bench"),
+        new("1,000 records per second for 10 seconds", "clusterlog bench latency --topic bench"),
         new(
             "Under load, with charts",
             "clusterlog bench latency --topic bench --rate 50000 --duration 60s --warm-up 5s --svg latency.svg"),

@@ -45,7 +45,7 @@ internal sealed class BenchLatencyRun
         {
             await _context.Console.Error.WriteLineAsync(ErrorText.Line(
                 new ErrorReport("Unconsumed", $"{HumanFormat.Count(tally.Acknowledged - tail.Latencies.Count, "record")} "
-                    + $"did not come within {HumanFormat.Duration(ArrivalMax)} of the last acknowledgement.", null),
+                    + $"did not arrive within {HumanFormat.Duration(ArrivalMax)} of the last acknowledgement.", null),
                 _context.Console.ErrorPalette));
         }
 

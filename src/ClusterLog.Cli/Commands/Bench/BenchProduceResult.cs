@@ -78,7 +78,7 @@ internal sealed class BenchProduceResult
         BenchText.AppendLatencies(text, "latency", Tally.Latencies);
         text.Append("  batches     ").Append(HumanFormat.Count(_sent.Batches)).Append(", ")
             .Append(HumanFormat.Bytes(_sent.AverageBytes)).Append(" on average, ")
-            .Append(HumanFormat.Count(_sent.Retries)).Append(" sent again\n");
+            .Append(HumanFormat.Count(_sent.Retries)).Append(" retried\n");
         text.Append("  acks        ").Append(_setup.Acknowledged(_request.Options.Acks)).Append('\n');
         _setup.AppendTo(text, _span.ClientCores);
         return text.ToString();

@@ -41,11 +41,11 @@ internal sealed class BenchSetup
     /// <summary>For people: what the acknowledgements waited for.</summary>
     public string Acknowledged(Acks acks) => (acks, Durability) switch
     {
-        (Acks.None, _) => "as soon as received (acks none)",
-        (Acks.Leader, "memory") => "once in the leader's memory",
-        (Acks.Leader, _) => "once synced on the leader's disk",
-        (_, "memory") => "once in memory of a majority, synced later",
-        _ => "once synced on the disks of a majority",
+        (Acks.None, _) => "on receipt (acks none)",
+        (Acks.Leader, "memory") => "when in the leader's memory",
+        (Acks.Leader, _) => "after fsync on the leader",
+        (_, "memory") => "when in memory on a majority, before fsync",
+        _ => "after fsync on a majority",
     };
 
     /// <summary>For people: the client and the versions.</summary>

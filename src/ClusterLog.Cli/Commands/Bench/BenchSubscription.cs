@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands.Bench;
 
@@ -82,7 +83,8 @@ internal sealed class BenchSubscription : IAsyncDisposable
         }
         catch (ClusterLogException e)
         {
-            await _context.Console.Error.WriteLineAsync($"warning: The {left} stays: {e.Message}");
+            await _context.Console.Error.WriteLineAsync(
+                $"warning: Could not delete the temporary {left}: {PrintableText.Escape(e.Message)}");
         }
     }
 }

@@ -93,10 +93,12 @@ internal sealed class BenchWorkRun(CommandContext context, BenchWorkRequest requ
     private string ToText(TopicDescription topic, BenchSetup setup, MeasuredSpan span, Throughput done)
     {
         var workers = request.Batch is { } batch
-            ? $"{HumanFormat.Count(request.Workers, "worker")}, {HumanFormat.Count(batch)} at a time"
+            ? $"{HumanFormat.Count(request.Workers, "worker")}, batches of {HumanFormat.Count(batch)}"
             : HumanFormat.Count(request.Workers, "handler");
-        workers += request is { Batch: not null, Prefetch: > 0 } ? $", {HumanFormat.Count(request.Prefetch)} ahead" : string.Empty;
-        var text = new StringBuilder($"Worked on {HumanFormat.Count(done.Records, "record")} of {request.Topic} "
+        workers += request is { Batch: not null, Prefetch: > 0 }
+            ? $", prefetch {HumanFormat.Count(request.Prefetch)}"
+            : string.Empty;
+        var text = new StringBuilder($"Processed {HumanFormat.Count(done.Records, "record")} of {request.Topic} "
             + $"({HumanFormat.Count(topic.Partitions.Count, "partition")}, {HumanFormat.Count(topic.ReplicaCount, "replica")}, {workers})\n\n");
         BenchText.AppendThroughput(text, context.Console.Palette, done);
         setup.AppendTo(text, span.ClientCores);

@@ -20,5 +20,5 @@ internal static class BrokerCommand
     };
 
     /// <summary>The argument that names a broker.</summary>
-    public static Argument<int> Id() => new("ID") { Description = "Broker id" };
+    public static Argument<int> Id() => NumberArgument.Unchecked("ID", "Broker id");
 }

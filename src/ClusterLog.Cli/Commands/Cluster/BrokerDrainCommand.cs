@@ -48,8 +48,8 @@ internal static class BrokerDrainCommand
 
     private static string Progress(int id, BrokerDescription? broker) => broker switch
     {
-        { Replicas: > 0 } => $"Broker {id} is draining: {HumanFormat.Count(broker.Replicas, "replica")} left, of which "
-            + $"{TopicText.Number(broker.Leaders)} lead.\n",
-        _ => $"Broker {id} is draining, and holds no replicas: clusterlog broker remove {id}\n",
+        { Replicas: > 0 } => $"Broker {id} is draining: {HumanFormat.Count(broker.Replicas, "replica")} left, "
+            + $"including {HumanFormat.Count(broker.Leaders, "leader")}.\n",
+        _ => $"Broker {id} is drained and holds no replicas. To remove it, run `clusterlog broker remove {id}`.\n",
     };
 }

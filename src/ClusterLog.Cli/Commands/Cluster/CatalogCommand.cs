@@ -13,7 +13,7 @@ internal static class CatalogCommand
         var command = new CliCommand(
             "catalog",
             "List exchanges, bindings, attachments and other catalog entries",
-            new("Who is attached to queues", "clusterlog catalog --kind clusterlog.attachment"),
+            new("List the clients attached to queues", "clusterlog catalog --kind clusterlog.attachment"),
             new("Everything, with values", "clusterlog catalog -o json")) { kind };
         return AccountRun.Bind(host, command, async run =>
         {

@@ -17,7 +17,7 @@ internal static class ClusterCommand
     [
         new("Check cluster health", "clusterlog cluster status"),
         new("Show every replica", "clusterlog cluster status --replicas"),
-        new("Show every Raft group of a large cluster", "clusterlog cluster status --all"),
+        new("Show every partition of a large cluster", "clusterlog cluster status --all"),
         new("In a script", "clusterlog cluster status -o json | jq .isHealthy"),
     ];
 
@@ -28,17 +28,18 @@ internal static class ClusterCommand
         var all = new Option<bool>("--all", "-a")
         {
             Description =
-                $"Show all Raft groups. Default: above {StatusSelection.GroupsMax} groups, only the worst that are "
-                + "not equal",
+                $"Show all partitions. Default: in larger clusters, only the {StatusSelection.GroupsMax} worst whose "
+                + "state is not 'equal'",
         };
         var command = new CliCommand(
-            "status", "Show brokers, Raft groups, leaders and replica consistency", StatusExamples)
+            "status", "Show brokers, partitions, leaders and replica consistency", StatusExamples)
         {
             replicas,
             all,
         };
         command.Details =
-            "Exits with 1 if a broker is unreachable, a group has no leader, a replica has failed or is lost, "
+            "Exits with 1 if a broker is unreachable, a partition or the metadata log has no leader, "
+            + "a replica has failed or is lost, "
             + "replicas at the same offset have different checksums, or an internal or dead-letter topic is still "
             + "waiting for replicas on added brokers. Lag, under-replication and unready brokers are shown but exit "
             + "with 0.";

@@ -32,7 +32,7 @@ internal static class PartitionCommand
             "--to",
             "BROKERS",
             "One broker id per replica, the preferred leader first",
-            "ids of brokers, separated by commas, each once",
+            "comma-separated broker ids without duplicates",
             TryParseBrokers);
         to.Required = true;
         var command = new CliCommand("move", "Reassign a partition's replicas", Examples[0]) { topic, partition, to };
@@ -70,7 +70,7 @@ internal static class PartitionCommand
         return command;
     }
 
-    private static Argument<int> NewPartition() => new("partition") { Description = "Partition number, from 0" };
+    private static Argument<int> NewPartition() => NumberArgument.Unchecked("PARTITION", "Partition number, from 0");
 
     private static bool TryParseBrokers(string text, out int[]? brokers)
     {
@@ -90,8 +90,8 @@ internal static class PartitionCommand
         var to = string.Join(", ", brokers.Select(static broker => broker.Value));
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new PartitionMovedJson(partition.Topic, partition.Partition, [.. brokers.Select(static broker => broker.Value)]))
-            : brokers.Length == 0 ? $"{partition.Topic}/{partition.Partition} goes back to where it was\n"
-            : $"{partition.Topic}/{partition.Partition} goes to brokers {to}\n";
+            : brokers.Length == 0 ? $"Cancelling the move of {partition.Topic}/{partition.Partition}\n"
+            : $"Moving {partition.Topic}/{partition.Partition} to brokers {to}\n";
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

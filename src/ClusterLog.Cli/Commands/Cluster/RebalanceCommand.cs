@@ -28,7 +28,7 @@ internal static class RebalanceCommand
         {
             if (result.GetValue(execute) && result.GetValue(dryRun))
             {
-                result.AddError("--execute and --dry-run exclude each other.");
+                result.AddError("--execute cannot be combined with --dry-run.");
             }
         });
         command.SetAction((parse, cancellationToken) =>
@@ -41,7 +41,9 @@ internal static class RebalanceCommand
         await using var cluster = context.Connect();
         var moves = await cluster.RebalanceAsync(execute, cancellationToken);
         var skipped = Admin.SkippedByRebalance(await cluster.ListBrokersAsync(cancellationToken));
-        var balanced = skipped.Length == 0 ? "The brokers are level: nothing is to move." : "No moves are planned.";
+        var balanced = skipped.Length == 0
+            ? "The cluster is balanced; no moves are needed."
+            : "No moves are planned.";
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(MovesJson.From(moves))
             : MovesText.Write(moves, context.Console.Palette, balanced);

@@ -94,7 +94,7 @@ internal static class GroupResetCommand
         "--partition",
         "N,...",
         "Only these partitions of the topic",
-        "numbers of partitions, separated by commas",
+        "comma-separated partition numbers",
         static (string text, out int[]? numbers) =>
         {
             numbers = [.. text.Split(',').Select(static part =>

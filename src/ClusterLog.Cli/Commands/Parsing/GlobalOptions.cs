@@ -20,13 +20,14 @@ internal static class GlobalOptions
         HelpName = "HOST:PORT,...",
         Recursive = true,
         Arity = ArgumentArity.ExactlyOne,
-        CustomParser = result => Options.Read<string[]?>(result, "a comma list of HOST:PORT", TryParseBootstrap),
+        CustomParser = result =>
+            Options.Read<string[]?>(result, "a comma-separated list of HOST:PORT", TryParseBootstrap),
     };
 
     /// <summary>A saved connection.</summary>
     public static Option<string?> Profile { get; } = new("--profile")
     {
-        Description = "Use this saved connection instead of the variables. Default: CLUSTERLOG_PROFILE",
+        Description = "Use this saved connection instead of environment variables. Default: CLUSTERLOG_PROFILE",
         HelpName = "NAME",
     };
 
@@ -64,7 +65,9 @@ internal static class GlobalOptions
 
         return TryParseBootstrap(text, out var fromVariable)
             ? fromVariable!
-            : throw new UsageException($"{BootstrapVariable} must be a comma list of HOST:PORT; found '{text}'.");
+            : throw new UsageException(
+                $"{BootstrapVariable} must be a comma-separated list of HOST:PORT; "
+                + $"found '{PrintableText.Shorten(text)}'.");
     }
 
     private static bool TryParseBootstrap(string text, out string[]? addresses)

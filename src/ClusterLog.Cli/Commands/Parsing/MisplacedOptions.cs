@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -23,7 +24,9 @@ internal static partial class MisplacedOptions
                 if (result is OptionResult { Option.Name: var name }
                     && (LongOption().IsMatch(word) || UsageErrors.OptionsOf(command).Any(option => option.Aliases.Contains(word))))
                 {
-                    return $"{name} needs a value, but '{word}' looks like an option. If it is the value, write {name}={word}.";
+                    var shown = PrintableText.Shorten(word);
+                    return $"{name} needs a value, but '{shown}' looks like an option. "
+                        + $"If it is the value, write {name}={shown}.";
                 }
 
                 // Keys are data, and generated ones often start with a single dash.

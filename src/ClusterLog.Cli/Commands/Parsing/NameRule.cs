@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -14,7 +15,7 @@ internal static class NameRule
         {
             result.AddError(
                 $"A {kind}'s name is 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', "
-                + $"and not '.' or '..'; found '{result.Tokens[0].Value}'.");
+                + $"and not '.' or '..'; found '{PrintableText.Shorten(result.Tokens[0].Value)}'.");
         }
     };
 }

@@ -92,7 +92,7 @@ internal static class Options
 
     /// <summary>A text that is not empty.</summary>
     public static Option<string?> Text(string name, string helpName, string description) =>
-        Create<string?>(name, helpName, description, "a text that is not empty", (string text, out string? value) =>
+        Create<string?>(name, helpName, description, "a non-empty string", (string text, out string? value) =>
         {
             value = text;
             return text.Length > 0;
@@ -156,7 +156,7 @@ internal static class Options
         }
 
         var option = result.Parent is OptionResult parent ? NameOf(parent) : result.Argument.Name;
-        result.AddError($"{option} must be {expected}; found '{text}'.");
+        result.AddError($"{option} must be {expected}; found '{PrintableText.Shorten(text)}'.");
         return default;
     }
 

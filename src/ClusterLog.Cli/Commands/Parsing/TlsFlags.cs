@@ -44,7 +44,8 @@ internal static class TlsFlags
     {
         "true" or "1" or "yes" or "on" => true,
         null or "" or "false" or "0" or "no" or "off" => false,
-        _ => throw new UsageException($"CLUSTERLOG_TLS must be true or false; found '{text}'."),
+        _ => throw new UsageException(
+            $"CLUSTERLOG_TLS must be true or false; found '{PrintableText.Shorten(text)}'."),
     };
 
     private static string VariableOf(string option) => "CLUSTERLOG_" + option[2..].Replace('-', '_').ToUpperInvariant();

@@ -32,7 +32,8 @@ internal static class DeadLetterPurgeCommand
         CommandContext context, string name, bool confirmed, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
-            context, confirmed, $"Purging the dead letters of '{name}'", $"Give up the dead letters of '{name}'", "Nothing was purged.", cancellationToken))
+            context, confirmed, $"Purging the dead letters of '{name}'", $"Purge the dead letters of '{name}'",
+            "Nothing was purged.", cancellationToken))
         {
             return ExitCode.Failed;
         }

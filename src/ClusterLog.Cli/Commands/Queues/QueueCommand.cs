@@ -11,7 +11,7 @@ internal static class QueueCommand
 {
     public static Command Create(CliHost host) => new CliCommand(
         "queue",
-        "Manage queues: a topic and a subscription of one name",
+        "Manage queues: a topic and a subscription with the same name",
         new("Create a queue", "clusterlog queue create jobs"),
         new("Count its records", "clusterlog queue count jobs"))
     {
@@ -71,7 +71,7 @@ internal static class QueueCommand
         var (name, yes) = (SubscriptionArgument.Existing(host), Confirmation.Option());
         var command = new CliCommand(
             "purge",
-            "Drop all records that no worker holds",
+            "Delete all records that are not leased",
             new("Ask for confirmation", "clusterlog queue purge jobs"),
             new("In a script", "clusterlog queue purge jobs --yes")) { name, yes };
         return AccountRun.Bind(host, command, async run =>

@@ -15,7 +15,7 @@ internal static class QueueListCommand
         var virtualHost = VirtualHostOption.Create("List only this AMQP virtual host");
         var command = new CliCommand(
             "list",
-            "List the queues of all protocols under the names that their users gave them",
+            "List the queues of all protocols, by the names that their clients use",
             new("Print a table", "clusterlog queue list"),
             new("Find dead letters", "clusterlog queue list -o json | jq '.queues[] | select(.deadLetters > 0)'"))
         {

@@ -35,7 +35,8 @@ internal static class SubscriptionDeleteCommand
         CommandContext context, string name, bool confirmed, bool ifExists, CancellationToken cancellationToken)
     {
         if (!await Confirmation.IsGivenAsync(
-            context, confirmed, $"Deleting subscription '{name}'", $"Delete subscription '{name}' and what is known of its records", "Nothing was deleted.", cancellationToken))
+            context, confirmed, $"Deleting subscription '{name}'",
+            $"Delete subscription '{name}' and its delivery state", "Nothing was deleted.", cancellationToken))
         {
             return ExitCode.Failed;
         }

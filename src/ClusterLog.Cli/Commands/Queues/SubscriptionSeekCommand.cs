@@ -37,7 +37,7 @@ internal static class SubscriptionSeekCommand
         {
             if (PositionOption.Peek(result, to) == StartPosition.Latest && !result.GetValue(skip))
             {
-                result.AddError("--to latest needs --skip-earlier: behind the last record there is nothing to work on again.");
+                result.AddError("--to latest needs --skip-earlier: there is nothing to replay after the last record.");
             }
         });
         command.SetAction((parse, cancellationToken) => RunAsync(

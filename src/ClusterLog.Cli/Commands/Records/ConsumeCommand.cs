@@ -75,7 +75,7 @@ internal static class ConsumeCommand
     {
         if (result.GetValue(follow) && result.GetResult(until) is not null)
         {
-            result.AddError("--follow goes on past the end, --until end stops there; use one of them.");
+            result.AddError("--follow cannot be combined with --until end.");
         }
 
         if (result.GetResult(group) is null)
@@ -85,7 +85,7 @@ internal static class ConsumeCommand
 
         if (result.GetResult(partition) is not null)
         {
-            result.AddError("The members of a group share all partitions: --group does not go with --partition.");
+            result.AddError("--group cannot be combined with --partition: the group assigns the partitions.");
         }
 
         if (PositionOption.Peek(result, from) is { } start && start != StartPosition.Earliest && start != StartPosition.Latest)
@@ -100,7 +100,7 @@ internal static class ConsumeCommand
     {
         if (result.GetResult(last) is not null && (result.GetResult(from) ?? result.GetResult(group)) is { } other)
         {
-            result.AddError($"--last and {other.Option.Name} both say where to start; use one of them.");
+            result.AddError($"--last cannot be combined with {other.Option.Name}.");
         }
 
         // kcat and rpk read a negative offset as a count; here it could also be a duration that lacks its unit.

@@ -185,7 +185,8 @@ internal sealed class ConsumeGroupRun : IDisposable
         catch (Exception error) when (error is OperationCanceledException or ClusterLogException)
         {
             await _context.Console.Error.WriteLineAsync(
-                $"warning: What was printed last may be printed again: {PrintableText.Escape(error.Message)}");
+                "warning: Could not commit the final offsets, so the last records may be printed again: "
+                + PrintableText.Escape(error.Message));
         }
     }
 
@@ -195,8 +196,8 @@ internal sealed class ConsumeGroupRun : IDisposable
         TopicPartition[] lost = [.. partitions.Select(static one => one.Partition)];
         _output.Forget(lost);
         return _context.Console.Error.WriteLineAsync(
-            $"warning: The session has ended: records of {string.Join(", ", lost)} since the last commit are printed again, here "
-            + "or by another member.");
+            $"warning: The group session ended. Records of {string.Join(", ", lost)} since the last commit "
+            + "will be printed again, here or by another member.");
     }
 
     private void Warn(OffsetReset reset) => _context.Console.Error.WriteLine(OffsetResetText.Warning(reset));

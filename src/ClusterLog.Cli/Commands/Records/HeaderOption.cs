@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -23,13 +24,14 @@ internal static class HeaderOption
         {
             if (token.Value.Split(['=', ':'], 2) is not [{ Length: > 0 } name, var value])
             {
-                result.AddError($"--header must be NAME=VALUE or NAME:VALUE; found '{token.Value}'.");
+                result.AddError(
+                    $"--header must be NAME=VALUE or NAME:VALUE; found '{PrintableText.Shorten(token.Value)}'.");
                 return null;
             }
 
             if (headers.Exists(header => header.Name == name))
             {
-                result.AddError($"--header names '{name}' twice; header names must be unique.");
+                result.AddError($"--header sets '{PrintableText.Shorten(name)}' twice; header names must be unique.");
                 return null;
             }
 

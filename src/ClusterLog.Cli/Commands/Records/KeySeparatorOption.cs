@@ -14,7 +14,7 @@ internal static partial class KeySeparatorOption
         "--key-separator",
         "TEXT",
         description + @". Escapes: \t, \n, \r, \0, \x1f",
-        "a text that is not empty",
+        "a non-empty string",
         (string text, out string? value) => (value = Escape().Replace(text, match => Regex.Unescape(match.Value))).Length > 0);
 
     [GeneratedRegex(@"\\([tnr]|0[0-7]{0,2}|(x|u00)[0-7][0-9a-fA-F])")]

@@ -74,7 +74,8 @@ internal sealed class LinePump
         }
         catch (FormatException e)
         {
-            return new InvalidDataException($"Line {reader.Line}: {e.Message.TrimEnd('.')}. Nothing was sent from there on.", e);
+            return new InvalidDataException(
+                $"Line {reader.Line}: {e.Message.TrimEnd('.')}. This and later lines were not sent.", e);
         }
         catch (Exception e) when (e is InvalidDataException or LineTooLongException)
         {

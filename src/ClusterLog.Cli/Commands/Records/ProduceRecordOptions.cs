@@ -106,6 +106,6 @@ internal sealed class ProduceRecordOptions
         name,
         "TEXT",
         description,
-        $"a text of 1 to {bytesMax} bytes",
+        $"a string of 1 to {bytesMax} bytes",
         (string text, out string? value) => Encoding.UTF8.GetByteCount(value = text) is > 0 and var bytes && bytes <= bytesMax);
 }

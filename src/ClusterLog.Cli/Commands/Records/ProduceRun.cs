@@ -57,7 +57,7 @@ internal sealed class ProduceRun
         {
             throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"Topic '{topic.Name}' has the partitions 0 to {topic.Partitions.Count - 1}; "
+                $"Topic '{topic.Name}' has partitions 0 to {topic.Partitions.Count - 1}; "
                 + $"there is no partition {partition}.");
         }
 
@@ -132,7 +132,7 @@ internal sealed class ProduceRun
 
         if (isTyped && _context.Console.IsErrorTerminal)
         {
-            await _context.Console.Error.WriteLineAsync("Type records, a line each; Ctrl-D ends.");
+            await _context.Console.Error.WriteLineAsync("Type one record per line. Press Ctrl-D to finish.");
         }
 
         try

@@ -36,7 +36,7 @@ internal sealed class ProduceSpoolRun(CommandContext context, ProduceRequest req
             ({ } error, _, _) => throw error,
             (_, { } error, _) => throw new ClusterLogException(error.Code, $"Line {Math.Max(1, pump.FirstRefusedLine)} was not spooled. {error.Message}"),
             (_, _, { Error: var error }) => throw new ClusterLogException(
-                error.Code, $"The cluster refused {HumanFormat.Count(status.Rejected, "record")}. {error.Message}"),
+                error.Code, $"The cluster rejected {HumanFormat.Count(status.Rejected, "record")}. {error.Message}"),
             _ => isInterrupted ? ExitCode.Interrupted : ExitCode.Success,
         };
     }
@@ -46,7 +46,7 @@ internal sealed class ProduceSpoolRun(CommandContext context, ProduceRequest req
         if (_rejected is null)
         {
             _rejected = record;
-            context.Warn($"Refused records are set aside, starting with {record.Path} ({record.Error.Code}).");
+            context.Warn($"Rejected records are set aside, starting with {record.Path} ({record.Error.Code}).");
         }
     }
 

@@ -63,13 +63,13 @@ internal sealed class ProduceSummary
         {
             if (_failed > 0)
             {
-                var place = FirstRefusedLine > 0 ? $"; line {FirstRefusedLine} is the first" : string.Empty;
+                var place = FirstRefusedLine > 0 ? $", starting at line {FirstRefusedLine}" : string.Empty;
                 var unknown = _unacknowledged > 0
-                    ? $", {HumanFormat.Count(_unacknowledged)} got no answer"
+                    ? $"; {HumanFormat.Count(_unacknowledged)} unacknowledged"
                     : string.Empty;
                 return ErrorReport.Of(
                     _firstError!,
-                    $"{HumanFormat.Count(_failed, "record")} failed{unknown}{place}. {_firstError!.Message}");
+                    $"{HumanFormat.Count(_failed, "record")} failed{place}{unknown}. {_firstError!.Message}");
             }
 
             return ExitCode == Cli.ExitCode.Success
@@ -82,8 +82,8 @@ internal sealed class ProduceSummary
     }
 
     private string Remainder => _unacknowledged > 0
-        ? $"The input was not read to its end; {HumanFormat.Count(_unacknowledged, "record")} got no answer."
-        : "The input was not read to its end; every record that was read is acknowledged.";
+        ? $"Stopped before the end of the input, with {HumanFormat.Count(_unacknowledged, "record")} unacknowledged."
+        : "Stopped before the end of the input; all records read so far were acknowledged.";
 
     /// <summary>For programs.</summary>
     public ProduceSummaryJson ToJson() => new(
@@ -121,7 +121,7 @@ internal sealed class ProduceSummary
                 .Append(HumanFormat.Duration(_latencies.Max));
             var count = HumanFormat.Count(_statistics.Retries);
             var retries = _statistics.Retries > 0 ? $"; {count} {(_statistics.Retries == 1 ? "retry" : "retries")}" : string.Empty;
-            var duplicates = _duplicates > 0 ? $"; {HumanFormat.Count(_duplicates)} of them were there before" : string.Empty;
+            var duplicates = _duplicates > 0 ? $"; {HumanFormat.Count(_duplicates, "duplicate")}" : string.Empty;
             text.Append(retries).Append(duplicates).Append('\n');
         }
 

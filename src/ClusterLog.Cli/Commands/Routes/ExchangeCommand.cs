@@ -33,7 +33,7 @@ internal static class ExchangeCommand
         var type = Options.Choice("--type", "How bindings match messages", ExchangeType.Direct);
         var autoDelete = new Option<bool>("--auto-delete") { Description = "Delete it when it loses its last binding" };
         var isInternal = new Option<bool>("--internal") { Description = "Accept messages only from other exchanges" };
-        var alternate = Options.Text("--alternate-exchange", "EXCHANGE", "Send messages that match no binding there");
+        var alternate = Options.Text("--alternate-exchange", "EXCHANGE", "Exchange for unroutable messages");
         var ifNotExists = Existence.IfNotExists("exchange");
         var command = new CliCommand(
             "create",

@@ -64,8 +64,8 @@ internal sealed class RouteRun(AccountRun run, string hint)
         }
 
         run.Context.Warn(
-            "Routes that need repair carry only the messages of publishers with Write on the queue. "
-            + "Create each again as a user with Write on its destination.");
+            "Routes that need repair deliver only messages from publishers with Write on the queue. "
+            + "Recreate each as a user with Write on its destination.");
         return PrintAsync(
             json,
             [.. headers, "NEEDS REPAIR"],
@@ -89,7 +89,7 @@ internal sealed class RouteRun(AccountRun run, string hint)
         var stored = QueueNames.Of(name, virtualHost);
         if (queues.FirstOrDefault(one => one.StoredName == stored) is not { } queue)
         {
-            run.Context.Warn($"You may not describe the queue '{name}', or it does not exist and gets nothing yet.");
+            run.Context.Warn($"Queue '{name}' does not exist yet, or you lack Describe on it.");
         }
         else if (queues.Where(one => one.Topic == queue.Topic && one != queue).ToList() is [_, ..] others)
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -14,7 +15,8 @@ internal static class CompletionCommand
         {
             if (result.Tokens.Count == 1 && CompletionScript.For(result.Tokens[0].Value) is null)
             {
-                result.AddError($"SHELL must be one of bash, zsh, fish; found '{result.Tokens[0].Value}'.");
+                result.AddError(
+                    $"SHELL must be one of bash, zsh, fish; found '{PrintableText.Shorten(result.Tokens[0].Value)}'.");
             }
         });
         var command = new CliCommand(

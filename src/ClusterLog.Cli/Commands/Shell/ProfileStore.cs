@@ -105,7 +105,9 @@ internal sealed class ProfileStore(Func<string, string?> variable)
 
     private string PathOf(string name) => IsValidName(name)
         ? Path.Join(Folder ?? throw new UsageException("Profiles need HOME or XDG_CONFIG_HOME to be set."), name + ".json")
-        : throw new UsageException($"A profile name has 1 to 64 letters, digits and . _ -, and starts with a letter or digit; found '{name}'.");
+        : throw new UsageException(
+            "A profile name has 1 to 64 letters, digits and . _ -, and starts with a letter or digit; "
+            + $"found '{PrintableText.Shorten(name)}'.");
 
     private string? Variable(string name) => variable(name) is { Length: > 0 } value ? value : null;
 }

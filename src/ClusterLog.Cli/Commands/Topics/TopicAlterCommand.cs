@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -32,7 +33,7 @@ internal static class TopicAlterCommand
         {
             if (result.GetResult(config) is null && result.GetResult(partitions) is null && result.GetResult(replicas) is null)
             {
-                result.AddError("Nothing is to change: give --config, --partitions or --replicas.");
+                result.AddError("Nothing to change: give --config, --partitions or --replicas.");
             }
         });
         command.SetAction(async (parse, cancellationToken) =>
@@ -56,9 +57,14 @@ internal static class TopicAlterCommand
     {
         await using var cluster = context.Connect();
         await cluster.ResizeTopicAsync(name, partitions, replicas, force, cancellationToken);
+        string?[] counts =
+        [
+            partitions is { } more ? HumanFormat.Count(more, "partition") : null,
+            replicas is { } copies ? $"{HumanFormat.Count(copies, "replica")} per partition" : null,
+        ];
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new TopicResizedJson(name, partitions, replicas))
-            : $"Resized topic {name}:{(partitions is { } more ? $" {more} partitions" : "")}{(replicas is { } copies ? $" {copies} replicas of each" : "")}\n";
+            : $"Resized topic {name}: {string.Join(", ", counts.OfType<string>())}\n";
         await context.Console.WriteAsync(text, cancellationToken);
     }
 
