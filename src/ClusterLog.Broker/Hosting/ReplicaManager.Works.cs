@@ -187,7 +187,7 @@ internal sealed partial class ReplicaManager
             }
 
             return isOfEarlierDirectory && (isBlank || last < identity.Incarnation)
-                ? $"its data is missing:  metadata entry {info.PlacedAt(identity)} assigned {info} to this broker "
+                ? $"its data is missing: metadata entry {info.PlacedAt(identity)} assigned {info} to this broker "
                     + $"before its current data directories were registered at entry {directorySince}"
                 : null;
         }

@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 /// <summary>Log messages about who is to lead what: ids 5900 to 5949.</summary>
 internal static partial class BalancingLog
 {
-    [LoggerMessage(5900, LogLevel.Information, "Planned number of partition leaders per broker: {Counts}")]
+    [LoggerMessage(5900, LogLevel.Information, "Planned leaders (broker id: number of partitions): {Counts}")]
     public static partial void LeadersPlanned(this ILogger logger, string counts);
 
     [LoggerMessage(5901, LogLevel.Error, "Leader balancing failed and has stopped. Restart this broker.")]

@@ -149,7 +149,5 @@ internal static class SurvivorInspector
     }
 
     private static RecoveryException Unreadable(StoredLog log, LogEntry entry, string? error) =>
-        new(
-            $"Entry {entry.Index} of {GroupNames.ByDirectory(log.Group)} is not a command that this version knows: "
-            + $"{error}");
+        new($"This version cannot decode entry {entry.Index} of {GroupNames.ByDirectory(log.Group)}: {error}");
 }

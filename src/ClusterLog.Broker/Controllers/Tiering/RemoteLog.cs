@@ -115,8 +115,8 @@ internal sealed class RemoteLog(RemoteStore store, long cacheBytes) : IAsyncDisp
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
             _isFailing = true;
-            store.Report(TieringOperation.Read, partition, error is IOException ? error.Message :
-                "the object store request timed out");
+            var reason = error is IOException ? error.Message : "the object store request timed out";
+            store.Report(TieringOperation.Read, partition, reason);
             throw new BrokerException(ErrorCode.StorageFailed, $"Records of {partition} cannot be read from the object store now. See the broker's log.");
         }
     }

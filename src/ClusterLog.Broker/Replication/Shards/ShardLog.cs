@@ -11,8 +11,8 @@ internal static partial class ShardLog
     public static partial void ShardStopped(this ILogger logger, int shard, Exception exception);
 
     [LoggerMessage(5001, LogLevel.Critical,
-        "The replica of {Partition} failed at applied index {Applied}, commit index {Commit}, term {Term}. It has "
-        + "stopped voting and acknowledging writes.")]
+        "The replica of {Partition} failed at applied index {Applied}, commit index {Commit}, term {Term}. It does "
+        + "not vote or acknowledge writes until it is repaired or the broker restarts.")]
     public static partial void ReplicaFailed(
         this ILogger logger,
         GroupId Group,

@@ -105,8 +105,7 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
                 ErrorCode.RequestTimedOut,
                 Problem is { } problem
                     ? $"On broker {_broker}, {problem}"
-                    : $"The key index on broker {_broker} did not catch up with entry {from} of the partition in "
-                        + "time.");
+                    : $"The key index on broker {_broker} did not reach the partition's entry {from} in time.");
         }
     }
 
