@@ -30,11 +30,14 @@ public sealed class ReferencePage(string fileName)
     }
 
     /// <summary>Throws if the file is out of date, or rewrites it if CLUSTERLOG_ACCEPT_DOCS is 1.</summary>
-    public void AssertCurrent()
+    public void AssertCurrent() =>
+        AssertText(fileName, File.ReadAllText(PathOf(fileName)).Split(Marker)[0] + Marker + _generated);
+
+    /// <summary>Like <see cref="AssertCurrent"/>, for a page whose whole text the caller builds.</summary>
+    public static void AssertText(string fileName, string expected)
     {
-        var path = Path.Combine(RepositoryRoot.Path, "docs", "reference", fileName);
+        var path = PathOf(fileName);
         var actual = File.ReadAllText(path);
-        var expected = actual.Split(Marker)[0] + Marker + _generated;
         if (actual == expected)
         {
             return;
@@ -49,6 +52,8 @@ public sealed class ReferencePage(string fileName)
 
         File.WriteAllText(path, expected);
     }
+
+    private static string PathOf(string fileName) => Path.Combine(RepositoryRoot.Path, "docs", "reference", fileName);
 
     private static string Row(string?[] cells) =>
         $"| {string.Join(" | ", cells.Select(cell => cell?.Replace("|", @"\|", StringComparison.Ordinal)))} |";

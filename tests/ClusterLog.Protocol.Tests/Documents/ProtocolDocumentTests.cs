@@ -59,33 +59,6 @@ public partial class ProtocolDocumentTests
     }
 
     [Fact]
-    public void ApiTable_HasEachApi_WithItsVersions()
-    {
-        var rows = ApiRow().Matches(Text).Select(match => match.Value.Trim());
-        Assert.Equal(
-            ApiRegistry.All.Select(api => $"| {(short)api.Key} | {api.Name} | {api.VersionMin}-{api.VersionMax} |"),
-            rows);
-        Assert.All(
-            ApiRegistry.All,
-            api => Assert.Contains($"\n### {(short)api.Key} {api.Name}\n", Text, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void FieldTables_NameTheFieldsOfEachMessage_InOrder()
-    {
-        foreach (var api in ApiRegistry.All)
-        {
-            var section = Regex.Match(
-                Text, $@"### {(short)api.Key} {api.Name}\n(.*?)(?=\n#|\z)", RegexOptions.Singleline);
-            var fields = FieldRow().Matches(section.Value).Select(match => match.Groups[1].Value);
-
-            // ExportRecords is answered with a FetchResponse.
-            var response = api.Key == ApiKey.ExportRecords ? [] : MembersOf($"{api.Name}Response");
-            Assert.Equal(MembersOf($"{api.Name}Request").Concat(response), fields);
-        }
-    }
-
-    [Fact]
     public void ProduceOverhead_OfTheLongestFields_IsWithinWhatIsPromised()
     {
         var topic = new string('x', ProtocolLimits.TopicNameLengthMax);
@@ -123,21 +96,6 @@ public partial class ProtocolDocumentTests
                 int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value)));
     }
 
-    /// <summary>
-    /// The fields of a message: the parameters of its constructor that does not copy another one, then what was appended
-    /// later, which are its other properties that can be set.
-    /// </summary>
-    private static IEnumerable<string> MembersOf(string message)
-    {
-        var type = typeof(ApiRegistry).Assembly.GetType($"{typeof(ApiRegistry).Namespace}.{message}", true)!;
-        var parameters = type.GetConstructors()
-            .Single(constructor => constructor.GetParameters() is not [{ } only] || only.ParameterType != type)
-            .GetParameters()
-            .Select(parameter => parameter.Name!);
-        return parameters.Union(type.GetProperties().Where(property => property.CanWrite).Select(property => property.Name))
-            .Select(name => char.ToLowerInvariant(name[0]) + name[1..]);
-    }
-
     private static void Hold(string block, byte[] expected) =>
         Assert.Equal(Convert.ToHexString(expected), Convert.ToHexString(Blocks[block]));
 
@@ -170,12 +128,6 @@ public partial class ProtocolDocumentTests
 
     [GeneratedRegex(@"```hex ([a-z-]+)\n([0-9a-f\s]+)```")]
     private static partial Regex HexBlock();
-
-    [GeneratedRegex(@"^\| \d+ \| \w+ \| \d+-\d+ \|$", RegexOptions.Multiline)]
-    private static partial Regex ApiRow();
-
-    [GeneratedRegex(@"^\| ([a-z]\w+) \| ", RegexOptions.Multiline)]
-    private static partial Regex FieldRow();
 
     [GeneratedRegex(@"^\| (\d+) \| [ui]\d+ \| (\w+) \| ", RegexOptions.Multiline)]
     private static partial Regex BatchRow();

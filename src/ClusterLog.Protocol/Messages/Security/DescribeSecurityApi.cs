@@ -16,7 +16,7 @@ internal sealed partial record DescribeSecurityResponse(
     IReadOnlyList<AclEntry> Acls,
     IReadOnlyList<KeyValuePair<string, Quota>> Quotas)
 {
-    /// <summary>Without their secrets.</summary>
+    /// <summary>Each with an empty secret.</summary>
     [WireOptional]
     public IReadOnlyList<AccessKey> AccessKeys { get; init; } = [];
 }

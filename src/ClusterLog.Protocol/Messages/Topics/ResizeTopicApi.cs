@@ -5,7 +5,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <summary>Adds partitions to a topic, or changes its replica count.</summary>
 /// <param name="Partitions">At least the current count (InvalidPartitionCount); 0: unchanged.</param>
 /// <param name="Replicas">At most the number of active brokers (InvalidReplicaCount); 0: unchanged.</param>
-/// <param name="TimeoutMs">How long to wait for the commit.</param>
+/// <param name="TimeoutMs">How long to wait for the commit and for leaders.</param>
 [WireRequest<ResizeTopicResponse>(18)]
 internal sealed partial record ResizeTopicRequest(string Name, int Partitions, int Replicas, int TimeoutMs)
 {
