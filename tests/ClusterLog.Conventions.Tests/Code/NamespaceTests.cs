@@ -10,6 +10,9 @@ public class NamespaceTests
     /// <summary>Families of small types may share a file; a type above this has one of its own.</summary>
     private const int SmallTypeLinesMax = 30;
 
+    /// <summary>The compiler looks for this type in a System namespace.</summary>
+    private const string CompilerPolyfill = "src/ClusterLog.Generators/IsExternalInit.cs";
+
     /// <summary>Large namespaces whose files are grouped into subfolders by subject.</summary>
     private static readonly string[] GroupedBySubject =
     [
@@ -28,7 +31,7 @@ public class NamespaceTests
     public void Namespace_IsTheFolder() => Report.None(
         "The namespace of a file is its folder:",
         from file in SourceFile.All
-        where !IsClientApi(file)
+        where !IsClientApi(file) && file.Path != CompilerPolyfill
         let expected = string.Join('.', file.Path.Split('/')[1..^1])
         from declared in file.Nodes<BaseNamespaceDeclarationSyntax>()
         where declared.Name.ToString() != expected && !IsSubjectFolder(expected, declared.Name.ToString())
