@@ -20,6 +20,12 @@ internal sealed class CommandAttribute(int kind) : Attribute
     /// <summary>Rejects unknown trailing fields instead of skipping them.</summary>
     public bool Exact { get; set; }
 
+    /// <summary>
+    /// The initial buffer size in bytes of <c>Encode()</c>, which is generated if the command's interface declares it.
+    /// The default is 24. A log entry keeps the whole buffer while it is in memory.
+    /// </summary>
+    public int Capacity { get; set; }
+
     /// <summary>The feature level from which the kind may be proposed.</summary>
     public int Level { get; set; }
 
