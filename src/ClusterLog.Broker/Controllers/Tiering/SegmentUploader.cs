@@ -90,7 +90,7 @@ internal sealed class SegmentUploader(
                 return true;
             }
 
-            await CommitAsync(plan, TieringCodec.Encode(new LocalStartCommand(plan.LocalStart)), cancellationToken);
+            await CommitAsync(plan, new LocalStartCommand(plan.LocalStart).Encode(), cancellationToken);
         }
 
         // A restore also uploads a partial object, but only once a round, or its objects would be tiny.
@@ -130,7 +130,7 @@ internal sealed class SegmentUploader(
             return false;
         }
 
-        await CommitAsync(plan, DataKeyCodec.Encode(change), cancellationToken);
+        await CommitAsync(plan, change.Encode(), cancellationToken);
         if (change.Key.Length > 0 && !plan.Manifest.Segments.IsEmpty)
         {
             store.Logger.DataKeyReplaced(plan.Address, plan.Manifest.Segments.Length);
@@ -217,7 +217,7 @@ internal sealed class SegmentUploader(
         if (isVerified)
         {
             store.Counters.Uploaded.Add(info.SizeBytes);
-            await CommitAsync(plan, TieringCodec.Encode(new UploadedCommand(segment, key)), cancellationToken);
+            await CommitAsync(plan, new UploadedCommand(segment, key).Encode(), cancellationToken);
         }
 
         async IAsyncEnumerable<LogEntry> NoteDelays()

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
@@ -54,7 +55,7 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
     {
         var reader = new WireReader(request);
         var (_, _, group, fields, _) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadUInt64(), reader.ReadArrayHeader(), reader.ReadInt32());
-        var command = ParticipantCommand.Read(ref reader, fields);
+        var command = ParticipantCommand.ReadFields(ref reader, fields - 1);
         var result = reader.Ok ? await ApplyAsync(new(group), command) : new(ErrorCode.MalformedRequest, reader.Error);
         return LetterQuestion.EncodeResponse(result.Error, result.Message ?? string.Empty);
     }
@@ -69,7 +70,7 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         writer.WriteArrayHeader(3);
         writer.Write(Kind);
         writer.Write(group.Value);
-        command.Write(ref writer);
+        PartitionCommandCodec.Write(ref writer, command);
         writer.Flush();
         return output.WrittenMemory;
     }

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Serialization;
+
 namespace ClusterLog.Broker.State.Groups;
 
 /// <summary>How far a group has come in a partition, in a <see cref="CommitCommand"/>.</summary>
@@ -8,5 +10,16 @@ namespace ClusterLog.Broker.State.Groups;
 /// <param name="Offset">The first offset that is not processed.</param>
 /// <param name="Note">The client's own.</param>
 /// <param name="LeaderEpoch">The leader epoch of the last processed record, from Kafka clients.</param>
-internal readonly record struct CommittedOffset(
-    string Topic, long CreatedAt, int Partition, long Epoch, long Offset, string Note, int LeaderEpoch = GroupPartition.NoLeaderEpoch);
+[WireRecord]
+internal readonly partial record struct CommittedOffset(
+    string Topic,
+    long CreatedAt,
+    [WireField(Min = 0)] int Partition,
+    long Epoch,
+    [WireField(Min = GroupPartition.NoOffset)] long Offset,
+    string Note,
+    [WireOptional(When = nameof(CommittedOffset.HasLeaderEpoch))]
+    int LeaderEpoch = GroupPartition.NoLeaderEpoch)
+{
+    public bool HasLeaderEpoch => LeaderEpoch >= 0;
+}

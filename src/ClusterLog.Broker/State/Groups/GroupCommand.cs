@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -15,19 +16,23 @@ internal abstract record GroupCommand
 }
 
 /// <summary>Opens or ends a transaction on this coordinator.</summary>
-internal sealed record GroupParticipantCommand(ParticipantCommand Command) : GroupCommand;
+[Command(20)]
+internal sealed partial record GroupParticipantCommand(
+    [WireField(Inline = true)] ParticipantCommand Command) : GroupCommand;
 
 /// <summary>A member joins its group, which is made where there is none, or says something else of itself. Twice changes nothing.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Member">What the member says of itself.</param>
 /// <param name="At">Now, in Unix milliseconds.</param>
 /// <param name="Limits">What there may be.</param>
-internal sealed record JoinCommand(string Group, MemberInfo Member, long At, GroupLimits Limits) : GroupCommand;
+[Command(1)]
+internal sealed partial record JoinCommand(string Group, MemberInfo Member, long At, GroupLimits Limits) : GroupCommand;
 
 /// <summary>A member reports to be without partitions that were revoked.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Partitions">Each with the epoch of the grant that has ended.</param>
-internal sealed record ReleaseCommand(
+[Command(2)]
+internal sealed partial record ReleaseCommand(
     string Group, ImmutableArray<(string Topic, int Partition, long GrantedAt)> Partitions) : GroupCommand;
 
 /// <summary>Members leave, or are taken for gone.</summary>
@@ -35,7 +40,9 @@ internal sealed record ReleaseCommand(
 /// <param name="Members">Their ids; those that are not there stay out.</param>
 /// <param name="IsExpired">Whether their sessions have ended.</param>
 /// <param name="At">Now, in Unix milliseconds.</param>
-internal sealed record LeaveCommand(string Group, ImmutableArray<string> Members, bool IsExpired, long At) : GroupCommand;
+[Command(3)]
+internal sealed partial record LeaveCommand(string Group, ImmutableArray<string> Members, bool IsExpired, long At)
+    : GroupCommand;
 
 /// <summary>Keeps how far a group has come.</summary>
 /// <param name="Group">The group's name; it is made where there is none, and nobody is to be its member.</param>
@@ -43,8 +50,19 @@ internal sealed record LeaveCommand(string Group, ImmutableArray<string> Members
 /// <param name="At">Now, in Unix milliseconds.</param>
 /// <param name="Limits">What there may be.</param>
 /// <param name="Offsets">How far, each partition once.</param>
-internal sealed record CommitCommand(
-    string Group, string Member, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Offsets) : GroupCommand;
+[Command(4)]
+internal sealed partial record CommitCommand(
+    string Group, string Member, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Offsets) : GroupCommand
+{
+    // Only Kafka clients can clear an offset.
+    private void Validate(ref WireReader reader)
+    {
+        foreach (var committed in Offsets)
+        {
+            WireCheck.InRange(ref reader, committed.Offset, 0, long.MaxValue, "offset");
+        }
+    }
+}
 
 /// <summary>Says who is to have which partition.</summary>
 /// <param name="Group">The group's name.</param>
@@ -53,7 +71,8 @@ internal sealed record CommitCommand(
 /// <param name="Members">The numbers of the members that get something.</param>
 /// <param name="Topics">All topics that the group consumes.</param>
 /// <param name="Deleted">Topics that are gone, with the metadata entry that had created each: their offsets go.</param>
-internal sealed record PlanCommand(
+[Command(5)]
+internal sealed partial record PlanCommand(
     string Group,
     long ChangedAt,
     long MetadataAt,
@@ -63,13 +82,16 @@ internal sealed record PlanCommand(
 
 /// <summary>Deletes a group without members.</summary>
 /// <param name="Group">The group's name.</param>
-internal sealed record DeleteCommand(string Group) : GroupCommand;
+[Command(6)]
+internal sealed partial record DeleteCommand(string Group) : GroupCommand;
 
 /// <summary>Drops a group that nobody has used for long. Of no effect where it was used since.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="UsedAt">Its <see cref="ConsumerGroup.UsedAt"/> as the leader has seen it.</param>
-internal sealed record ForgetCommand(string Group, long UsedAt) : GroupCommand;
+[Command(7)]
+internal sealed partial record ForgetCommand(string Group, long UsedAt) : GroupCommand;
 
 /// <summary>Notes which assignment the replicas of the coordinator follow from now on, as partitions of records do.</summary>
 /// <param name="At">The metadata entry that made it.</param>
-internal sealed record NoteAssignmentCommand(LogIndex At) : GroupCommand;
+[Command(8)]
+internal sealed partial record NoteAssignmentCommand(LogIndex At) : GroupCommand;

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Serialization;
+
 namespace ClusterLog.Broker.State.Groups;
 
 /// <summary>
@@ -8,4 +10,5 @@ namespace ClusterLog.Broker.State.Groups;
 /// <param name="MembersMax">Members of a group.</param>
 /// <param name="OffsetsMax">Partitions of a group, of which it has offsets or which it consumes.</param>
 /// <param name="BytesMax">Bytes of all of it.</param>
-internal readonly record struct GroupLimits(int GroupsMax, int MembersMax, int OffsetsMax, long BytesMax);
+[WireRecord]
+internal readonly partial record struct GroupLimits(int GroupsMax, int MembersMax, int OffsetsMax, long BytesMax);

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -18,7 +19,7 @@ internal static partial class GroupTableCodec
             MetadataAt = reader.ReadInt64(),
             UsedAt = reader.ReadInt64(),
         };
-        foreach (var id in GroupFields.ReadTexts(ref reader))
+        foreach (var id in WireList.Read(ref reader, static (ref departed) => departed.ReadString()))
         {
             group.Remember(id);
         }
@@ -43,7 +44,7 @@ internal static partial class GroupTableCodec
             ReadTopic(ref reader, group, places);
         }
 
-        group.Classic = count > GroupFieldCount ? KafkaFields.ReadGroup(ref reader, group) : null;
+        group.Classic = count > GroupFieldCount ? ClassicGroupCodec.Read(ref reader, group) : null;
         StateFields.SkipRest(ref reader, count, GroupFieldCount + 1);
         return group;
     }
@@ -53,7 +54,7 @@ internal static partial class GroupTableCodec
         var count = reader.ReadArrayHeader();
         StateFields.Require(ref reader, count, MemberFieldCount, "a member");
         var (number, epoch, subscribedAt) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
-        var member = new Member(number, GroupFields.ReadMember(ref reader), epoch) { SubscribedAt = subscribedAt };
+        var member = new Member(number, MemberInfo.Read(ref reader), epoch) { SubscribedAt = subscribedAt };
         StateFields.SkipRest(ref reader, count, MemberFieldCount);
         return member;
     }

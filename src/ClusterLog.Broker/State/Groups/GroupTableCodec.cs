@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// <code>
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
-/// member     [number, epoch, subscribedAt, member of <see cref="GroupFields"/>]
+/// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
 ///            [owner, target, grantedAt, revokedAt, offset, note, committedAt, leaderEpoch?]    members by their places, from 1; 0 = none
@@ -103,7 +103,12 @@ internal static partial class GroupTableCodec
         writer.Write(group.PlannedAt);
         writer.Write(group.MetadataAt);
         writer.Write(group.UsedAt);
-        GroupFields.WriteTexts(ref writer, group.Departed);
+        writer.WriteArrayHeader(group.Departed.Count);
+        foreach (var id in group.Departed)
+        {
+            writer.Write(id);
+        }
+
         var places = new Dictionary<Member, int>();
         writer.WriteArrayHeader(group.Members.Count);
         foreach (var member in group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal))
@@ -113,7 +118,7 @@ internal static partial class GroupTableCodec
             writer.Write(member.Number);
             writer.Write(member.Epoch);
             writer.Write(member.SubscribedAt);
-            GroupFields.Write(ref writer, member.Info);
+            MemberInfo.Write(ref writer, member.Info);
         }
 
         writer.WriteArrayHeader(group.Topics.Count);
@@ -124,7 +129,7 @@ internal static partial class GroupTableCodec
 
         if (group.Classic is { } classic)
         {
-            KafkaFields.Write(ref writer, classic);
+            ClassicGroupCodec.Write(ref writer, classic);
         }
     }
 

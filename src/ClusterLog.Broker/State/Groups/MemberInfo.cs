@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -10,10 +11,18 @@ namespace ClusterLog.Broker.State.Groups;
 /// <param name="Rack">Where it runs; may be empty.</param>
 /// <param name="SessionMs">After how long without a heartbeat it is taken for gone.</param>
 /// <param name="Subscription">What it wants to consume.</param>
-internal sealed record MemberInfo(
-    string Id, string InstanceId, string ClientName, string Host, string Rack, int SessionMs, Subscription Subscription)
+[WireRecord]
+internal sealed partial record MemberInfo(
+    string Id,
+    string InstanceId,
+    string ClientName,
+    string Host,
+    string Rack,
+    int SessionMs,
+    [WireField(Inline = true)] Subscription Subscription)
 {
     /// <summary>Null for a native member.</summary>
+    [WireOptional]
     public KafkaMember? Kafka { get; init; }
 
     /// <summary>Whether a member that says this now has to be written down anew. Where it connects from may change.</summary>

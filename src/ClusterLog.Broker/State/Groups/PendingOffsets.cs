@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -26,7 +27,11 @@ internal sealed class PendingOffsets : IPendingWork
         {
             writer.Write(commit.Group);
             writer.Write(commit.At);
-            GroupCommandCodec.WriteOffsets(ref writer, commit.Offsets);
+            writer.WriteArrayHeader(commit.Offsets.Length);
+            foreach (var offset in commit.Offsets)
+            {
+                CommittedOffset.Write(ref writer, offset);
+            }
         }
     }
 
@@ -35,7 +40,7 @@ internal sealed class PendingOffsets : IPendingWork
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 3)
         {
             var (group, at) = (reader.ReadString(), reader.ReadInt64());
-            var offsets = GroupFields.ReadList(ref reader, static (ref one) => GroupCommandCodec.ReadOffset(ref one, GroupPartition.NoOffset));
+            var offsets = WireList.ReadImmutable(ref reader, CommittedOffset.Read);
             Add(new(group, string.Empty, at, new(0, 0, 0, 0), offsets));
         }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -7,4 +8,6 @@ namespace ClusterLog.Broker.State.Groups;
 /// <param name="CreatedAt">The metadata entry that created it.</param>
 /// <param name="Members">For each partition, from 1, which of the plan's members is to have it; 0 for none.</param>
 /// <param name="FirstAdded">The result of <see cref="AddedPartitions.FindFirst"/>.</param>
-internal sealed record PlannedTopic(string Name, long CreatedAt, ImmutableArray<int> Members, int? FirstAdded = null);
+[WireRecord]
+internal sealed partial record PlannedTopic(
+    string Name, long CreatedAt, ImmutableArray<int> Members, [WireOptional] int? FirstAdded = null);

@@ -7,12 +7,13 @@ internal sealed class Subscription : IEquatable<Subscription>
 {
     private readonly int _hash;
 
-    private Subscription(ImmutableArray<string> topics, string pattern)
+    public Subscription(IEnumerable<string> topics, string pattern)
     {
-        (Topics, Pattern) = (topics, pattern);
+        Topics = [.. topics.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        Pattern = pattern;
         var hash = default(HashCode);
         hash.Add(pattern, StringComparer.Ordinal);
-        foreach (var topic in topics)
+        foreach (var topic in Topics)
         {
             hash.Add(topic, StringComparer.Ordinal);
         }
@@ -28,8 +29,7 @@ internal sealed class Subscription : IEquatable<Subscription>
 
     public bool IsEmpty => Topics.IsEmpty && Pattern.Length == 0;
 
-    public static Subscription Of(IEnumerable<string> topics, string pattern) =>
-        new([.. topics.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], pattern);
+    public static Subscription Of(IEnumerable<string> topics, string pattern) => new(topics, pattern);
 
     public bool Includes(string topic) =>
         Topics.BinarySearch(topic, StringComparer.Ordinal) >= 0 || TopicPattern.IsMatch(Pattern, topic);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.MessageIds;
 
@@ -8,4 +9,6 @@ namespace ClusterLog.Broker.State.MessageIds;
 /// </summary>
 /// <param name="ClockMs">The time on the log's clock, in milliseconds.</param>
 /// <param name="KeepMs">For how long ids are to be kept, in milliseconds.</param>
-internal readonly record struct MessageIdClockCommand(long ClockMs, long KeepMs) : IPartitionCommand;
+[Command(6)]
+internal readonly partial record struct MessageIdClockCommand(
+    [WireField(Min = 0)] long ClockMs, [WireField(Min = 0)] long KeepMs) : IPartitionCommand;

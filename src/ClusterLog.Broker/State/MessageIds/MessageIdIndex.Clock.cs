@@ -37,7 +37,7 @@ internal sealed partial class MessageIdIndex
         {
             _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + ProposalTimeoutMilliseconds };
             var clock = new MessageIdClockCommand(Span.ClockMs + nowMilliseconds - _clockAt, WindowMs);
-            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, MessageIdClockCodec.Encode(clock));
+            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, clock.Encode());
         }
 
         CallWhenDue();

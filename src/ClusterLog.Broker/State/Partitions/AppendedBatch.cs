@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -7,7 +8,11 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <param name="RecordCount">How many records the producer has sent.</param>
 /// <param name="BaseOffset">That of the first one that was stored, or where it would have been.</param>
 /// <param name="SkippedCount">How many were not stored, since their message ids were there.</param>
-internal readonly record struct AppendedBatch(int BaseSequence, int RecordCount, long BaseOffset, int SkippedCount = 0)
+internal readonly record struct AppendedBatch(
+    [WireField(Min = 0)] int BaseSequence,
+    [WireField(Min = 1)] int RecordCount,
+    [WireField(Min = 0)] long BaseOffset,
+    [WireIgnore] int SkippedCount = 0)
 {
     /// <summary>The sequence that the producer's next batch starts with. Sequences wrap from int.MaxValue to 0.</summary>
     public int NextSequence => ProducerSequence.Add(BaseSequence, RecordCount);

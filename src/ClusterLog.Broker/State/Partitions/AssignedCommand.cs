@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -9,4 +10,6 @@ namespace ClusterLog.Broker.State.Partitions;
 /// earlier assignment only, changes nothing.
 /// </summary>
 /// <param name="At">The <see cref="Metadata.PartitionInfo.AssignedAt"/>; one that is not beyond an earlier command's changes nothing.</param>
-internal readonly record struct AssignedCommand(LogIndex At) : IPartitionCommand;
+[Command(3)]
+internal readonly partial record struct AssignedCommand(
+    [WireField(Max = long.MaxValue)] LogIndex At) : IPartitionCommand;

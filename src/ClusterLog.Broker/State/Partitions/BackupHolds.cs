@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.State.Machines;
-using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -31,7 +30,7 @@ internal sealed class BackupHolds(ImmutableArray<(long Id, long From, long Until
         var read = ImmutableArray.CreateBuilder<(long, long, long)>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 3)
         {
-            read.Add((reader.ReadInt64(), CommandFields.ReadNumber(ref reader, "an offset"), reader.ReadInt64()));
+            read.Add((reader.ReadInt64(), ReadOffset(ref reader), reader.ReadInt64()));
         }
 
         return new(read.ToImmutable());
@@ -61,20 +60,26 @@ internal sealed class BackupHolds(ImmutableArray<(long Id, long From, long Until
         var from = holds.Where(hold => hold.Id == command.Id).Select(static hold => hold.From).FirstOrDefault(startOffset);
         return new([.. others.TakeLast(CountMax - 1), (command.Id, from, command.Until)]);
     }
+
+    private static long ReadOffset(ref WireReader reader) =>
+        WireCheck.InRange(ref reader, reader.ReadInt64(), 0, long.MaxValue, "an offset");
 }
 
-/// <summary>Takes, renews or releases a hold: <c>[26, id, until, isRenewal]</c>.</summary>
+/// <summary>Takes, renews or releases a hold.</summary>
 /// <param name="Until">Unix ms; 0 releases it.</param>
 /// <param name="IsRenewal">If set, a hold that has ended is not taken again.</param>
-internal sealed record BackupHoldCommand(long Id, long Until, bool IsRenewal = false) : IPartitionCommand
+[Command(26, Exact = true)]
+internal sealed partial record BackupHoldCommand(
+    long Id,
+    long Until,
+    [WireCodec(
+        typeof(BackupHoldCommand),
+        Read = nameof(BackupHoldCommand.ReadFlag),
+        Write = nameof(BackupHoldCommand.WriteFlag))]
+    bool IsRenewal = false) : IPartitionCommand
 {
-    public const int Kind = 26;
+    // In the log, the flag is an integer.
+    public static bool ReadFlag(ref WireReader reader) => reader.ReadInt64() != 0;
 
-    public static BackupHoldCommand Read(ref WireReader reader, int count)
-    {
-        TransactionCodec.RequireFields(ref reader, count, 4);
-        return new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64() != 0);
-    }
-
-    public ReadOnlyMemory<byte> Encode() => CommandFields.Encode(Kind, Id, Until, IsRenewal ? 1 : 0);
+    public static void WriteFlag(ref WireWriter writer, bool flag) => writer.Write(flag ? 1 : 0);
 }

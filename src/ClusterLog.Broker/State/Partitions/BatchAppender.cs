@@ -284,11 +284,11 @@ internal sealed class BatchAppender
 
         // An entry behind those of the first ones: when it is committed, so are they. Without sequences it is one that changes nothing.
         var command = header.ProducerId < 0
-            ? PartitionCommandCodec.Encode(new TrimCommand(_partition.StartOffset))
-            : PartitionCommandCodec.Encode(new DuplicatesCommand(
+            ? new TrimCommand(_partition.StartOffset).Encode()
+            : new DuplicatesCommand(
                 header.ProducerId,
                 header.ProducerEpoch,
-                new AppendedBatch(header.BaseSequence, header.RecordCount, baseOffset)));
+                new AppendedBatch(header.BaseSequence, header.RecordCount, baseOffset)).Encode();
         Replica.Propose(work, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
         if (!work.IsAnswered)
         {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -8,4 +9,6 @@ namespace ClusterLog.Broker.State.Partitions;
 /// </summary>
 /// <param name="Offset">Up to where all were; one that is not beyond that of an earlier command changes nothing.</param>
 /// <param name="UnixMilliseconds">When the leader knew, by its clock.</param>
-internal readonly record struct CleanedCommand(long Offset, long UnixMilliseconds) : IPartitionCommand;
+[Command(2)]
+internal readonly partial record struct CleanedCommand(
+    [WireField(Min = 0)] long Offset, [WireField(Min = 0)] long UnixMilliseconds) : IPartitionCommand;

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -9,4 +10,8 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <param name="ProducerId">The producer; 0 or more.</param>
 /// <param name="Epoch">Its epoch.</param>
 /// <param name="Batch">The sequences of the batch, and the offset that it would have had.</param>
-internal readonly record struct DuplicatesCommand(long ProducerId, int Epoch, AppendedBatch Batch) : IPartitionCommand;
+[Command(7)]
+internal readonly partial record struct DuplicatesCommand(
+    [WireField(Min = 0)] long ProducerId,
+    [WireField(Min = 0)] int Epoch,
+    [WireField(Inline = true)] AppendedBatch Batch) : IPartitionCommand;

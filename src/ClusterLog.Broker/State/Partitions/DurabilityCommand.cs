@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -12,4 +13,10 @@ namespace ClusterLog.Broker.State.Partitions;
 /// The <see cref="PartitionInfo.DurabilityAt"/> that it follows from; one that is not beyond an earlier command's changes nothing.
 /// </param>
 /// <param name="Durability">The durability.</param>
-internal readonly record struct DurabilityCommand(LogIndex At, Durability Durability) : IPartitionCommand;
+[Command(Kind)]
+internal readonly partial record struct DurabilityCommand(
+    [WireField(Min = 1, Max = long.MaxValue)] LogIndex At,
+    [WireField(Defined = true)] Durability Durability) : IPartitionCommand
+{
+    public const int Kind = 4;
+}

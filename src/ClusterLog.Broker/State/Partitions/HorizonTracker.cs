@@ -76,7 +76,7 @@ internal sealed class HorizonTracker(Partition partition, HorizonTable published
         var command = new CleanedCommand(Math.Min(offset, partition.HighWatermark), graceFrom);
         _cleaned = new UnattendedProposal { DeadlineMilliseconds = Replica.NowMilliseconds + CleanedTimeoutMilliseconds };
         Replica.Propose(
-            _cleaned, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, PartitionCommandCodec.Encode(command));
+            _cleaned, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command.Encode());
         return true;
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
@@ -14,11 +13,11 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?]</code>
 /// The ranges are the freed offsets. The times have the format of the state in <see cref="RetentionCodec"/>.
 /// </summary>
-internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long SizeBytes, QueueTable Queues) : IPartitionCommand
+[Command(27, Capacity = 256)]
+internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, long SizeBytes, QueueTable Queues)
+    : IPartitionCommand
 {
-    public const int Kind = 27;
-
-    private const int FieldCount = 7;
+    private const int FieldCount = 6;
 
     /// <summary><see cref="Partition.DeliveriesFrom"/> at the end of the backup's log.</summary>
     public long SortedFrom { get; init; } = long.MaxValue;
@@ -38,26 +37,29 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
             Times = partition.Replica.Services.FeatureLevel() >= FeatureLevel.Resilience ? TimesOf(partition) : null,
         };
 
-    public static ImportCommand Read(ref WireReader reader, int count)
+    // Hand-written, because the queues take two fields.
+    public static ImportCommand ReadFields(ref WireReader reader, int count)
     {
         TransactionCodec.RequireFields(ref reader, count, count > FieldCount ? FieldCount + 1 : FieldCount);
-        var (start, expiredTo) = (CommandFields.ReadNumber(ref reader, "an offset"), CommandFields.ReadNumber(ref reader, "an offset"));
-        var command = new ImportCommand(start, expiredTo, CommandFields.ReadNumber(ref reader, "a size"), QueueTableCodec.Read(ref reader, start));
-        var freed = QueueRangesCodec.ReadKept(ref reader, start, long.MaxValue);
-        command.Queues.Freed = reader.Ok ? new(freed) : FreedOffsets.None;
-        return command with
+        var (start, expiredTo) = (ReadNumber(ref reader, "startOffset"), ReadNumber(ref reader, "expiredTo"));
+        var sizeBytes = ReadNumber(ref reader, "sizeBytes");
+        var queues = QueueTableCodec.Read(ref reader, start);
+        var freed = QueueRangesCodec.Read(ref reader, start);
+        queues.Freed = reader.Ok ? new(freed) : FreedOffsets.None;
+        return new(start, expiredTo, sizeBytes, queues)
         {
-            SortedFrom = CommandFields.ReadNumber(ref reader, "an offset"),
+            SortedFrom = ReadNumber(ref reader, "sortedFrom"),
             Times = count > FieldCount ? RetentionCodec.ReadState(ref reader, long.MaxValue).Times : null,
         };
+
+        static long ReadNumber(ref WireReader reader, string field) =>
+            WireCheck.InRange(ref reader, reader.ReadInt64(), 0, long.MaxValue, field);
     }
 
-    public ReadOnlyMemory<byte> Encode()
+    public int CountFields() => FieldCount + (Times is null ? 0 : 1);
+
+    public void WriteFields(ref WireWriter writer)
     {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount + (Times is null ? 0 : 1));
-        writer.Write(Kind);
         writer.Write(StartOffset);
         writer.Write(ExpiredTo);
         writer.Write(SizeBytes);
@@ -68,9 +70,6 @@ internal sealed record ImportCommand(long StartOffset, long ExpiredTo, long Size
         {
             RetentionCodec.WriteState(ref writer, expiredTo: 0, Times, expiriesEnd: 0);
         }
-
-        writer.Flush();
-        return output.WrittenMemory;
     }
 
     /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>

@@ -135,7 +135,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     public LogIndex NotedAssignment => LogIndex.Max(_notedAssignment, Address.CreatedAt);
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte>? NoteAssignment(LogIndex at) => PartitionCommandCodec.Encode(new AssignedCommand(at));
+    public ReadOnlyMemory<byte>? NoteAssignment(LogIndex at) => new AssignedCommand(at).Encode();
 
     /// <inheritdoc/>
     public bool MaySyncLater(IReadOnlyList<LogEntry> entries) => _durability.MaySyncLater(entries);

@@ -103,7 +103,7 @@ internal sealed class PartitionDurability(Partition partition)
                 EntryKind.Command,
                 offsetCount: 0,
                 maxTimestamp: 0,
-                PartitionCommandCodec.Encode(new DurabilityCommand(wanted.DurabilityAt, wanted.Config.Durability)));
+                new DurabilityCommand(wanted.DurabilityAt, wanted.Config.Durability).Encode());
         }
         else if (replica.IsReadyToServe && Noted.At >= wanted.DurabilityAt)
         {

@@ -52,7 +52,8 @@ internal static class PartitionImport
         else if (!proposal.IsAnswered)
         {
             // A trim to 0 changes nothing, and commits after the batches.
-            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, state?.Encode() ?? PartitionCommandCodec.Encode(new TrimCommand(0)));
+            var command = state?.Encode() ?? new TrimCommand(0).Encode();
+            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
         }
     }
 
@@ -80,7 +81,7 @@ internal static class PartitionImport
         EntryKind.Command,
         offsetCount: 0,
         maxTimestamp: 0,
-        MessageIdClockCodec.Encode(new MessageIdClockCommand(ClockMs: 0, KeepMs: 0)));
+        new MessageIdClockCommand(ClockMs: 0, KeepMs: 0).Encode());
 
     // A deposed leader lacks what its successor has imported, so only a confirmed leader reports a gap.
     private static void Refuse(Partition partition, Proposal proposal, string reason) => partition.Replica.RequestRead(

@@ -48,7 +48,7 @@ internal static partial class PartitionStateCodec
 
         if (state.Remote is { } remote)
         {
-            TieringCodec.Write(ref writer, remote);
+            RemoteManifest.Write(ref writer, remote);
         }
         else if (count > FieldCountWithRemote)
         {
@@ -87,7 +87,7 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithFreed)
         {
-            var ranges = QueueRangesCodec.ReadKept(ref reader, state.StartOffset, state.HighWatermark);
+            var ranges = QueueRangesCodec.Read(ref reader, state.StartOffset, state.HighWatermark);
             if (reader.Ok && ranges.Count > 0)
             {
                 // They stay freed when the last queue is closed.
@@ -120,7 +120,8 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithRemote)
         {
-            (state, known) = (state with { Remote = reader.TryReadNil() ? null : TieringCodec.ReadManifest(ref reader) }, FieldCountWithRemote);
+            var remote = reader.TryReadNil() ? null : RemoteManifest.Read(ref reader);
+            (state, known) = (state with { Remote = remote }, FieldCountWithRemote);
         }
 
         if (count >= FieldCountWithHolds)

@@ -24,7 +24,8 @@ namespace ClusterLog.Broker.State.Partitions;
 ///  [gap, count ...],                                        <see cref="QueueTable.Freed"/>; absent where none are, unless more follows
 ///  retention,                                               <see cref="Retention.RetentionCodec"/>; absent where it is empty, unless more follows
 ///  transactions,                                            <see cref="PartitionTransactions"/>; absent if there were none, or nil where more follows
-///  manifest,                                                <see cref="Tiering.TieringCodec"/>; absent before the first upload, or nil where more follows
+///  manifest,                                                <see cref="Tiering.RemoteManifest"/>;
+///                                                           absent before the first upload, or nil where more follows
 ///  holds,                                                   <see cref="BackupHolds"/>; absent unless a backup
 ///                                                           is running or more follows
 ///  empty]                                                   <see cref="EmptyOffsets"/>; absent unless they are tracked

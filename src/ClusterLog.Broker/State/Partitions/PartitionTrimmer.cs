@@ -68,7 +68,7 @@ internal sealed class PartitionTrimmer(Partition partition)
     /// <summary>Proposes to begin at an offset, which the command's own entry judges.</summary>
     public void ProposeStart(Proposal proposal, long startOffset)
     {
-        var command = PartitionCommandCodec.Encode(new TrimCommand(startOffset));
+        var command = new TrimCommand(startOffset).Encode();
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
     }
 

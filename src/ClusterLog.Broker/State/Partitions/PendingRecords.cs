@@ -45,7 +45,7 @@ internal sealed class PendingRecords : IPendingWork
         writer.WriteArrayHeader(2 * Acks.Count);
         foreach (var (ack, leasedUntil) in Acks)
         {
-            ack.Write(ref writer);
+            HeldAck.Write(ref writer, ack);
             writer.Write(leasedUntil);
         }
     }
@@ -54,7 +54,7 @@ internal sealed class PendingRecords : IPendingWork
     {
         TransactionCodec.ReadHeader(ref reader, 3);
         FirstIndex = new(reader.ReadUInt64());
-        Ranges.AddRange(QueueRangesCodec.ReadKept(ref reader, 0, long.MaxValue));
+        Ranges.AddRange(QueueRangesCodec.Read(ref reader));
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 2)
         {
             Acks[HeldAck.Read(ref reader)] = reader.ReadInt64();

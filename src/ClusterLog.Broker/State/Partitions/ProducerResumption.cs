@@ -83,7 +83,8 @@ internal sealed class ProducerResumption
             {
                 DeadlineMilliseconds = replica.NowMilliseconds + ProposalTimeoutMs,
             };
-            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TrackResumedCommand.Encode());
+            var command = new TrackResumedCommand().Encode();
+            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
             _trackingProposedIn = proposal.IsAnswered ? default : replica.Term;
         }
 

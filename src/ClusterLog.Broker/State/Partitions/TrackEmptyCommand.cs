@@ -2,26 +2,18 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues;
-using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
-/// Makes a partition track its <see cref="EmptyOffsets"/> from this entry on: <c>[64]</c>. Repeating it changes
+/// Makes a partition track its <see cref="EmptyOffsets"/> from this entry on. Repeating it changes
 /// nothing. Needs <see cref="FeatureLevel.QueueModel"/>.
 /// </summary>
-internal sealed record TrackEmptyCommand : IPartitionCommand
+[Command(64, Exact = true)]
+internal sealed partial record TrackEmptyCommand : IPartitionCommand
 {
-    public const int Kind = 64;
-
-    public static TrackEmptyCommand Read(ref WireReader reader, int count)
-    {
-        TransactionCodec.RequireFields(ref reader, count, 1);
-        return new();
-    }
-
     /// <summary>
     /// Logs the command ahead of a proposal that may add empty offsets, unless they are tracked already.
     /// </summary>
@@ -31,7 +23,8 @@ internal sealed record TrackEmptyCommand : IPartitionCommand
         if (partition.Records.Empty is null && replica.Services.FeatureLevel() >= FeatureLevel.QueueModel)
         {
             var proposal = new UnattendedProposal { DeadlineMilliseconds = next.DeadlineMilliseconds };
-            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, CommandFields.Encode(Kind));
+            var command = new TrackEmptyCommand().Encode();
+            replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
         }
     }
 

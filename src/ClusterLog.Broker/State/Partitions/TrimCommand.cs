@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -9,4 +10,5 @@ namespace ClusterLog.Broker.State.Partitions;
 /// The oldest offset to keep. One below the present start changes nothing; one above the high watermark, as of the
 /// command's own entry, means the high watermark.
 /// </param>
-internal readonly record struct TrimCommand(long StartOffset) : IPartitionCommand;
+[Command(1)]
+internal readonly partial record struct TrimCommand([WireField(Min = 0)] long StartOffset) : IPartitionCommand;

@@ -14,12 +14,14 @@ internal enum DiscardReason : byte
 /// <summary>Drops or dead-letters the records of some ranges that no worker holds. New records are affected only at the head of the queue.</summary>
 /// <param name="Ranges">Ascending.</param>
 /// <param name="Token">A lease whose records never reached its worker, and are discarded too; 0 for none.</param>
-internal sealed record DiscardChange(
-    LogIndex Subscription, IReadOnlyList<(long First, long End)> Ranges, DiscardReason Reason, bool DeadLetters, ulong Token = 0)
-    : QueueChange(Subscription)
+[Command(8)]
+internal sealed partial record DiscardChange(
+    LogIndex Subscription,
+    [WireCodec(typeof(QueueRangesCodec))] IReadOnlyList<(long First, long End)> Ranges,
+    DiscardReason Reason,
+    bool DeadLetters,
+    ulong Token = 0) : QueueChange(Subscription)
 {
-    public const int FieldCount = 6;
-
     /// <summary>As dead letters and traces show it. Part of the replicated state.</summary>
     public string ReasonText => Reason switch
     {
@@ -27,15 +29,4 @@ internal sealed record DiscardChange(
         DiscardReason.Overflow => "overflow",
         _ => "purged",
     };
-
-    public static DiscardChange Read(ref WireReader reader, LogIndex subscription) => new(
-        subscription, QueueRangesCodec.ReadKept(ref reader, 0, long.MaxValue), (DiscardReason)reader.ReadByte(), reader.ReadBoolean(), reader.ReadUInt64());
-
-    public void Write(ref WireWriter writer)
-    {
-        QueueRangesCodec.Write(ref writer, Ranges, 0);
-        writer.Write((byte)Reason);
-        writer.Write(DeadLetters);
-        writer.Write(Token);
-    }
 }

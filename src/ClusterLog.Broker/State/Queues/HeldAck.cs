@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Serialization;
@@ -8,27 +7,12 @@ namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
 /// An ack of adjacent records that waits for its transaction's outcome. Meanwhile their lease neither expires nor can be settled.
-/// <code>[subscription, first, count, token]</code>
 /// </summary>
-internal readonly record struct HeldAck(LogIndex Subscription, long First, int Count, ulong Token)
+[WireRecord(Exact = true)]
+internal readonly partial record struct HeldAck(LogIndex Subscription, long First, int Count, ulong Token)
 {
     /// <summary>The lease end that marks a run as held.</summary>
     public const long Until = DeliveryAttributes.NotBeforeMax;
-
-    public static HeldAck Read(ref WireReader reader)
-    {
-        TransactionCodec.ReadHeader(ref reader, 4);
-        return new(new(reader.ReadUInt64()), reader.ReadInt64(), reader.ReadInt32(), reader.ReadUInt64());
-    }
-
-    public void Write(ref WireWriter writer)
-    {
-        writer.WriteArrayHeader(4);
-        writer.Write(Subscription.Value);
-        writer.Write(First);
-        writer.Write(Count);
-        writer.Write(Token);
-    }
 
     /// <summary>Returns when the lease would have ended. Null, and nothing changes, if any record's lease is lost, expired or held.</summary>
     public long? TryHold(QueueTable queues, long now)

@@ -5,7 +5,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// The notes of a <see cref="QueueCommandCodec"/>'s command. Append fields only at the end.
+/// The notes of a <see cref="QueueCommand"/>. Append fields only at the end.
 /// <code>
 /// note   [subscription, token, ago, leaseMs, holder, [gap, count, deliveries, failures ...]]
 /// </code>

@@ -276,7 +276,7 @@ internal sealed partial class PartitionQueues
         EntryKind.Command,
         offsetCount: 0,
         maxTimestamp: 0,
-        QueueCommandCodec.Encode(new QueueCommand(UnixNow, changes) { Notes = TakeNotes() }));
+        new QueueCommand(UnixNow, changes) { Notes = TakeNotes() }.Encode());
 
     // The leader alone, so that the cluster's sum is that of the records.
     private void Count()

@@ -1,45 +1,27 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>One step of a <see cref="QueueCommand"/>, about the queue of one subscription.</summary>
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
+[WireCodec(typeof(QueueChangeCodec))]
 internal abstract record QueueChange(LogIndex Subscription);
 
 /// <summary>Makes the queue. Changes nothing where there is one.</summary>
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
 /// <param name="Start">The first offset that is work.</param>
-internal sealed record OpenChange(LogIndex Subscription, long Start) : QueueChange(Subscription);
+[Command(0)]
+internal sealed partial record OpenChange(
+    LogIndex Subscription, [WireField(Min = 0)] long Start) : QueueChange(Subscription);
 
 /// <summary>Drops the queue of a subscription that is deleted. Changes nothing where there is none.</summary>
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
-internal sealed record CloseChange(LogIndex Subscription) : QueueChange(Subscription);
-
-/// <summary>Leases records: those that are due to come again first, then new ones. Which, is decided when it is applied.</summary>
-/// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
-/// <param name="RecordsMax">The most records, 1 or more.</param>
-/// <param name="LeaseMs">Milliseconds from the command's time on; 0 counts as 1.</param>
-/// <param name="FailuresMax">At how many failures a record is dead whose lease has run out; 0 for never.</param>
-/// <param name="Limits">Beyond them nothing is leased.</param>
-/// <param name="Picks">
-/// Of a sorted queue: which of the records that are aside come behind those that are due, in this order. Null takes new ones.
-/// </param>
-internal sealed record LeaseChange(
-    LogIndex Subscription,
-    int RecordsMax,
-    long LeaseMs,
-    int FailuresMax,
-    QueueLimits Limits,
-    IReadOnlyList<QueuePick>? Picks = null)
-    : QueueChange(Subscription)
-{
-    /// <summary>Whether a pick goes before those that are due and of a lower priority.</summary>
-    public bool IsStrict { get; init; }
-
-    public LeaseRules Rules { get; init; }
-}
+[Command(1)]
+internal sealed partial record CloseChange(LogIndex Subscription) : QueueChange(Subscription);
 
 /// <summary>
 /// Passes over new records without delivering them: some are set aside, to be picked later, and the others are none of the
@@ -51,11 +33,25 @@ internal sealed record LeaseChange(
 /// <param name="Kept">
 /// Those that are set aside: at most <see cref="RangesMax"/> ranges within the other, ascending, that do not overlap.
 /// </param>
-internal sealed record SortChange(LogIndex Subscription, long First, long End, IReadOnlyList<(long First, long End)> Kept)
-    : QueueChange(Subscription)
+[Command(5)]
+internal sealed partial record SortChange(
+    LogIndex Subscription,
+    [WireField(Min = 0)] long First,
+    [WireField(Min = 0)] long End,
+    [WireCodec(typeof(SortChange), Read = nameof(SortChange.ReadKept), Write = nameof(SortChange.WriteKept))]
+    IReadOnlyList<(long First, long End)> Kept) : QueueChange(Subscription)
 {
     /// <summary>The most ranges: what has more is sorted in several steps.</summary>
     public const int RangesMax = 100_000;
+
+    public static IReadOnlyList<(long First, long End)> ReadKept(ref WireReader reader, long first, long end) =>
+        QueueRangesCodec.Read(ref reader, first, end);
+
+    public static void WriteKept(ref WireWriter writer, IReadOnlyList<(long First, long End)> kept, long first)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(kept.Count, RangesMax);
+        QueueRangesCodec.Write(ref writer, kept, first);
+    }
 }
 
 /// <summary>
@@ -64,7 +60,11 @@ internal sealed record SortChange(LogIndex Subscription, long First, long End, I
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
 /// <param name="Below">The offset; 0 for none.</param>
 /// <param name="WaitingMax">How many may wait; <see cref="long.MaxValue"/> for any number.</param>
-internal sealed record ShedChange(LogIndex Subscription, long Below, long WaitingMax) : QueueChange(Subscription);
+[Command(7)]
+internal sealed partial record ShedChange(
+    LogIndex Subscription,
+    [WireField(Min = 0)] long Below,
+    [WireField(Min = 0)] long WaitingMax) : QueueChange(Subscription);
 
 /// <summary>Settles adjacent records: all of them, or none where a rule is broken for any.</summary>
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
@@ -77,20 +77,38 @@ internal sealed record ShedChange(LogIndex Subscription, long Below, long Waitin
 /// </param>
 /// <param name="FailuresMax">Of Fail: at how many failures they are dead; 0 for never. Of the others 0.</param>
 /// <param name="Reason">Of Fail and Reject: in words, of at most <see cref="QueueRun.ReasonBytesMax"/>; else empty.</param>
-internal sealed record SettleChange(
-    LogIndex Subscription, long First, int Count, ulong Token, SettleVerb Verb, long At, int FailuresMax, string Reason)
-    : QueueChange(Subscription)
+[Command(3)]
+internal sealed partial record SettleChange(
+    LogIndex Subscription,
+    [WireField(Min = 0)] long First,
+    [WireField(Min = 1)] int Count,
+    ulong Token,
+    [WireField(Defined = true)] SettleVerb Verb,
+    [WireOptional(Min = 0)] long At = 0,
+    [WireOptional(Min = 0)] int FailuresMax = 0,
+    [WireOptional] string Reason = "") : QueueChange(Subscription)
 {
     /// <summary>Of Fail: whether the reason becomes one of the <see cref="QueueRun.EarlierReasons"/> where the records come again.</summary>
+    [WireOptional]
     public bool KeepsReason { get; init; }
 
     /// <summary>Of Release and Fail: whether the token stays valid until the records are leased again.</summary>
+    [WireOptional]
     public bool KeepsToken { get; init; }
 
     /// <summary>
     /// Of Redeliver: the priority that the records come with; null to have them go before all others.
     /// </summary>
+    [WireOptional(Max = DeliveryAttributes.PriorityMax, IfNull = NullField.WriteNil)]
     public byte? Priority { get; init; }
+
+    private void Validate(ref WireReader reader)
+    {
+        if (First > long.MaxValue - Count)
+        {
+            reader.Fail("offsets of 64 bits", $"{Count} records from offset {First}");
+        }
+    }
 }
 
 /// <summary>A dead letter is in its topic: the record is done. Changes nothing where no record has that letter.</summary>
@@ -98,8 +116,16 @@ internal sealed record SettleChange(
 /// <param name="Letter">The letter's number.</param>
 /// <param name="IsParked">Whether the record stays in the way of its key, if it has one, instead of being done.</param>
 /// <param name="Offset">The record's, for those who trace it; -1 where it was not noted.</param>
-internal sealed record CopiedChange(LogIndex Subscription, long Letter, bool IsParked = false, long Offset = -1)
-    : QueueChange(Subscription);
+[Command(4)]
+internal sealed partial record CopiedChange(
+    LogIndex Subscription,
+    [WireField(Min = 0)] long Letter,
+    [WireOptional] bool IsParked = false,
+    [WireOptional(Min = 0, When = nameof(CopiedChange.HasOffset))]
+    long Offset = -1) : QueueChange(Subscription)
+{
+    public bool HasOffset => Offset >= 0;
+}
 
 /// <summary>
 /// Has the queue go on elsewhere: every record from an offset on is new again, whatever had become of it, and leases of them are void.
@@ -108,4 +134,6 @@ internal sealed record CopiedChange(LogIndex Subscription, long Letter, bool IsP
 /// <param name="Subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
 /// <param name="Offset">Where; one that the partition does not hold stands for the nearest that it does.</param>
 /// <param name="SkipsEarlier">Whether what lies before is done.</param>
-internal sealed record SeekChange(LogIndex Subscription, long Offset, bool SkipsEarlier = false) : QueueChange(Subscription);
+[Command(6)]
+internal sealed partial record SeekChange(
+    LogIndex Subscription, [WireField(Min = 0)] long Offset, bool SkipsEarlier = false) : QueueChange(Subscription);

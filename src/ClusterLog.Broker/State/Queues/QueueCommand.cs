@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -9,8 +10,12 @@ namespace ClusterLog.Broker.State.Queues;
 /// </summary>
 /// <param name="Now">When the leader proposed it, in Unix milliseconds by its clock.</param>
 /// <param name="Changes">Take effect in this order.</param>
-internal sealed record QueueCommand(long Now, IReadOnlyList<QueueChange> Changes) : IPartitionCommand
+[Command(5, Capacity = 112)]
+internal sealed partial record QueueCommand(
+    [WireField(Min = 0)] long Now, IReadOnlyList<QueueChange> Changes) : IPartitionCommand
 {
     /// <summary>Who was given records by earlier entries. They change nothing, and are there to be traced.</summary>
+    [WireOptional]
+    [WireCodec(typeof(LeaseNoteCodec))]
     public IReadOnlyList<LeaseNote> Notes { get; init; } = [];
 }

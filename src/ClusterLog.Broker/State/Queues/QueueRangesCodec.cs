@@ -4,7 +4,7 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// Ranges of offsets in a <see cref="QueueCommandCodec"/>'s changes, as one flat array: most of them are small numbers.
+/// Ranges of offsets in a <see cref="QueueCommand"/>'s changes, as one flat array: most of them are small numbers.
 /// <code>
 /// kept        [gap, count ...]         of Sort, ascending
 /// picks       [gap, count, key ...]    of Lease, in any order: a gap may be negative
@@ -15,7 +15,7 @@ internal static class QueueRangesCodec
 {
     /// <summary>Writes ranges.</summary>
     /// <param name="start">What the first gap is counted from.</param>
-    public static void Write(ref WireWriter writer, IReadOnlyList<(long First, long End)> kept, long start)
+    public static void Write(ref WireWriter writer, IReadOnlyList<(long First, long End)> kept, long start = 0)
     {
         writer.WriteArrayHeader(2 * kept.Count);
         foreach (var (first, end) in kept)
@@ -27,7 +27,8 @@ internal static class QueueRangesCodec
     }
 
     /// <summary>Reads ranges within another one. The reader fails, with the reason, where they are none.</summary>
-    public static IReadOnlyList<(long First, long End)> ReadKept(ref WireReader reader, long start, long end)
+    public static IReadOnlyList<(long First, long End)> Read(
+        ref WireReader reader, long start = 0, long end = long.MaxValue)
     {
         var kept = new List<(long First, long End)>();
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 2)

@@ -40,7 +40,7 @@ internal sealed class DoneSweeper(IRetentionHost partition)
         if (command.Ranges.Count > 0 && _proposal is not { IsAnswered: false })
         {
             _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds };
-            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(command));
+            Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command.Encode());
         }
     }
 }

@@ -60,7 +60,7 @@ internal sealed class ExcessDeleter(IRetentionHost partition)
             var command = new ExpireCommand(LogIndex.Zero, end, [.. ranges.Take(ExpireCommand.RangesMax)]);
             if (command.Ranges.Count > 0 || end > partition.ExpiredTo)
             {
-                Replica.Propose(NewProposal(), EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(command));
+                Replica.Propose(NewProposal(), EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command.Encode());
             }
         }
     }

@@ -1,4 +1,6 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Retention;
@@ -7,7 +9,11 @@ namespace ClusterLog.Broker.State.Retention;
 /// <param name="Subscription">The subscription that drops them; zero to delete them from the partition.</param>
 /// <param name="End">The offset that the limit has reached. For the partition, the new <see cref="IRetentionHost.ExpiredTo"/>.</param>
 /// <param name="Ranges">The records to delete: ascending, below <paramref name="End"/>.</param>
-internal sealed record ExpireCommand(LogIndex Subscription, long End, IReadOnlyList<(long First, long End)> Ranges) : IPartitionCommand
+[Command(12)]
+internal sealed partial record ExpireCommand(
+    [WireField(Max = long.MaxValue)] LogIndex Subscription,
+    [WireField(Min = 0)] long End,
+    [WireCodec(typeof(QueueRangesCodec))] IReadOnlyList<(long First, long End)> Ranges) : IPartitionCommand
 {
     /// <summary>Maximum number of ranges in one command. The rest follow in later ones.</summary>
     public const int RangesMax = 10_000;

@@ -81,7 +81,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
         if (changes.Count > 0)
         {
-            Propose(QueueCommandCodec.Encode(new QueueCommand(partition.UnixNow, changes)));
+            Propose(new QueueCommand(partition.UnixNow, changes).Encode());
         }
 
         Schedule(RecheckMilliseconds);
@@ -178,7 +178,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
             var command = new ExpireCommand(subscription.Id, end, [.. OffsetRanges.Except(waiting, spared).Take(ExpireCommand.RangesMax)]);
             if (command.Ranges.Count > 0)
             {
-                Propose(RetentionCodec.Encode(command));
+                Propose(command.Encode());
             }
         }
         else if (Math.Min(end, FirstSpared(waiting)) is var below && below > first)

@@ -111,7 +111,7 @@ internal sealed class RecordAges(IRetentionHost partition)
                 var at = canStamp ? Math.Max(0, Math.Min(_appended.LastAt, now)) : UnknownTime;
                 var mark = new AppendTimeCommand(TrackedFrom, at);
                 _proposal = new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds };
-                Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, RetentionCodec.Encode(mark));
+                Replica.Propose(_proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, mark.Encode());
             }
         }
 

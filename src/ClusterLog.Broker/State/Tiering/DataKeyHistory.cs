@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Tiering;
 
@@ -11,8 +12,9 @@ namespace ClusterLog.Broker.State.Tiering;
 /// The ids of the master keys under which brokers may have stored the data key, ascending.
 /// </param>
 /// <param name="Retired">The earlier keys that listed objects still need, oldest first.</param>
-internal sealed record DataKeyHistory(
-    UploadId Since, ImmutableArray<long> MasterKeys, ImmutableArray<RetiredKey> Retired)
+[WireRecord]
+internal sealed partial record DataKeyHistory(
+    [WireField(Inline = true)] UploadId Since, ImmutableArray<long> MasterKeys, ImmutableArray<RetiredKey> Retired)
 {
     /// <summary>In <see cref="MasterKeys"/>, a broker without encryption at rest.</summary>
     public const long NoMasterKey = -1;
@@ -44,4 +46,6 @@ internal sealed record DataKeyHistory(
 
 /// <param name="Until">The last upload id that can have this key.</param>
 /// <param name="Key">Empty for objects in plaintext.</param>
-internal sealed record RetiredKey(UploadId Until, byte[] Key);
+[WireRecord]
+internal sealed partial record RetiredKey(
+    [WireField(Inline = true)] UploadId Until, [WireCodec(typeof(DataKeyField))] byte[] Key);

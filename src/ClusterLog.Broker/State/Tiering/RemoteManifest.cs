@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Tiering;
@@ -8,7 +9,12 @@ namespace ClusterLog.Broker.State.Tiering;
 /// <param name="LocalStart">Replicas may delete their local log below this offset.</param>
 /// <param name="LastUpload">The newest upload applied. Older ones are ignored from then on.</param>
 /// <param name="Key">The data key of encrypted objects; empty before the first. Encryption at rest protects it like any other state.</param>
-internal sealed record RemoteManifest(ImmutableArray<RemoteSegment> Segments, long LocalStart, UploadId LastUpload, byte[] Key)
+[WireRecord]
+internal sealed partial record RemoteManifest(
+    ImmutableArray<RemoteSegment> Segments,
+    [WireField(Min = 0)] long LocalStart,
+    [WireField(Inline = true)] UploadId LastUpload,
+    [WireCodec(typeof(DataKeyField))] byte[] Key)
 {
     /// <summary>
     /// Keeps the manifest, which is part of every checkpoint, at about 8 MiB. At the limit, uploads stop.
@@ -18,6 +24,7 @@ internal sealed record RemoteManifest(ImmutableArray<RemoteSegment> Segments, lo
     public static RemoteManifest Empty { get; } = new([], 0, default, []);
 
     /// <summary>Null without a key, and for a key that was made below feature level 23.</summary>
+    [WireOptional]
     public DataKeyHistory? History { get; init; }
 
     public long FirstOffset => Segments.IsEmpty ? long.MaxValue : Segments[0].BaseOffset;
@@ -131,4 +138,16 @@ internal sealed record RemoteManifest(ImmutableArray<RemoteSegment> Segments, lo
 
     private RemoteManifest WithSegments(ImmutableArray<RemoteSegment> segments) =>
         this with { Segments = segments, History = History?.For(segments) };
+
+    private void Validate(ref WireReader reader)
+    {
+        for (var i = 1; i < Segments.Length && reader.Ok; i++)
+        {
+            var (end, start) = (Segments[i - 1].NextOffset, Segments[i].BaseOffset);
+            if (start != end)
+            {
+                reader.Fail($"a segment that follows the previous one at offset {end}", $"offset {start}");
+            }
+        }
+    }
 }

@@ -1,24 +1,19 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Transactions;
 
 /// <summary>
 /// A coordinator's commands and checkpoints, as MessagePack. A producer is two fields: id and epoch.
 /// <code>
-/// command  [verb, id, producer, argument, at, timeoutMs, [group ...], tenant, tenantCount]
-///          the last two only if the cluster has tenants
 /// state    [notedAssignment, [id ...], archive]    without the archive before it is enabled
 /// id       [name, producer, timeoutMs, nonce, keepsEpoch, usedAt, lastProducer, lastIsCommitted, active or nil,
 ///           tenant]    only for a tenant's id
 /// archive  [tableIdsMax, hasDropped, [digestHigh, digestLow, id with an empty name ...]]
-/// active   [producer, number, startedAt, [group ...], isCommitted or nil]
+/// active   <see cref="ActiveTransaction"/>
 /// </code>
 /// </summary>
 internal static class TransactionCodec
@@ -29,21 +24,7 @@ internal static class TransactionCodec
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        var hasOwner = command.Owner != default;
-        writer.WriteArrayHeader(hasOwner ? 10 : 8);
-        writer.Write((int)command.Verb);
-        writer.Write(command.Id);
-        Write(ref writer, command.Producer);
-        writer.Write(command.Argument);
-        writer.Write(command.At);
-        writer.Write(command.TimeoutMs);
-        Write(ref writer, command.Participants);
-        if (hasOwner)
-        {
-            writer.Write(command.Owner.Tenant);
-            writer.Write(command.Owner.TenantCount);
-        }
-
+        TransactionCommand.Write(ref writer, command);
         writer.Flush();
         return output.WrittenMemory;
     }
@@ -52,16 +33,8 @@ internal static class TransactionCodec
     public static TransactionCommand DecodeCommand(ReadOnlyMemory<byte> bytes)
     {
         var reader = new WireReader(bytes);
-        var fields = reader.ReadArrayHeader();
-        RequireFields(ref reader, fields, fields > 8 ? 10 : 8);
-        var command = new TransactionCommand((TransactionVerb)reader.ReadInt32(), reader.ReadString(), ReadProducer(ref reader), reader.ReadInt64())
-        {
-            At = reader.ReadInt64(),
-            TimeoutMs = reader.ReadInt32(),
-            Participants = ReadGroups(ref reader),
-            Owner = fields > 8 ? new(reader.ReadUInt64(), reader.ReadInt32()) : default,
-        };
-        return reader.Ok && Enum.IsDefined(command.Verb) ? command : throw new InvalidDataException($"Unknown transaction command {command.Verb}. {reader.Error}");
+        var command = TransactionCommand.Read(ref reader);
+        return reader.Ok ? command : throw new InvalidDataException($"Unknown transaction command. {reader.Error}");
     }
 
     public static ReadOnlyMemory<byte> Encode(TransactionTable table)
@@ -172,12 +145,7 @@ internal static class TransactionCodec
             return;
         }
 
-        writer.WriteArrayHeader(6);
-        Write(ref writer, active.Producer);
-        writer.Write(active.Number);
-        writer.Write(active.StartedAt);
-        Write(ref writer, active.Participants);
-        OptionalField.Write(ref writer, active.IsCommitted);
+        ActiveTransaction.Write(ref writer, active);
     }
 
     private static TransactionState ReadState(ref WireReader reader)
@@ -187,19 +155,8 @@ internal static class TransactionCodec
         return new(reader.ReadString(), ReadProducer(ref reader), reader.ReadInt32(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadInt64())
         {
             Last = (ReadProducer(ref reader), reader.ReadBoolean()),
-            Active = reader.TryReadNil() ? null : ReadActive(ref reader),
+            Active = reader.TryReadNil() ? null : ActiveTransaction.Read(ref reader),
             Tenant = fields > 11 ? reader.ReadUInt64() : 0,
         };
     }
-
-    private static ActiveTransaction ReadActive(ref WireReader reader)
-    {
-        ReadHeader(ref reader, 6);
-        return new(ReadProducer(ref reader), reader.ReadInt64(), reader.ReadInt64(), ReadGroups(ref reader), OptionalField.ReadBoolean(ref reader));
-    }
-
-    private static void Write(ref WireWriter writer, ImmutableArray<GroupId> groups) =>
-        WireList.WriteLongs(ref writer, [.. groups.Select(static group => (long)group.Value)]);
-
-    private static ImmutableArray<GroupId> ReadGroups(ref WireReader reader) => [.. WireList.Read(ref reader, static (ref one) => new GroupId(one.ReadUInt64()))];
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Transactions;
@@ -37,16 +38,25 @@ internal enum TransactionVerb
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>
-internal sealed record TransactionCommand(TransactionVerb Verb, string Id, ProducerEpoch Producer = default, long Argument = 0)
+[WireRecord(Exact = true)]
+internal sealed partial record TransactionCommand(
+    [WireField(Defined = true)] TransactionVerb Verb,
+    string Id,
+    [WireField(Inline = true)] ProducerEpoch Producer = default,
+    long Argument = 0)
 {
     /// <summary>The leader's time, in Unix ms.</summary>
+    [WireField]
     public long At { get; init; }
 
+    [WireField]
     public int TimeoutMs { get; init; }
 
+    [WireField]
     public ImmutableArray<GroupId> Participants { get; init; } = [];
 
     /// <summary>Anything but the default needs <see cref="Foundation.Features.FeatureLevel.Tenants"/>.</summary>
+    [WireOptional(Inline = true)]
     public IdOwner Owner { get; init; }
 }
 

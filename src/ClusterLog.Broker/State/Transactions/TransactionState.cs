@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Transactions;
@@ -25,7 +26,13 @@ internal sealed record TransactionState(string Id, ProducerEpoch Producer, int T
 /// <param name="StartedAt">Unix ms.</param>
 /// <param name="Participants">Partitions and group coordinators.</param>
 /// <param name="IsCommitted">Null while it is open.</param>
-internal sealed record ActiveTransaction(ProducerEpoch Producer, long Number, long StartedAt, ImmutableArray<GroupId> Participants, bool? IsCommitted)
+[WireRecord(Exact = true)]
+internal sealed partial record ActiveTransaction(
+    [WireField(Inline = true)] ProducerEpoch Producer,
+    long Number,
+    long StartedAt,
+    ImmutableArray<GroupId> Participants,
+    bool? IsCommitted)
 {
     /// <summary>What its participants must apply now.</summary>
     public ParticipantCommand Command => new(Producer, Number, IsCommitted);

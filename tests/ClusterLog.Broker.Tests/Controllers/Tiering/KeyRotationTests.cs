@@ -87,7 +87,7 @@ public sealed class KeyRotationTests
     public void Decode_RandomlyChangedCommands_FailOrKeepTheStateReadable()
     {
         var (random, golden) = (new Random(1), Convert.FromHexString($"95430703c420{Convert.ToHexString(KeyA)}92ff01"));
-        Assert.Equal(golden, DataKeyCodec.Encode(Rotate(3, KeyA, None, 1)).ToArray());
+        Assert.Equal(golden, Rotate(3, KeyA, None, 1).Encode().ToArray());
         for (var i = 0; i < 2_000; i++)
         {
             byte[] bytes = [.. golden];

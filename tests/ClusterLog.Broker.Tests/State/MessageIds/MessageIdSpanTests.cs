@@ -64,13 +64,13 @@ public class MessageIdSpanTests
     {
         var clock = new MessageIdClockCommand(100, 50);
         var duplicates = new DuplicatesCommand(7, 1, new AppendedBatch(5, 3, 300));
-        Assert.Equal("93066432", Convert.ToHexStringLower(MessageIdClockCodec.Encode(clock).Span));
+        Assert.Equal("93066432", Convert.ToHexStringLower(clock.Encode().Span));
         Assert.Equal("9607070105" + "03cd012c", Convert.ToHexStringLower(PartitionCommandCodec.Encode(duplicates).Span));
-        Assert.Equal(clock, PartitionCommandCodec.Decode(MessageIdClockCodec.Encode(clock), out _));
+        Assert.Equal(clock, PartitionCommandCodec.Decode(clock.Encode(), out _));
         Assert.Equal(duplicates, PartitionCommandCodec.Decode(PartitionCommandCodec.Encode(duplicates), out _));
         Assert.Null(PartitionCommandCodec.Decode(Convert.FromHexString("960707ff050307"), out var error));
-        Assert.Contains("an epoch and a sequence of at least 0", error, StringComparison.Ordinal);
+        Assert.Contains("epoch of at least 0, found -1", error, StringComparison.Ordinal);
         Assert.Null(PartitionCommandCodec.Decode(Convert.FromHexString("920664"), out error));
-        Assert.Contains("3 fields", error, StringComparison.Ordinal);
+        Assert.Contains("at least 2 fields, found one of 1", error, StringComparison.Ordinal);
     }
 }

@@ -65,7 +65,7 @@ public sealed class FreedOffsetsTests
     [Fact]
     public void Command_HasItsGoldenBytes()
     {
-        var bytes = RetentionCodec.Encode(new FreeCommand([(1, 10), (12, 20)]));
+        var bytes = new FreeCommand([(1, 10), (12, 20)]).Encode();
         Assert.Equal("92089401090208", Convert.ToHexStringLower(bytes.Span));
         Assert.Equal([(1, 10), (12, 20)], Assert.IsType<FreeCommand>(PartitionCommandCodec.Decode(bytes, out _)).Ranges);
         Assert.Null(PartitionCommandCodec.Decode(Convert.FromHexString("9208920100"), out _));

@@ -33,7 +33,7 @@ public sealed class QueueCommandCodecTests
             (new SeekChange(Subscription, 40, SkipsEarlier: true), "9406cd012c28c3"),
             (new ShedChange(Subscription, 20, 100), "9407cd012c1464"),
         ];
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(Now, [.. golden.Select(pair => pair.Change)]));
+        var bytes = new QueueCommand(Now, [.. golden.Select(pair => pair.Change)]).Encode();
         Assert.Equal("9305" + GoldenNow + "9f" + string.Concat(golden.Select(pair => pair.Bytes)), Convert.ToHexStringLower(bytes.Span));
         var decoded = Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _));
         Assert.Equal(Now, decoded.Now);
@@ -48,7 +48,7 @@ public sealed class QueueCommandCodecTests
             new LeaseChange(Subscription, 64, 0, 5, new(100, LeasedMax: 7)) { Rules = LeaseRules.KeyBatches },
             Settle(23, 1, SettleVerb.Release) with { KeepsToken = true },
         ];
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, changes));
+        var bytes = new QueueCommand(0, changes).Encode();
         Assert.Equal(
             "93050092" + "9c02cd012c40000564c090c2070002" + "9b03cd012c17015a020000a0c2c3",
             Convert.ToHexStringLower(bytes.Span));
@@ -59,7 +59,7 @@ public sealed class QueueCommandCodecTests
     public void Encode_OfARedriveWithAPriority_AppendsIt_AndOneOutOfRangeIsRefused()
     {
         QueueChange[] changes = [Settle(23, 1, SettleVerb.Redeliver) with { Priority = 31 }];
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, changes)).ToArray();
+        var bytes = new QueueCommand(0, changes).Encode().ToArray();
         Assert.EndsWith("a0c2c21f", Convert.ToHexStringLower(bytes), StringComparison.Ordinal);
         Assert.Equal(changes, Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _)).Changes);
 
@@ -73,7 +73,7 @@ public sealed class QueueCommandCodecTests
         var sort = new SortChange(Subscription, 10, 40, [(10, 12), (20, 40)]);
         QueuePick[] picks = [new(300, 2, ulong.MaxValue), new(20, 1), new(21, 1, 5)];
         var lease = new LeaseChange(Subscription, 64, 0, 0, new(100), picks);
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, [sort, lease, lease with { Picks = [] }]));
+        var bytes = new QueueCommand(0, [sort, lease, lease with { Picks = [] }]).Encode();
         Assert.Equal(
             "930500" + "93"
             + "9505cd012c0a28" + "94" + "0002" + "0814"
@@ -91,7 +91,7 @@ public sealed class QueueCommandCodecTests
     public void Encode_OfPriorities_GivesGoldenBytesThatReadBack_AndTheEarlierOnesWhereAllAre0()
     {
         var lease = new LeaseChange(Subscription, 64, 0, 0, new(100), [new(20, 1, Priority: 31), new(21, 1)]) { IsStrict = true };
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(0, [lease, lease with { Picks = [new(21, 1)] }]));
+        var bytes = new QueueCommand(0, [lease, lease with { Picks = [new(21, 1)] }]).Encode();
         Assert.Equal(
             "930500" + "92" + "9902cd012c40000064" + "96140100000100" + "921f00" + "c3" + "9702cd012c40000064" + "93150100",
             Convert.ToHexStringLower(bytes.Span));
@@ -105,7 +105,7 @@ public sealed class QueueCommandCodecTests
     {
         QueueLease[] leases = [new(10, 2, 90, Deliveries: 1, Failures: 0), new(20, 1, 90, Deliveries: 3, Failures: 2)];
         var note = new LeaseNote(Subscription, Now - 5, LeaseMs: 100, "me@here", leases);
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(Now, []) { Notes = [note] });
+        var bytes = new QueueCommand(Now, []) { Notes = [note] }.Encode();
         Assert.Equal(
             "9405" + GoldenNow + "90" + "91" + "96cd012c5a0564" + "a76d654068657265" + "98" + "0a020100" + "08010302",
             Convert.ToHexStringLower(bytes.Span));
@@ -119,8 +119,8 @@ public sealed class QueueCommandCodecTests
     {
         var kept = Enumerable.Range(0, SortChange.RangesMax + 1).Select(static i => (2L * i, (2L * i) + 1)).ToArray();
         Assert.Throws<ArgumentOutOfRangeException>(() =>
-            QueueCommandCodec.Encode(new QueueCommand(0, [new SortChange(Subscription, 0, long.MaxValue, kept)])));
-        var most = QueueCommandCodec.Encode(new QueueCommand(0, [new SortChange(Subscription, 0, long.MaxValue, kept[1..])]));
+            new QueueCommand(0, [new SortChange(Subscription, 0, long.MaxValue, kept)]).Encode());
+        var most = new QueueCommand(0, [new SortChange(Subscription, 0, long.MaxValue, kept[1..])]).Encode();
         Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(most, out _));
     }
 
@@ -142,19 +142,19 @@ public sealed class QueueCommandCodecTests
     }
 
     [Theory]
-    [InlineData("9205" + "00", "3 fields")]
+    [InlineData("9205" + "00", "at least 2 fields, found one of 1")]
     [InlineData("9305" + "ff90", "at least 0")]
-    [InlineData("9305" + "00" + "91" + "930507" + "00", "kind 5 with 3 fields")]
-    [InlineData("9305" + "00" + "91" + "920007", "kind 0 with 2 fields")]
+    [InlineData("9305" + "00" + "91" + "930507" + "00", "at least 4 fields, found one of 2")]
+    [InlineData("9305" + "00" + "91" + "920007", "at least 2 fields, found one of 1")]
     [InlineData("9305" + "00" + "91" + "930007ff", "at least 0")]
     [InlineData("9305" + "00" + "91" + "96020700000000", "at least 1")]
     [InlineData("9305" + "00" + "91" + "98020701000000" + "93000100" + "90", "a priority for each of 1 picks")]
     [InlineData("9305" + "00" + "91" + "98020701000000" + "93000100" + "9120", "a priority of 0 to 31")]
     [InlineData("9305" + "00" + "91" + "960307" + "0a005a01", "at least 1")]
-    [InlineData("9305" + "00" + "91" + "960307" + "0a015a00", "a verb of 1 to 9")]
-    [InlineData("9305" + "00" + "91" + "960307" + "0a015a0a", "a verb of 1 to 9")]
+    [InlineData("9305" + "00" + "91" + "960307" + "0a015a00", "a known verb, found 0")]
+    [InlineData("9305" + "00" + "91" + "960307" + "0a015a0a", "a known verb, found 10")]
     [InlineData("9305" + "00" + "91" + "960307" + "cf7fffffffffffffff" + "015a01", "offsets of 64 bits")]
-    [InlineData("9305" + "00" + "91" + "9405070a28", "kind 5 with 4 fields")]
+    [InlineData("9305" + "00" + "91" + "9405070a28", "at least 4 fields, found one of 3")]
     [InlineData("9305" + "00" + "91" + "9505070a28" + "92" + "ff02", "up to offset 40, found -1 and 2 behind 10")]
     [InlineData("9305" + "00" + "91" + "9505070a28" + "92" + "0000", "up to offset 40, found 0 and 0 behind 10")]
     [InlineData("9305" + "00" + "91" + "9505070a28" + "92" + "011e", "up to offset 40, found 1 and 30 behind 10")]
@@ -162,7 +162,7 @@ public sealed class QueueCommandCodecTests
     [InlineData("9305" + "00" + "91" + "970207" + "01000000" + "92" + "0001", "a gap, a count and a key")]
     [InlineData("9305" + "00" + "91" + "970207" + "01000000" + "93" + "ff0100", "found -1 and 1 behind 0")]
     [InlineData("9305" + "00" + "91" + "970207" + "01000000" + "93" + "000000", "found 0 and 0 behind 0")]
-    [InlineData("9305" + "00" + "91" + "93060700", "kind 6 with 3 fields")]
+    [InlineData("9305" + "00" + "91" + "93060700", "at least 3 fields, found one of 2")]
     [InlineData("9305" + "00" + "91" + "940607ffc2", "at least 0")]
     [InlineData("940500" + "90" + "91" + "95075a0564a0", "6 fields of a note of leases")]
     [InlineData("940500" + "90" + "91" + "96075a0564a0" + "91" + "0a", "two numbers for each range")]

@@ -114,7 +114,7 @@ public sealed class RandomQueuesTests
     private QueueOutcome Apply(QueueChange change)
     {
         var command = new QueueCommand(_now, [change]);
-        var read = (QueueCommand)PartitionCommandCodec.Decode(QueueCommandCodec.Encode(command), out _)!;
+        var read = (QueueCommand)PartitionCommandCodec.Decode(command.Encode(), out _)!;
         _index++;
         List<QueueOutcome> outcomes = [], others = [];
         _table.Apply(new LogIndex(_index), command, Bounds, outcomes);

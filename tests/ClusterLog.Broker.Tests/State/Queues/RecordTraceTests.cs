@@ -41,5 +41,6 @@ public sealed class RecordTraceTests
         new(Subscription, first, count, Token: 3, verb, at, FailuresMax: 0, reason);
 
     private void Take(ulong index, long now, QueueChange[] changes, params LeaseNote[] notes) => _trace.Take(new LogEntry(
-        new LogIndex(index), new Term(1), EntryKind.Command, 13, 0, 0, QueueCommandCodec.Encode(new QueueCommand(now, changes) { Notes = notes })));
+        new LogIndex(index), new Term(1), EntryKind.Command, 13, 0, 0,
+        new QueueCommand(now, changes) { Notes = notes }.Encode()));
 }

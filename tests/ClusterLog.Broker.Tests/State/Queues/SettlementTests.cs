@@ -210,7 +210,7 @@ public sealed class SettlementTests
 
     private QueueOutcome Apply(QueueChange change)
     {
-        var bytes = QueueCommandCodec.Encode(new QueueCommand(_now, [change]));
+        var bytes = new QueueCommand(_now, [change]).Encode();
         var command = Assert.IsType<QueueCommand>(PartitionCommandCodec.Decode(bytes, out _));
         List<QueueOutcome> outcomes = [];
         _table.Apply(new LogIndex(++_index), command, new QueueBounds(0, 4, 0), outcomes);

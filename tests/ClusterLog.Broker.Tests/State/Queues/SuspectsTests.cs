@@ -118,7 +118,7 @@ public sealed class SuspectsTests
 
     private IReadOnlyList<QueueLease> Apply(QueueChange change)
     {
-        var command = PartitionCommandCodec.Decode(QueueCommandCodec.Encode(new QueueCommand(_now, [change])), out _);
+        var command = PartitionCommandCodec.Decode(new QueueCommand(_now, [change]).Encode(), out _);
         List<QueueOutcome> outcomes = [];
         _table.Apply(new LogIndex(++_index), (QueueCommand)command!, new QueueBounds(0, Count, long.MaxValue), outcomes);
         Assert.Equal(ErrorCode.None, outcomes[0].Error);

@@ -61,8 +61,9 @@ public sealed class RetentionStateTests
     [Fact]
     public void Commands_HaveFixedBytes()
     {
-        Assert.Equal("930B0507", Convert.ToHexString(RetentionCodec.Encode(new AppendTimeCommand(5, 7)).Span));
-        Assert.Equal("940C05099401020401", Convert.ToHexString(RetentionCodec.Encode(new ExpireCommand(new LogIndex(5), 9, [(1, 3), (7, 8)])).Span));
+        Assert.Equal("930B0507", Convert.ToHexString(new AppendTimeCommand(5, 7).Encode().Span));
+        var expire = new ExpireCommand(new LogIndex(5), 9, [(1, 3), (7, 8)]);
+        Assert.Equal("940C05099401020401", Convert.ToHexString(expire.Encode().Span));
     }
 
     [Theory]
@@ -72,7 +73,7 @@ public sealed class RetentionStateTests
         var random = new Random(seed);
         for (var i = 0; i < 2_000; i++)
         {
-            var bytes = RetentionCodec.Encode(new ExpireCommand(LogIndex.Zero, 90, [(1, 3), (70, 80)])).ToArray();
+            var bytes = new ExpireCommand(LogIndex.Zero, 90, [(1, 3), (70, 80)]).Encode().ToArray();
             bytes[random.Next(2, bytes.Length)] = (byte)random.Next(256);
             Assert.True(PartitionCommandCodec.Decode(bytes, out var error) is ExpireCommand read
                 ? read.Ranges.All(range => range.First >= 0 && range.First < range.End && range.End <= read.End)
@@ -100,7 +101,7 @@ public sealed class RetentionStateTests
             Assert.Equal(times.Marks, read.AppendTimes.Marks);
             Assert.Throws<InvalidDataException>(() => PartitionStateCodec.Decode(PartitionStateCodec.Encode(state with { HighWatermark = end - 1 })));
 
-            var bytes = RetentionCodec.Encode(new AppendTimeCommand(end, at));
+            var bytes = new AppendTimeCommand(end, at).Encode();
             Assert.Equal(new AppendTimeCommand(end, at), PartitionCommandCodec.Decode(bytes, out _));
             Assert.Null(PartitionCommandCodec.Decode(bytes[..random.Next(1, bytes.Length)], out _));
         }

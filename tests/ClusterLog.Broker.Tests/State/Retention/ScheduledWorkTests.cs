@@ -71,7 +71,7 @@ public sealed class ScheduledWorkTests : IDisposable
             EntryKind.Command,
             offsetCount: 0,
             maxTimestamp: 0,
-            QueueCommandCodec.Encode(command));
+            command.Encode());
         _topic.Partition.Replica.Touch();
         _topic.Limit("retention.time");
         _topic.ExceedLimits();

@@ -49,7 +49,7 @@ public sealed class RemoteManifestTests
     public void Decode_RandomlyChangedCommands_FailOrKeepTheStateReadable()
     {
         var (random, golden) = (new Random(1), Convert.FromHexString("931698070528320964080bc400"));
-        Assert.Equal(golden, TieringCodec.Encode(Upload(5, 40, 50)).ToArray());
+        Assert.Equal(golden, Upload(5, 40, 50).Encode().ToArray());
         for (var i = 0; i < 2_000; i++)
         {
             byte[] bytes = [.. golden];

@@ -50,14 +50,14 @@ public sealed class TransactionCodecTests
     [Fact]
     public void PartitionCommand_Random_RoundTrips() => Check<IPartitionCommand>(
         () => Outcome() is null ? Participation() : new HoldAcksCommand(Producer(), Some(Ack), Number()),
-        static command => command is HoldAcksCommand hold ? hold.Encode() : ((ParticipantCommand)command).Encode(),
+        static command => command.Encode(),
         static bytes => PartitionCommandCodec.Decode(bytes, out _),
         static command => command is HoldAcksCommand hold ? [hold.Producer, hold.Now, .. hold.Acks] : [command]);
 
     [Fact]
     public void GroupCommand_Random_RoundTrips() => Check<GroupCommand>(
         () => Outcome() is null ? new GroupParticipantCommand(Participation()) : Commit() with { Transaction = Producer() },
-        GroupCommandCodec.Encode,
+        static command => GroupCommandCodec.Encode(command),
         static bytes => GroupCommandCodec.Decode(bytes, out _),
         static command => command is CommitCommand commit ? [commit with { Offsets = default }, .. commit.Offsets] : [command]);
 

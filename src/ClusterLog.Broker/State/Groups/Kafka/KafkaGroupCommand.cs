@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups.Kafka;
 
@@ -7,22 +8,35 @@ namespace ClusterLog.Broker.State.Groups.Kafka;
 internal abstract record KafkaGroupCommand(string Group) : GroupCommand;
 
 /// <summary>A Kafka member joins or rejoins. Unless it is new, it must still be in the group.</summary>
-internal sealed record KafkaJoinCommand(string Group, MemberInfo Member, bool IsNew, long At, GroupLimits Limits) : KafkaGroupCommand(Group);
+[Command(9)]
+internal sealed partial record KafkaJoinCommand(
+    string Group, MemberInfo Member, bool IsNew, long At, GroupLimits Limits) : KafkaGroupCommand(Group);
 
 /// <summary>The leader of a classic group hands in a generation's assignments.</summary>
-internal sealed record SyncCommand(
-    string Group, MemberClaim Claim, long BytesMax, ImmutableArray<(string Member, ClassicAssignment Assignment)> Assignments)
-    : KafkaGroupCommand(Group);
+[Command(10)]
+internal sealed partial record SyncCommand(
+    string Group,
+    [WireField(Inline = true)] MemberClaim Claim,
+    long BytesMax,
+    ImmutableArray<(string Member, ClassicAssignment Assignment)> Assignments) : KafkaGroupCommand(Group);
 
 /// <summary>The phase that began at a log index has timed out. No effect if another has begun since.</summary>
-internal sealed record PhaseTimeoutCommand(string Group, long PhaseAt, long At) : KafkaGroupCommand(Group);
+[Command(11)]
+internal sealed partial record PhaseTimeoutCommand(string Group, long PhaseAt, long At) : KafkaGroupCommand(Group);
 
 /// <summary>Commits offsets, fenced by generation or member epoch. <see cref="GroupPartition.NoOffset"/> clears one.</summary>
-internal sealed record KafkaCommitCommand(
-    string Group, MemberClaim Claim, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Offsets) : KafkaGroupCommand(Group);
+[Command(12)]
+internal sealed partial record KafkaCommitCommand(
+    string Group,
+    [WireField(Inline = true)] MemberClaim Claim,
+    long At,
+    GroupLimits Limits,
+    ImmutableArray<CommittedOffset> Offsets) : KafkaGroupCommand(Group);
 
 /// <summary>Deletes offsets of topics that no member subscribes to. The result has one outcome per topic.</summary>
-internal sealed record DeleteOffsetsCommand(string Group, ImmutableArray<TopicPartitions> Topics) : KafkaGroupCommand(Group);
+[Command(13)]
+internal sealed partial record DeleteOffsetsCommand(string Group, ImmutableArray<TopicPartitions> Topics)
+    : KafkaGroupCommand(Group);
 
 /// <summary>The sender of a request. The generation is the member epoch under KIP-848, and negative for a non-member.</summary>
 internal readonly record struct MemberClaim(string MemberId, string InstanceId, int Generation)
@@ -35,7 +49,8 @@ internal readonly record struct MemberClaim(string MemberId, string InstanceId, 
 }
 
 /// <summary>A member's assignment as its leader encoded it, and the partitions in it, which only descriptions use.</summary>
-internal sealed record ClassicAssignment(byte[] Bytes, ImmutableArray<TopicPartitions> Topics)
+[WireRecord]
+internal sealed partial record ClassicAssignment(byte[] Bytes, ImmutableArray<TopicPartitions> Topics)
 {
     public static ClassicAssignment None { get; } = new([], []);
 

@@ -1,16 +1,21 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Groups.Kafka;
 
 /// <summary>What a Kafka client adds to <see cref="MemberInfo"/>. The subtype is the member's group protocol.</summary>
 /// <param name="RebalanceMs">How long the member may take to rejoin, or to release partitions.</param>
+[WireCodec(typeof(KafkaMemberCodec))]
 internal abstract record KafkaMember(int RebalanceMs)
 {
     public abstract long SizeBytes { get; }
 }
 
 /// <summary>A member of a client-assigned group. Its protocols are in order of preference.</summary>
-internal sealed record ClassicMember(int RebalanceMs, string ProtocolType, ImmutableArray<ClassicProtocol> Protocols) : KafkaMember(RebalanceMs)
+[Command(1)]
+internal sealed partial record ClassicMember(
+    int RebalanceMs, string ProtocolType, ImmutableArray<ClassicProtocol> Protocols) : KafkaMember(RebalanceMs)
 {
     public override long SizeBytes => GroupSizes.Member + GroupSizes.Of(ProtocolType)
         + Protocols.Sum(static protocol => GroupSizes.Topic + GroupSizes.Of(protocol.Name) + protocol.Metadata.Length);
@@ -24,14 +29,24 @@ internal sealed record ClassicMember(int RebalanceMs, string ProtocolType, Immut
 }
 
 /// <summary>An assignment strategy, with input that only clients interpret.</summary>
-internal sealed record ClassicProtocol(string Name, byte[] Metadata);
+[WireRecord]
+internal sealed partial record ClassicProtocol(string Name, byte[] Metadata);
 
 /// <summary>A member of a server-assigned group (KIP-848).</summary>
 /// <param name="RebalanceMs">How long the member may take to release partitions.</param>
 /// <param name="Named">The topics subscribed to by name. <see cref="MemberInfo.Subscription"/> adds those that match the regex.</param>
 /// <param name="Regex">Empty if there is none.</param>
 /// <param name="IsAway">A static member has stopped, and its partitions wait for its successor.</param>
-internal sealed record ConsumerMember(int RebalanceMs, Subscription Named, string Regex, bool IsAway) : KafkaMember(RebalanceMs)
+[Command(2)]
+internal sealed partial record ConsumerMember(
+    int RebalanceMs,
+    [WireCodec(
+        typeof(ConsumerMember),
+        Read = nameof(ConsumerMember.ReadNamed),
+        Write = nameof(ConsumerMember.WriteNamed))]
+    Subscription Named,
+    string Regex,
+    bool IsAway) : KafkaMember(RebalanceMs)
 {
     public override long SizeBytes => GroupSizes.Member + GroupSizes.Of(Regex) + Named.Topics.Sum(GroupSizes.Of);
 
@@ -43,5 +58,17 @@ internal sealed record ConsumerMember(int RebalanceMs, Subscription Named, strin
     {
         var wide = member.Epoch - (((long)Narrow(member.Epoch) - epoch + int.MaxValue) % int.MaxValue);
         return epoch > 0 && wide >= member.Number ? wide : null;
+    }
+
+    public static Subscription ReadNamed(ref WireReader reader) =>
+        Subscription.Of(WireList.Read(ref reader, static (ref topic) => topic.ReadString()), string.Empty);
+
+    public static void WriteNamed(ref WireWriter writer, Subscription named)
+    {
+        writer.WriteArrayHeader(named.Topics.Length);
+        foreach (var topic in named.Topics)
+        {
+            writer.Write(topic);
+        }
     }
 }
