@@ -170,7 +170,7 @@ public sealed class PatternSubscriptionsTests
     }
 
     [Theory]
-    [InlineData("orders.e*", "* and # as words of their own at character 1; found 'e*'")]
+    [InlineData("orders.e*", "* and # only as whole words at character 1; found 'e*'")]
     [InlineData("a,,b", "a pattern at character 3; found none")]
     public async Task Create_ToWhatIsNoPattern_FailsInWords(string pattern, string expected)
     {

@@ -32,7 +32,7 @@ internal sealed class RoutingPatterns
 
             if (Array.Find(pattern.Split('.'), HasWildcardInside) is { } word)
             {
-                throw FilterException.At(setting, at, "* and # as words of their own", $"'{word}'");
+                throw FilterException.At(setting, at, "* and # only as whole words", $"'{word}'");
             }
 
             patterns.Add(new(pattern));

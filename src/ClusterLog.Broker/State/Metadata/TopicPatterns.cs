@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Filters;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -15,12 +16,15 @@ internal static class TopicPatterns
         RecordFilter.CheckLength(Setting, text);
         if (!TopicName.IsPattern(text))
         {
-            throw new FilterException($"{Setting} must have a * or a #, or commas; found '{text}'");
+            throw new FilterException(
+                $"{Setting} must contain '*', '#' or a comma; found '{PrintableText.Shorten(text)}'");
         }
 
         var patterns = RoutingPatterns.Parse(text, Setting);
         return text.Split(',').FirstOrDefault(static one => !TopicName.IsValid(one.Trim().Replace('*', 'x').Replace('#', 'x'))) is { } other
-            ? throw new FilterException($"{Setting} must have patterns that a topic's name can match; found '{other.Trim()}'")
+            ? throw new FilterException(
+                $"{Setting} must have patterns that can match a topic name; found "
+                + $"'{PrintableText.Shorten(other.Trim())}'")
             : patterns;
     }
 

@@ -57,7 +57,9 @@ internal sealed class DepthGate(Partition partition)
             // Behind those that came before, or not at all, be there room by now or not.
             if (!TryHold(work))
             {
-                work.Fail(ErrorCode.QueueFull, $"{partition.Address} has batches that wait for room, and no memory for another one.");
+                work.Fail(
+                    ErrorCode.QueueFull,
+                    $"{partition.Address} is full, and the broker has no memory to hold another waiting batch.");
             }
 
             return false;
@@ -133,7 +135,9 @@ internal sealed class DepthGate(Partition partition)
     {
         if (!TryHold(work))
         {
-            work.Fail(ErrorCode.TooManyRequests, $"The tenant of {partition.Address} writes too fast near its limit.");
+            work.Fail(
+                ErrorCode.TooManyRequests,
+                $"The tenant of {partition.Address} is throttled, because it is near its limit on stored bytes.");
         }
     }
 
@@ -169,7 +173,7 @@ internal sealed class DepthGate(Partition partition)
         {
             if (_held.Peek().DeadlineMilliseconds <= nowMilliseconds)
             {
-                Take().Fail(ErrorCode.QueueFull, $"{partition.Address} has had no room for the batch in its time.");
+                Take().Fail(ErrorCode.QueueFull, $"{partition.Address} was still full when the batch timed out.");
             }
             else
             {
@@ -214,7 +218,7 @@ internal sealed class DepthGate(Partition partition)
     {
         var (count, first) = WaitingOf(full);
         var who = full.Subscription is { } subscription ? $"subscription '{subscription.Name}' has" : "the topic has";
-        return $"{partition.Address} holds {count} records from offset {first} on that wait, and {who} "
+        return $"{partition.Address} is full: {count} records are waiting from offset {first}, and {who} "
             + string.Join(", ", DepthLimitsText.Format(full.Limits).Select(static setting => $"{setting.Key}={setting.Value}")) + ".";
     }
 

@@ -45,7 +45,7 @@ internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command)
         }
         else
         {
-            Fail(ErrorCode.NotLeader, "This broker does not lead the partition or the transaction coordinator.");
+            Fail(ErrorCode.NotLeader, $"This broker does not lead {shard.Services.NameOf(group)}.");
         }
     }
 

@@ -37,8 +37,8 @@ public sealed class RoutingPatternsTests
     [Theory]
     [InlineData(",", "routing.keys must have a pattern at character 1; found none")]
     [InlineData("orders.eu, ", "routing.keys must have a pattern at character 11; found none")]
-    [InlineData("a, orders*.eu", "routing.keys must have * and # as words of their own at character 3; found 'orders*'")]
-    [InlineData("##", "routing.keys must have * and # as words of their own at character 1; found '##'")]
+    [InlineData("a, orders*.eu", "routing.keys must have * and # only as whole words at character 3; found 'orders*'")]
+    [InlineData("##", "routing.keys must have * and # only as whole words at character 1; found '##'")]
     public void Parse_OfWhatIsNoPattern_SaysWhereAndWhat(string patterns, string expected) =>
         Assert.Equal(expected, Assert.Throws<FilterException>(() => RecordFilter.Parse(patterns, "")).Message);
 

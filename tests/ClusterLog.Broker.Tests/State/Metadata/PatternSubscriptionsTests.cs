@@ -123,23 +123,26 @@ public sealed class PatternSubscriptionsTests
 
     [Theory]
     [InlineData("a,,b", "topic must have a pattern at character 3; found none")]
-    [InlineData("orders.e*", "topic must have * and # as words of their own at character 1; found 'e*'")]
-    [InlineData("orders/*", "topic must have * and # as words of their own at character 1; found 'orders/*'")]
-    [InlineData("orders", "topic must have a * or a #, or commas; found 'orders'")]
-    [InlineData("a b.*", "topic must have patterns that a topic's name can match; found 'a b.*'")]
+    [InlineData("orders.e*", "topic must have * and # only as whole words at character 1; found 'e*'")]
+    [InlineData("orders/*", "topic must have * and # only as whole words at character 1; found 'orders/*'")]
+    [InlineData("orders", "topic must contain '*', '#' or a comma; found 'orders'")]
+    [InlineData("a b.*", "topic must have patterns that can match a topic name; found 'a b.*'")]
     public void Create_ToWhatIsNoPattern_IsRefusedInWords(string pattern, string expected) =>
         AssertRefused(ErrorCode.InvalidArgument, Create("work", pattern), expected);
 
     [Fact]
     public void Create_OfWhatBreaksARule_IsRefusedInWords()
     {
-        AssertRefused(ErrorCode.InvalidArgument, Create("a/b", "#"), "it needs a name that a client's topic may have");
-        AssertRefused(ErrorCode.InvalidArgument, Create("work", "#", starts: ("a", [-1])), "offsets of at least 0");
+        AssertRefused(ErrorCode.InvalidArgument, Create("a/b", "#"), "its name must have 1 to 249 letters");
+        AssertRefused(ErrorCode.InvalidArgument, Create("work", "#", starts: ("a", [-1])), "offsets must be 0 or more");
         AssertRefused(ErrorCode.InvalidArgument, Create("work", "#", Settings with { LeaseMs = -1 }), "lease must be 0 to 12h");
         AssertRefused(ErrorCode.InvalidArgument, Create("work", new string('*', 5_000)), "at most 4096 characters; found 5000");
-        AssertRefused(ErrorCode.UnknownTopic, Create("work", "#", Settings with { DeadLetterTopic = "none" }), "'none', which is to take");
+        AssertRefused(
+            ErrorCode.UnknownTopic,
+            Create("work", "#", Settings with { DeadLetterTopic = "none" }),
+            "dead-letter topic 'none' does not exist");
         Apply(Create("work", "#"));
-        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("work", "#"), "exists already");
+        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("work", "#"), "already exists");
     }
 
     [Fact]
@@ -150,7 +153,8 @@ public sealed class PatternSubscriptionsTests
             Assert.True(Apply(Create($"s{number}", "a.*")).IsOk);
         }
 
-        AssertRefused(ErrorCode.TooManySubscriptions, Topic("a.b"), "'a.b' would have 33 subscriptions");
+        AssertRefused(
+            ErrorCode.TooManySubscriptions, Topic("a.b"), "'a.b' would match the patterns of 33 subscriptions");
         Apply(new DeleteSubscriptionCommand("s0"));
         Assert.True(Apply(Topic("a.b")).IsOk);
         AssertRefused(ErrorCode.TooManySubscriptions, Create("s0", "#"), "Topic 'a.b' has 32 subscriptions");

@@ -27,7 +27,7 @@ public sealed class SubscriptionSettingsTests
         ("dead.keys must be skip unless order is key; found park", Usable with { IsParking = true }),
         ("dead.keys must be skip without a dead.letter.topic", new() { FailuresMax = 0, IsByKey = true, IsParking = true }),
         ("routing.keys must have a pattern at character 1; found none", Usable with { RoutingKeys = " " }),
-        ("filter must have a header's name, NOT or '(' at character 2; found the end", Usable with { Filter = " " }),
+        ("filter must have a header name, NOT or '(' at character 2; found the end", Usable with { Filter = " " }),
     ];
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class SubscriptionSettingsTextTests
     [InlineData("in.flight.max=many", "in.flight.max must be a number of at least 0; found 'many'.")]
     [InlineData("order=offset", "order must be none or key; found 'offset'.")]
     [InlineData("priority=none", "priority must be strict or weighted; found 'none'.")]
-    [InlineData("routing.keys=a*", "routing.keys must have * and # as words of their own at character 1; found 'a*'.")]
+    [InlineData("routing.keys=a*", "routing.keys must have * and # only as whole words at character 1; found 'a*'.")]
     [InlineData("filter=tenant", "filter must have =, <>, <, <=, >, >=, IN, BETWEEN, LIKE or IS at character 7; found the end.")]
     [InlineData("dead.keys=park", "dead.keys must be skip unless order is key; found park")]
     [InlineData("depth.records=0", "depth.records must be none or a number of at least 1; found '0'.")]

@@ -47,24 +47,29 @@ public sealed class SubscriptionsTests
         var before = Snapshot;
         Assert.True(Apply(Create("mails", creationId: 5)).IsOk);
         Assert.Equal(before, Snapshot with { Version = before.Version });
-        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("mails", creationId: 6), "exists already");
+        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("mails", creationId: 6), "already exists");
         Apply(Create("bills", creationId: 0));
-        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("bills", creationId: 0), "exists already");
+        AssertRefused(ErrorCode.SubscriptionAlreadyExists, Create("bills", creationId: 0), "already exists");
     }
 
     [Fact]
     public void Create_OfWhatBreaksARule_IsRefusedInWords()
     {
-        AssertRefused(ErrorCode.InvalidArgument, Create("a/b"), "it needs a name that a client's topic may have");
-        AssertRefused(ErrorCode.InvalidArgument, Create("__mine"), "it needs a name that a client's topic may have");
+        AssertRefused(ErrorCode.InvalidArgument, Create("a/b"), "its name must have 1 to 249 letters");
+        AssertRefused(ErrorCode.InvalidArgument, Create("__mine"), "its name must have 1 to 249 letters");
         AssertRefused(ErrorCode.UnknownTopic, Create("mails", topic: "nothing"), "Topic 'nothing' does not exist");
-        AssertRefused(ErrorCode.InvalidArgument, Create("mails", starts: [1, 2, 3]), "at most 2 partitions to start from; found 3");
-        AssertRefused(ErrorCode.InvalidArgument, Create("mails", starts: [5, -1]), "the lowest -1");
+        AssertRefused(
+            ErrorCode.InvalidArgument, Create("mails", starts: [1, 2, 3]), "2 start offsets, each 0 or more; found 3");
+        AssertRefused(ErrorCode.InvalidArgument, Create("mails", starts: [5, -1]), "the lowest is -1");
         AssertRefused(ErrorCode.InvalidArgument, Create("mails", settings: Settings with { LeaseMs = -1 }), "lease must be 0 to 12h");
         AssertRefused(
-            ErrorCode.InvalidArgument, Create("mails", settings: Settings with { DeadLetterTopic = "orders" }), "work again in the same topic");
+            ErrorCode.InvalidArgument,
+            Create("mails", settings: Settings with { DeadLetterTopic = "orders" }),
+            "its dead-letter topic must differ");
         AssertRefused(
-            ErrorCode.UnknownTopic, Create("mails", settings: Settings with { DeadLetterTopic = "none.such" }), "'none.such', which is to take dead letters");
+            ErrorCode.UnknownTopic,
+            Create("mails", settings: Settings with { DeadLetterTopic = "none.such" }),
+            "dead-letter topic 'none.such' does not exist");
     }
 
     [Fact]
@@ -82,7 +87,7 @@ public sealed class SubscriptionsTests
             Assert.True(Apply(Create($"s{number}")).IsOk);
         }
 
-        AssertRefused(ErrorCode.TooManySubscriptions, Create("one.more"), "has 32 subscriptions, and may have 32");
+        AssertRefused(ErrorCode.TooManySubscriptions, Create("one.more"), "has 32 subscriptions; the limit is 32");
         Assert.True(Apply(Create("one.more", topic: "dead", settings: new SubscriptionSettings { FailuresMax = 0 })).IsOk);
     }
 
@@ -114,7 +119,7 @@ public sealed class SubscriptionsTests
     {
         Apply(Topic("other") with { Config = new TopicConfig { Durability = Durability.Memory } });
         var altered = Apply(new AlterTopicCommand("other", new TopicConfigChange { Durability = Durability.Disk }) { IsWide = true });
-        AssertRefused(ErrorCode.InvalidArgument, Create("mails", topic: "other"), "not all of its partitions have written yet");
+        AssertRefused(ErrorCode.InvalidArgument, Create("mails", topic: "other"), "still changing to durability=disk");
         Apply(new ReachDurabilityCommand(Snapshot.Topics["other"].Partitions[0].Group, altered.Index));
         Assert.True(Apply(Create("mails", topic: "other")).IsOk);
     }

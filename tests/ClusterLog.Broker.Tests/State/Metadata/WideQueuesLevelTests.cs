@@ -26,7 +26,10 @@ public sealed class WideQueuesLevelTests
     public void Create_OfThe33rd_IsRefusedBelowTheLevel_AndThatOfThe1001stAtIt()
     {
         Assert.All(Enumerable.Range(0, 32), number => Assert.True(Subscribe($"s{number}").IsOk));
-        Assert.EndsWith("may have 32 until the cluster is at feature level 11.", Subscribe("early").Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "the limit is 32 until the cluster is at feature level 11.",
+            Subscribe("early").Message,
+            StringComparison.Ordinal);
 
         Raise();
         Assert.All(Enumerable.Range(32, 968), number => Assert.True(Subscribe($"s{number}").IsOk));

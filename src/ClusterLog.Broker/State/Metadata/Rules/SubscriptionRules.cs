@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -7,6 +8,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Applies the commands that create, alter and delete subscriptions.</summary>
 internal static class SubscriptionRules
 {
+    private const string LettersLoop = "its dead-letter topic must differ from the topic that it consumes";
+
     public static Applied Create(MetadataSnapshot before, CreateSubscriptionCommand command)
     {
         if (FindExisting(before, command.Name, command.CreationId) is { } existing)
@@ -22,7 +25,10 @@ internal static class SubscriptionRules
         if (RefuseCreation(before, command, topic) is { } problem)
         {
             return Refuse(
-                before, ErrorCode.InvalidArgument, $"Subscription '{command.Name}' to topic '{topic.Name}' cannot be created: {problem}.");
+                before,
+                ErrorCode.InvalidArgument,
+                $"Subscription '{PrintableText.Shorten(command.Name)}' to topic '{topic.Name}' cannot be created: "
+                + $"{problem}.");
         }
 
         if (topic.Subscriptions.Length >= MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel))
@@ -49,7 +55,8 @@ internal static class SubscriptionRules
             return Refuse(
                 before,
                 ErrorCode.InvalidArgument,
-                $"Subscription '{command.Name}' to topics '{command.Pattern}' cannot be created: {problem}.");
+                $"Subscription '{PrintableText.Shorten(command.Name)}' to topics "
+                + $"'{PrintableText.Shorten(command.Pattern)}' cannot be created: {problem}.");
         }
 
         var created = new SubscriptionInfo(
@@ -114,7 +121,7 @@ internal static class SubscriptionRules
     private static Applied? FindExisting(MetadataSnapshot before, string name, long creationId) =>
         !before.Subscriptions.TryGetValue(name, out var existing) ? null
         : creationId != 0 && existing.CreationId == creationId ? Done(before)
-        : Refuse(before, ErrorCode.SubscriptionAlreadyExists, $"Subscription '{name}' exists already.");
+        : Refuse(before, ErrorCode.SubscriptionAlreadyExists, $"Subscription '{name}' already exists.");
 
     /// <summary>Adds one that lacks nothing but, perhaps, the topic for its dead letters.</summary>
     private static Applied Add(MetadataSnapshot before, SubscriptionInfo created)
@@ -125,7 +132,7 @@ internal static class SubscriptionRules
             return Refuse(
                 before,
                 ErrorCode.UnknownTopic,
-                $"Topic '{deadLetters}', which is to take dead letters, does not exist.");
+                $"The dead-letter topic '{deadLetters}' does not exist.");
         }
 
         // An earlier subscription of this name left its redrive progress, which tracks another dead-letter topic.
@@ -146,7 +153,9 @@ internal static class SubscriptionRules
 
     private static string? RefuseCreation(MetadataSnapshot before, CreatePatternSubscriptionCommand command) =>
         TopicPatterns.Refuse(command.Pattern)
-        ?? (command.Starts.Values.Any(static starts => starts.Any(static start => start < 0)) ? "expected offsets of at least 0 to start from" : null)
+        ?? (command.Starts.Values.Any(static starts => starts.Any(static start => start < 0))
+            ? "start offsets must be 0 or more"
+            : null)
         ?? RefuseCreation(before, command.Name, command.Settings);
 
     /// <summary>What is wrong with it, in words; null when the topic can have it.</summary>
@@ -154,39 +163,40 @@ internal static class SubscriptionRules
     {
         if (command.Starts.Length > topic.Partitions.Length || command.Starts.Any(static start => start < 0))
         {
-            return $"expected offsets of at least 0 for at most {topic.Partitions.Length} partitions to start from; found "
-                + $"{command.Starts.Length}, the lowest {command.Starts.Min()}";
+            return $"expected at most {topic.Partitions.Length} start offsets, each 0 or more; found "
+                + $"{command.Starts.Length}, of which the lowest is {command.Starts.Min()}";
         }
 
         return RefuseCreation(before, command.Name, command.Settings)
-            ?? (command.Settings.DeadLetterTopic == topic.Name ? "its dead letters would be work again in the same topic" : null)
+            ?? (command.Settings.DeadLetterTopic == topic.Name ? LettersLoop : null)
             ?? RefuseQueues(topic);
     }
 
     /// <summary>What is wrong with a new subscription, whatever it is to.</summary>
     private static string? RefuseCreation(MetadataSnapshot before, string name, SubscriptionSettings settings) =>
         !TopicName.IsValid(name) || InternalTopics.IsReserved(name)
-            ? "it needs a name that a client's topic may have"
+            ? $"its name must have 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', and must "
+                + "not start with two underscores"
             : settings.Refuse()
                 ?? (before.Topics.TryGetValue(settings.DeadLetterTopic, out var deadLetters) ? RefuseQueues(deadLetters) : null);
 
     private static string? RefuseRedirect(MetadataSnapshot before, SubscriptionInfo subscription, string? deadLetters) =>
         string.IsNullOrEmpty(deadLetters) || deadLetters == subscription.Settings.DeadLetterTopic ? null
-        : deadLetters == subscription.Topic ? "its dead letters would be work again in the same topic"
+        : deadLetters == subscription.Topic ? LettersLoop
         : before.Topics.TryGetValue(deadLetters, out var topic) ? RefuseQueues(topic)
         : $"dead.letter.topic '{deadLetters}' does not exist";
 
     private static string? RefuseQueues(TopicInfo topic) =>
-        topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not go with subscriptions: {problem}"
+        topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not support subscriptions: {problem}"
         : topic.Partitions.Any(static partition => partition.IsDurabilityPending)
-            ? $"topic '{topic.Name}' is to have durability=disk, which not all of its partitions have written yet"
+            ? $"topic '{topic.Name}' is still changing to durability=disk"
         : null;
 
     private static Applied RefuseOneMore(MetadataSnapshot before, string topic, int count) => Refuse(
         before,
         ErrorCode.TooManySubscriptions,
-        $"Topic '{topic}' has {count} subscriptions, and may have {DescribeSubscriptionsMax(before)}.");
+        $"Topic '{topic}' has {count} subscriptions; the limit is {DescribeSubscriptionsMax(before)}.");
 
     public static Applied RefuseUnknownSubscription(MetadataSnapshot before, string name) =>
-        Refuse(before, ErrorCode.UnknownSubscription, $"Subscription '{name}' does not exist.");
+        Refuse(before, ErrorCode.UnknownSubscription, $"Subscription '{PrintableText.Shorten(name)}' does not exist.");
 }

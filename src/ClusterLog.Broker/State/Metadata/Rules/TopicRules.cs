@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
@@ -13,14 +14,17 @@ internal static class TopicRules
     {
         if (!TopicName.IsValid(command.Name))
         {
-            return Refuse(before, ErrorCode.InvalidTopicName, $"'{command.Name}' is not a name that a topic may have.");
+            return Refuse(
+                before,
+                ErrorCode.InvalidTopicName,
+                $"'{PrintableText.Shorten(command.Name)}' is not a valid topic name. {TopicName.Rule}");
         }
 
         if (before.Topics.TryGetValue(command.Name, out var existing))
         {
             return command.CreationId != 0 && existing.CreationId == command.CreationId
                 ? Done(before)
-                : Refuse(before, ErrorCode.TopicAlreadyExists, $"Topic '{command.Name}' exists already.");
+                : Refuse(before, ErrorCode.TopicAlreadyExists, $"Topic '{command.Name}' already exists.");
         }
 
         var problem = command.Config.Refuse()
@@ -37,8 +41,8 @@ internal static class TopicRules
             ? Refuse(
                 before,
                 ErrorCode.TooManySubscriptions,
-                $"Topic '{command.Name}' would have {subscriptions.Length} subscriptions, whose patterns describe its name, and may have "
-                + $"{SubscriptionRules.DescribeSubscriptionsMax(before)}.")
+                $"Topic '{command.Name}' would match the patterns of {subscriptions.Length} subscriptions; "
+                + $"the limit is {SubscriptionRules.DescribeSubscriptionsMax(before)}.")
             : CheckPlacement(before, command) ?? Done(WithTopic(before, command, subscriptions));
     }
 
@@ -71,8 +75,8 @@ internal static class TopicRules
             : Refuse(
                 before,
                 ErrorCode.AssignmentChanged,
-                $"Topic '{command.Name}' has {present} partitions by now, or brokers have left, since places for "
-                + $"{command.Placement.Length} more were chosen. Ask again.");
+                $"Topic '{command.Name}' or the brokers changed while {command.Placement.Length} partitions were being "
+                + $"added; it now has {present} partitions. Retry the request.");
     }
 
     public static Applied SetReplicaCount(MetadataSnapshot before, SetReplicaCountCommand command)
@@ -122,8 +126,9 @@ internal static class TopicRules
             return Refuse(
                 before,
                 ErrorCode.InvalidPartitionCount,
-                $"Topic '{command.Name}' cannot have {command.PartitionCount} partitions, of which "
-                + $"{command.Placement.Length} are placed: expected 1 to {MetadataLimits.PartitionsPerTopicMax}, all placed.");
+                $"Topic '{command.Name}' cannot have {command.PartitionCount} partitions with "
+                + $"{command.Placement.Length} replica assignments: expected 1 to "
+                + $"{MetadataLimits.PartitionsPerTopicMax} partitions, each with an assignment.");
         }
 
         for (var partition = 0; partition < command.Placement.Length; partition++)
@@ -134,9 +139,9 @@ internal static class TopicRules
                 return Refuse(
                     before,
                     ErrorCode.InvalidReplicaCount,
-                    $"Partition {partition} of topic '{command.Name}' cannot be placed on brokers "
-                    + $"[{string.Join(", ", replicas)}]: expected {command.ReplicaCount} different ones (1 to "
-                    + $"{MetadataLimits.ReplicasMax}) of the registered [{string.Join(", ", before.Brokers.Keys)}].");
+                    $"Partition {partition} of topic '{command.Name}' cannot be assigned to brokers "
+                    + $"[{string.Join(", ", replicas)}]: expected {command.ReplicaCount} distinct brokers (1 to "
+                    + $"{MetadataLimits.ReplicasMax}) from [{string.Join(", ", before.Brokers.Keys)}].");
             }
         }
 
