@@ -1,6 +1,3 @@
-using System.Buffers.Text;
-using System.Text;
-using System.Text.Unicode;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
@@ -46,18 +43,10 @@ internal sealed class CallerAuthentication(RequestDelegate next, WebOptions opti
 
     private Task<Session> FromHeaderAsync(HttpContext context)
     {
-        var parts = context.Request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries);
-        var (user, secret) = (parts[0].ToUpperInvariant(), parts) switch
-        {
-            ("BEARER", [_, var token]) => ((string?)null, token),
-            ("BASIC", [_, var pair]) when Base64.IsValid(pair)
-                && Decode(Convert.FromBase64String(pair)).Split(':', 2) is [var name, var password] => (name, password),
-            _ => throw new ClusterLogException(
-                ErrorCode.AuthenticationFailed, "The Authorization header must be 'Basic base64(user:password)' or 'Bearer token'."),
-        };
+        var (user, secret) = HttpCredentials.Parse(context.Request.Headers.Authorization.ToString())
+            ?? throw new ClusterLogException(
+                ErrorCode.AuthenticationFailed,
+                "The Authorization header must be 'Basic base64(user:password)' or 'Bearer token'.");
         return sessions.GetAsync(CallerIdentity.AddressOf(context), user, secret, context.RequestAborted);
     }
-
-    // Some clients, such as Python's requests, send Basic credentials in ISO 8859-1 (RFC 7617, appendix B.2).
-    private static string Decode(byte[] pair) => (Utf8.IsValid(pair) ? Encoding.UTF8 : Encoding.Latin1).GetString(pair);
 }

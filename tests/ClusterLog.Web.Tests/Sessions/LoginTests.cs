@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Services.Authentication;
 using ClusterLog.Web.Tests.Clusters;
 
@@ -102,6 +103,20 @@ public sealed partial class LoginTests(SecureCluster secure)
         await copy.OkAsync("GET /");
         await PostAsync(browser, "/logout", await TokenAsync(browser));
         Assert.Equal(302, (await copy.SendAsync("GET /")).Status);
+    }
+
+    [Fact]
+    public async Task Metrics_BasicInLatin1_LogsIn()
+    {
+        await using var cluster = await WebCluster.StartAsync(
+            1, static options => options.Authorization.ProtectMetrics = MetricsProtection.All, isSecure: true);
+        var password = File.ReadAllText(cluster.Brokers[0].Options.Authentication.AdminPasswordFile!).Trim();
+        await cluster.Connect().As("admin", password)
+            .OkAsync("POST users", $"{{'name':'scraper','password':'{SecureCluster.Password}','roles':['admin']}}");
+        var latin1 = Convert.ToBase64String(Encoding.Latin1.GetBytes($"scraper:{SecureCluster.Password}"));
+
+        Assert.Equal(401, (await cluster.Connect().SendAsync("GET /metrics")).Status);
+        await cluster.Connect().With("Authorization", $"Basic {latin1}").OkAsync("GET /metrics");
     }
 
     [Fact]

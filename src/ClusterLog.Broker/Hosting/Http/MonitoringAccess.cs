@@ -1,6 +1,3 @@
-using System.Buffers.Text;
-using System.Net.Http.Headers;
-using System.Text;
 using System.Text.RegularExpressions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
@@ -50,7 +47,8 @@ internal static partial class MonitoringAccess
         {
             var address = context.Connection.RemoteIpAddress!;
             address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-            var (user, secret) = ReadCredentials(context.Request);
+            var (user, secret) = HttpCredentials.Parse(context.Request.Headers.Authorization.ToString())
+                ?? throw NoLogin();
             var login = broker.Login ?? throw NoLogin();
             var name = (await login.LogInAsync(address, user, secret, context.RequestAborted)).User;
             new AccessCheck(broker.Services, name, address, "Metrics").Access.Cluster(AclOperation.Describe);
@@ -70,19 +68,6 @@ internal static partial class MonitoringAccess
         context.Response.Headers.WWWAuthenticate = "Basic realm=\"ClusterLog\"";
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(error.Message + "\n", context.RequestAborted);
-    }
-
-    private static (string? User, string Secret) ReadCredentials(HttpRequest request)
-    {
-        _ = AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var header);
-        return (header?.Scheme.ToUpperInvariant(), header?.Parameter) switch
-        {
-            ("BEARER", { } token) => (null, token),
-            ("BASIC", { } pair) when Base64.IsValid(pair)
-                && Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2) is [var user, var password]
-                => (user, password),
-            _ => throw NoLogin(),
-        };
     }
 
     private static BrokerException NoLogin() =>
