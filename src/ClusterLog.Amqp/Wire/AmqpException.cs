@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Amqp.Wire;
 
@@ -12,7 +13,8 @@ internal sealed class AmqpException(ReplyCode code, string message) : Exception(
     public bool ClosesConnection => code is < ReplyCode.AccessRefused or > ReplyCode.PreconditionFailed;
 
     /// <summary>Starts with the code's name, which clients match.</summary>
-    public string ReplyText => $"{JsonNamingPolicy.SnakeCaseUpper.ConvertName(code.ToString())} - {Message}";
+    public string ReplyText =>
+        $"{JsonNamingPolicy.SnakeCaseUpper.ConvertName(code.ToString())} - {PrintableText.ForError(Message)}";
 
     /// <summary>Writes the fields of channel.close or connection.close.</summary>
     public void Write(FrameWriter writer, Method cause) => writer.Short((int)code).Text(ReplyText).Long((int)cause);

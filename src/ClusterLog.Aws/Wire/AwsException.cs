@@ -1,13 +1,12 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Aws.Wire;
 
 /// <summary>An error response. <paramref name="type"/> is its name in the JSON protocol.</summary>
 internal sealed class AwsException(string type, string message, int status = 400) : Exception(message)
 {
-    private const int MessageLengthMax = 1000;
-
     public string Type => type;
 
     public int Status => status;
@@ -15,7 +14,7 @@ internal sealed class AwsException(string type, string message, int status = 400
     public string Fault => status < 500 ? "Sender" : "Receiver";
 
     /// <summary>Messages quote the request, so they are cut and reduced to characters that XML allows.</summary>
-    public string Text => string.Concat(Message.Take(MessageLengthMax).Select(static c => c is < ' ' or >= '\uD800' ? '?' : c));
+    public string Text => string.Concat(PrintableText.ForError(Message).Select(static c => c >= '\uD800' ? '?' : c));
 
     public static AwsException Invalid(string message) => new("InvalidParameterValue", message);
 

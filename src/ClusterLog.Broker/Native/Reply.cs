@@ -3,6 +3,7 @@ using ClusterLog.Broker.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Native;
 
@@ -36,6 +37,8 @@ internal sealed class ErrorReply(
     ClientRequest request, ErrorCode code, string message, int retryAfterMs, LeaderHint? leader)
     : Reply(request)
 {
+    private readonly ErrorBody _body = new(PrintableText.ForError(message), retryAfterMs) { Leader = leader };
+
     public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
-        ResponseFrame.WriteError(output, scratch, Request.CorrelationId, code, new ErrorBody(message, retryAfterMs) { Leader = leader });
+        ResponseFrame.WriteError(output, scratch, Request.CorrelationId, code, _body);
 }

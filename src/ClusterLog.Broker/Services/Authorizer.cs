@@ -170,7 +170,9 @@ internal readonly struct Authorizer(ServiceRequest request)
         }
 
         var kind = type.ToString().ToLowerInvariant();
-        return type == AclResourceType.Cluster ? Deny(kind, $"needs {operation} on the cluster") : Deny($"{kind}:{name}", $"needs {operation} on {kind} '{name}'");
+        return type == AclResourceType.Cluster
+            ? Deny(kind, $"needs {operation} on the cluster")
+            : Deny($"{kind}:{name}", $"needs {operation} on {kind} '{PrintableText.Shorten(name)}'");
     }
 
     private static void Throw(BrokerException? refusal)

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Kafka.Connections;
@@ -63,7 +64,7 @@ internal sealed class KafkaCall : ServiceRequest
 
     public override void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default)
     {
-        (Code, Message, RetryAfterMs) = (code, message, retryAfterMs);
+        (Code, Message, RetryAfterMs) = (code, PrintableText.ForError(message), retryAfterMs);
         if (!Caller.Closed.IsCancellationRequested)
         {
             Services.Metrics.RequestFailed(ApiName, code.ToString());

@@ -12,9 +12,6 @@ namespace ClusterLog.Kafka.Connections;
 /// <param name="predecessor">Completes when the connection's previous request is answered.</param>
 internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor) : IReply
 {
-    /// <summary>Error messages quote client input, and must fit Kafka's string type.</summary>
-    private const int MessageLengthMax = 1000;
-
     private readonly TaskCompletionSource _started = new();
     private readonly List<IDisposable> _buffers = [];
     private byte[]? _frame;
@@ -64,7 +61,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         {
             var own = exception as KafkaErrorException;
             call.FailWith(own is null ? exception : new BrokerException(ErrorCode.InvalidArgument, own.Message));
-            return new(own?.Error ?? errorOf(call.Code), Shorten(call.Message), default);
+            return new(own?.Error ?? errorOf(call.Code), call.Message, default);
         }
         finally
         {
@@ -78,8 +75,6 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         await action(call);
         return true;
     });
-
-    public static string? Shorten(string? message) => message?.Length > MessageLengthMax ? message[..MessageLengthMax] : message;
 
     /// <summary>Copies the frame. False if the broker buffers too much already.</summary>
     public bool TryKeep(in ReadOnlySequence<byte> frame)

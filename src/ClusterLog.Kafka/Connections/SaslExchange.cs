@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Connections;
 
@@ -46,7 +47,8 @@ internal sealed class SaslExchange
         }
         catch (BrokerException error) when (!error.IsTransient && !IsUnframed)
         {
-            return new(KafkaError.SaslAuthenticationFailed, request.CloseReason = KafkaRequest.Shorten(error.Message), [], 0);
+            request.CloseReason = PrintableText.ForError(error.Message);
+            return new(KafkaError.SaslAuthenticationFailed, request.CloseReason, [], 0);
         }
     }
 

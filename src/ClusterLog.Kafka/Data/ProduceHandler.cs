@@ -133,7 +133,7 @@ internal sealed class ProduceHandler(ClientServices services)
         // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
         var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
         ProduceResponse.RecordError[] records = [.. call.InvalidRecords.Select(static index => new ProduceResponse.RecordError(index, null))];
-        return new(batch.Target.Partition, error, offset, -1, logStart, records, KafkaRequest.Shorten(call.Message));
+        return new(batch.Target.Partition, error, offset, -1, logStart, records, call.Message);
     }
 
     private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);

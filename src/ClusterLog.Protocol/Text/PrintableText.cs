@@ -12,7 +12,7 @@ internal static class PrintableText
     public const int ValueLengthMax = 256;
 
     /// <summary>The length limit of <see cref="ForError"/>.</summary>
-    public const int ErrorLengthMax = 2048;
+    public const int ErrorLengthMax = 1000;
 
     private const string Ellipsis = "...";
 
