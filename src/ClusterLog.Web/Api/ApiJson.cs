@@ -48,8 +48,10 @@ internal static class ApiJson
         : (json.GetConverter(type) as IHasSchema)?.Schema;
 
     private static Converter<T> InputEnum<T>()
-        where T : struct, Enum =>
-        new(JsonSchemaType.String, static (writer, value) => writer.WriteStringValue(JsonNamingPolicy.CamelCase.ConvertName($"{value}")), Require.Name<T>);
+        where T : struct, Enum => new(
+            JsonSchemaType.String,
+            static (writer, value) => writer.WriteStringValue(JsonNamingPolicy.CamelCase.ConvertName($"{value}")),
+            static text => Require.FindName<T>(text) ?? throw new JsonException("Expected a member's name."));
 
     private static void NameDurations(JsonTypeInfo type)
     {

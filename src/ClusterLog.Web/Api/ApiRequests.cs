@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Web.Queues;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Http.Features;
@@ -46,7 +47,9 @@ internal sealed class ApiRequests(
             var forNames = RequestNames.QueryParametersOf(route.RoutePattern.RawText, operationId);
             if (values.Count > 1 || !known.Concat(forNames).Contains(name, StringComparer.OrdinalIgnoreCase))
             {
-                throw new ArgumentException($"The query parameter '{name}' is repeated, or unknown to this route. See /openapi/v1.json.");
+                throw new ArgumentException(
+                    $"The query parameter '{PrintableText.Shorten(name)}' is repeated, or unknown to this route. "
+                    + "See /openapi/v1.json.");
             }
         }
     }
@@ -68,6 +71,10 @@ internal sealed class ApiRequests(
         try
         {
             await next(context);
+        }
+        catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status400BadRequest)
+        {
+            throw new ArgumentException(BindingErrors.Describe(context, route), error);
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException && lease.Ended.IsCancellationRequested)
         {

@@ -18,6 +18,8 @@ internal sealed record NewRecord(
     string? RoutingKey = null,
     string? MessageId = null)
 {
+    private const string ExpectedTime = "an ISO 8601 time in a string, such as \"2030-01-31T12:00:00Z\"";
+
     public JsonElement Key { get; init; }
 
     public JsonElement Value { get; init; }
@@ -39,6 +41,15 @@ internal sealed record NewRecord(
         MessageId = MessageId,
     };
 
+    /// <summary>What a field takes, if its type does not say so.</summary>
+    public static string? Expected(string field) => field switch
+    {
+        "priority" => $"a whole number from 0 to {Protocol.Batches.DeliveryAttributes.PriorityMax}",
+        "timestamp" or "deliverAt" => ExpectedTime,
+        "headers" => "an array of objects, each with a name and a value or valueBase64",
+        _ => null,
+    };
+
     // A null array would convert to empty memory, not to null.
     public static ReadOnlyMemory<byte>? BytesOf(string? text, byte[]? binary, string name) => (text, binary) switch
     {
@@ -50,7 +61,7 @@ internal sealed record NewRecord(
 
     private static DateTimeOffset? TimeOf(string? text, string name) => text is null ? null
         : TimeParser.TryParseAbsolute(text, out var time) ? time
-        : throw new ArgumentException($"{name} must be an ISO 8601 time, such as 2030-01-31T12:00:00Z.");
+        : throw new ArgumentException($"{name} must be {ExpectedTime}.");
 
     private static string? TextOf(JsonElement json, string path)
     {

@@ -1,9 +1,8 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.RegularExpressions;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.WebUtilities;
 using static ClusterLog.Protocol.ErrorCode;
 
@@ -11,9 +10,12 @@ namespace ClusterLog.Web.Api;
 
 /// <summary>Problem details (RFC 9457), of a request or of one of its records.</summary>
 /// <param name="Code">The name of an <see cref="ErrorCode"/>, or of the HTTP status.</param>
-internal sealed partial record Problem(int Status, string Code, string Detail) : IResult
+internal sealed record Problem(int Status, string Code, string Detail) : IResult
 {
     public const string ContentType = "application/problem+json";
+
+    /// <summary>Bounded and without control characters, whatever the request contained.</summary>
+    public string Detail { get; } = PrintableText.ForError(Detail);
 
     public string Title => ReasonPhrases.GetReasonPhrase(Status);
 
@@ -36,10 +38,9 @@ internal sealed partial record Problem(int Status, string Code, string Detail) :
     public static Problem? Of(Exception error) => error switch
     {
         ClusterLogException cluster => Of(cluster),
-        JsonException json => Of(400, $"Invalid JSON body at {json.Path ?? "$"}: {Simplify(json.Message)}"),
-        BadHttpRequestException { InnerException: JsonException json } => Of(json),
+        BadHttpRequestException { StatusCode: 408 } => Of(408, "The request body arrived too slowly."),
         BadHttpRequestException bad => Of(bad.StatusCode, bad.Message),
-        ArgumentException => Of(400, error.Message),
+        ArgumentException argument => Of(400, InputErrors.MessageOf(argument)),
         _ => null,
     };
 
@@ -55,12 +56,6 @@ internal sealed partial record Problem(int Status, string Code, string Detail) :
     }
 
     public Task ExecuteAsync(HttpContext httpContext) => ProblemResponses.WriteAsync(httpContext, this);
-
-    private static string Simplify(string message) => OwnNamespace().Replace(message, "")
-        .Replace("could not be mapped to any .NET member contained in type", "is not a field of", StringComparison.Ordinal);
-
-    [GeneratedRegex(@"(ClusterLog|System)\.[\w.]*[.+](?=\w)")]
-    private static partial Regex OwnNamespace();
 
     // Clients retry 429 and 503 blindly, so an unknown outcome never has these.
     private static int StatusOf(ClusterLogException error) => error.Code switch

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Api;
 
@@ -23,10 +24,28 @@ internal static class Require
     public static IEnumerable<string> NamesOf(Type enumeration) => Enum.GetNames(enumeration).Select(JsonNamingPolicy.CamelCase.ConvertName);
 
     // Enum.Parse alone would take numbers, and read "read,write" as the member whose number is their bitwise or.
-    public static T Name<T>(string text)
+    public static T? FindName<T>(string text)
         where T : struct, Enum => NamesOf(typeof(T)).Contains(text, StringComparer.OrdinalIgnoreCase)
         ? Enum.Parse<T>(text, ignoreCase: true)
-        : throw new ArgumentException($"Expected one of {string.Join(", ", NamesOf(typeof(T)))}; found '{text}'.");
+        : null;
+
+    public static T Name<T>(string text, string name)
+        where T : struct, Enum => FindName<T>(text)
+        ?? throw new ArgumentException($"{name} must be {Describe(typeof(T))}; found '{PrintableText.Shorten(text)}'.");
+
+    /// <summary>What a field or parameter of a scalar type takes, to follow "must be".</summary>
+    public static string Describe(Type type) => Type.GetTypeCode(type) switch
+    {
+        _ when type.IsEnum => $"one of {string.Join(", ", NamesOf(type))}",
+        _ when type == typeof(ScalarText) => "a string, a number, true or false",
+        _ when type == typeof(byte[]) => "a Base64 string",
+        TypeCode.String => "a string of valid Unicode",
+        TypeCode.Boolean => "true or false",
+        TypeCode.Int32 => "a whole number of at most 32 bits",
+        TypeCode.Int64 => "a whole number of at most 64 bits",
+        TypeCode.Double => "a number",
+        _ => "as /openapi/v1.json describes it",
+    };
 
     public static Dictionary<string, string> Settings(Dictionary<string, ScalarText>? settings) =>
         settings?.ToDictionary(static pair => pair.Key, static pair => pair.Value.Text) ?? [];

@@ -67,7 +67,11 @@ internal static class SubscriptionRoutes
 
     private static async Task<PeekPage> PeekAsync(ApiCall call, string subscription, int? limit, string state = "ready")
     {
-        var options = new PeekOptions { State = Require.Name<WorkState>(state), RecordsMax = Require.Limit(limit) };
+        var options = new PeekOptions
+        {
+            State = Require.Name<WorkState>(state, nameof(state)),
+            RecordsMax = Require.Limit(limit),
+        };
         var (items, bytes) = (new List<Peeked>(), 0L);
         await foreach (var one in call.Admin.PeekEachAsync(subscription, options, call.Aborted))
         {

@@ -45,7 +45,10 @@ internal sealed class PayloadDraft
         }
         catch (Exception error) when (error is FormatException or JsonException or InvalidOperationException)
         {
-            throw new ArgumentException($"{label} is not valid {(Format == PayloadFormat.Hex ? "hex" : "JSON")}: {error.Message}", error);
+            var problem = error is JsonException json ? $"JSON{InputErrors.LocationOf(json)}"
+                : Format == PayloadFormat.Hex ? "hex. Use pairs of the digits 0-9 and a-f."
+                : "JSON: it has an unpaired surrogate.";
+            throw new ArgumentException($"{label} is not valid {problem}", error);
         }
     }
 

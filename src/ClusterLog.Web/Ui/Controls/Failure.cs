@@ -14,6 +14,8 @@ internal static class Failure
     {
         ClusterLogException { Code: ErrorCode.AccessDenied } => $"Access denied. {error.Message}",
         ClusterLogException { IsOutcomeUnknown: true } => $"{error.Message} The change may have been applied.",
-        _ => error.Message,
+        ArgumentException argument => InputErrors.MessageOf(argument),
+        OverflowException => "A number is too large.",
+        _ => IsExpected(error) ? error.Message : "Unexpected error. See the broker's log.",
     };
 }
