@@ -47,9 +47,5 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
         }
     }
 
-    /// <summary>Formats settings for an event's detail.</summary>
-    public static string Describe(IEnumerable<KeyValuePair<string, string>> settings) =>
-        string.Join(' ', settings.Select(static setting => $"{setting.Key}={setting.Value}"));
-
     private static string Clean(string text, int bytesMax = NameBytesMax) => ShortText.Cut(PrintableText.Escape(text), bytesMax);
 }

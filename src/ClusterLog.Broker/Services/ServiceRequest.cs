@@ -150,7 +150,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     }
 
     /// <summary>Marks this request as an administrative change, which is audited with its outcome when the request ends.</summary>
-    public void AuditChange(string resource, string detail = "") => _change = (resource, detail);
+    public void AuditChange(string resource, string detail) => _change = (resource, detail);
 
     /// <summary>Every protocol calls this before it replies.</summary>
     protected void Ended(ErrorCode code)
@@ -158,8 +158,10 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
         // A redirect changes nothing, and denials are recorded where they are decided.
         if (_change is var (resource, detail) && code is not (ErrorCode.NotLeader or ErrorCode.AccessDenied))
         {
-            var (outcome, text) = code == ErrorCode.None ? (AuditOutcome.Succeeded, detail) : (AuditOutcome.Failed, $"error={code} {detail}");
-            services.Audit.Record(caller, ApiName, resource, outcome, text.TrimEnd());
+            var (outcome, text) = code == ErrorCode.None
+                ? (AuditOutcome.Succeeded, detail)
+                : (AuditOutcome.Failed, AuditDetails.Failed(detail, code));
+            services.Audit.Record(caller, ApiName, resource, outcome, text);
         }
 
         _change = null;

@@ -32,7 +32,6 @@ internal sealed partial record SecurityChange(SecurityAction Action, string User
     /// <summary>A change id. Never seeded: two clients with one seed would drop each other's changes as retries.</summary>
     public static long NewId() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
 
-    /// <summary>For the audit log; omits the verifiers and the secret.</summary>
-    public override string ToString() =>
-        $"{Action} {KeyId}{string.Join(", ", Roles)}{string.Join("; ", Acls)}{(Quota == default ? "" : Quota)}".TrimEnd();
+    /// <summary>Omits the verifiers and the secret.</summary>
+    public override string ToString() => Action.ToString();
 }

@@ -147,7 +147,9 @@ public sealed class AuditRulesTests : IDisposable
         var events = await client.ConsumeAsync(new() { Topic = Audit, UntilEnd = true }, Token)
             .Select(static record => JsonNode.Parse(record.Value!.Value.Span)!).ToListAsync(Token);
         var failed = Assert.Single(events, static json => (string?)json["resource"] == "topic:big");
-        Assert.Matches(@"^error=\w+ .*3", (string?)failed["detail"]);
+        Assert.Equal(
+            "failed with InvalidReplicaCount: create the topic with 1 partition and 3 replicas",
+            (string?)failed["detail"]);
 
         await using var raw = await RawClient.OpenAsync(cluster[1].ClientEndPoint, Token);
         var matches = await raw.AskAsync<MetadataRequest, MetadataResponse>(new(null) { Subscription = "#" });

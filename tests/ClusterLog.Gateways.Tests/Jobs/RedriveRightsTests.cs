@@ -13,7 +13,7 @@ public class RedriveRightsTests(SecureCluster secure)
     [Fact]
     public async Task Job_UserMayNotWrite_RequeuesButDoesNotCopyAndIsAudited()
     {
-        const string Name = "redriver", Started = "action=redrive total=2 copies=true";
+        const string Name = "redriver", Started = ": 2 dead letters, as copies";
         await using var client = await CreateLettersAsync(Name);
         await secure.Admin.Security.AddAclsAsync(
             [new AclEntry($"User:{Name}", AclResourceType.Topic, Name, AclOperation.Write) { IsDeny = true }],

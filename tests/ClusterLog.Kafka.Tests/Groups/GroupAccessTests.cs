@@ -59,7 +59,8 @@ public sealed class GroupAccessTests(SecureBroker cluster) : IClassFixture<Secur
 
         await UntilAsync(() => cluster.Hosts[0].Metadata.Snapshot.Topics.ContainsKey(InternalTopics.Audit));
         await UntilAsync(async () => (await cluster.ReadNativeAsync(InternalTopics.Audit))
-            .Any(record => Encoding.UTF8.GetString(record.Value!.Value.Span).Contains($"{user}/0=5", StringComparison.Ordinal)));
+            .Any(record => Encoding.UTF8.GetString(record.Value!.Value.Span)
+                .Contains($"set the offsets of {user}/0 to 5", StringComparison.Ordinal)));
     }
 
     private static Task<ConsumerGroupHeartbeatResponse> BeatAsync(RawClient client, string group, string[] topics, string? regex) =>

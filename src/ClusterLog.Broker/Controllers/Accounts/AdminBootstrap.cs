@@ -70,7 +70,10 @@ internal sealed class AdminBootstrap(
             try
             {
                 await service.ChangeAsync(command, cancellationToken);
-                audit(new($"Broker:{options.BrokerId}", "", "", $"{command.Change.Action}", $"user:{SecurityNames.Admin}", "succeeded", path));
+                var (action, resource) = (command.Change.Action, $"user:{SecurityNames.Admin}");
+                var verb = action == SecurityAction.ResetAdmin ? "reset" : "create";
+                var detail = $"{verb} the admin with the password in the file '{path}'";
+                audit(new($"Broker:{options.BrokerId}", "", "", $"{action}", resource, "succeeded", detail));
                 return;
             }
             catch (BrokerException e) when (e.IsTransient || e.Code == ErrorCode.FeatureLevelTooLow)

@@ -19,7 +19,12 @@ internal sealed class BrokerService(ClientServices services)
     public async Task AlterAsync(ServiceRequest request, int brokerId, BrokerState state, int timeoutMs)
     {
         request.Access.Cluster(AclOperation.Alter);
-        request.AuditChange($"broker:{brokerId}", $"state={state}");
+        request.AuditChange($"broker:{brokerId}", state switch
+        {
+            BrokerState.Draining => "drain the broker",
+            BrokerState.Active => "stop draining the broker",
+            _ => $"set the unknown state {(int)state}",
+        });
         await services.MetadataService.SetBrokerStateAsync(
             brokerId, state, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
@@ -27,7 +32,7 @@ internal sealed class BrokerService(ClientServices services)
     public async Task RemoveAsync(ServiceRequest request, int brokerId, int timeoutMs)
     {
         request.Access.Cluster(AclOperation.Alter);
-        request.AuditChange($"broker:{brokerId}");
+        request.AuditChange($"broker:{brokerId}", "remove the broker from the cluster");
         await services.MetadataService.RemoveBrokerAsync(
             brokerId, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }

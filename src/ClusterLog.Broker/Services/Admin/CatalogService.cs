@@ -73,8 +73,9 @@ internal sealed class CatalogService(ClientServices services)
 
         var command = new AlterCatalogCommand(changeId, Admit(request, changes));
         var audited = changes.Take(AuditedChangesMax)
-            .Select(static change => $"{change.Action} {change.Entry.Key}{RedriveRules.Describe(change)}");
-        request.AuditChange("catalog", $"changes={changes.Count} {string.Join("; ", audited)}");
+            .Select(static change => RedriveRules.Describe(change) ?? AuditDetails.Of(change));
+        var rest = changes.Count > AuditedChangesMax ? $"; and {changes.Count - AuditedChangesMax} more" : "";
+        request.AuditChange("catalog", string.Join("; ", audited) + rest);
         return await CommitAsync(request, command, timeoutMs);
     }
 

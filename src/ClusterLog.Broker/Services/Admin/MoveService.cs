@@ -18,7 +18,9 @@ internal sealed class MoveService(ClientServices services)
         ServiceRequest request, string topic, int number, IReadOnlyList<int> brokers, int timeoutMs)
     {
         request.Access.Cluster(AclOperation.Alter);
-        request.AuditChange($"topic:{topic}", $"partition={number} brokers={string.Join(',', brokers)}");
+        request.AuditChange($"topic:{topic}", brokers.Count == 0
+            ? $"cancel the move of partition {number}"
+            : $"move partition {number} to brokers [{string.Join(", ", brokers)}]");
         if (services.Metadata.Snapshot.FindPlaced(topic, number) is not { } partition)
         {
             var (code, message) = services.Metadata.UnknownPartition(topic, number);
@@ -59,7 +61,7 @@ internal sealed class MoveService(ClientServices services)
         request.Access.Cluster(execute ? AclOperation.Alter : AclOperation.Describe);
         if (execute)
         {
-            request.AuditChange("cluster");
+            request.AuditChange("cluster", "rebalance the replicas");
         }
 
         var snapshot = execute
@@ -78,7 +80,9 @@ internal sealed class MoveService(ClientServices services)
         ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
     {
         request.Access.Topic(name, AclOperation.Alter);
-        request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} force={force}");
+        request.AuditChange(
+            $"topic:{name}",
+            $"resize the topic{AuditDetails.Counts("to", partitions, replicas)}{(force ? " (forced)" : "")}");
         services.RequireCaughtUp();
         var timeout = services.AdminTimeout(timeoutMs);
         var add = new AddPartitionsCommand(name, partitions, []) { Guard = TopicGuard.Of(name, topicId) };

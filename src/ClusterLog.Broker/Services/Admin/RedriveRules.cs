@@ -5,6 +5,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -33,14 +34,24 @@ internal static class RedriveRules
         }
     }
 
-    /// <summary>What the audit log says about a change besides its key; empty unless it puts a job.</summary>
-    public static string Describe(CatalogChange change) => StoredRedrive.Of(change.Entry) switch
+    /// <summary>The audit detail of a change; null unless it puts a job.</summary>
+    public static string? Describe(CatalogChange change)
     {
-        null => string.Empty,
-        { State: RedriveState.Cancelling } => " action=cancel",
-        { IsMove: true } job => $" action=move total={job.Total} destination={job.Destination}",
-        var job => $" action=redrive total={job.Total} copies={(job.Copies ? "true" : "false")}",
-    };
+        if (change.Action != CatalogAction.Put || StoredRedrive.Of(change.Entry) is not { } job)
+        {
+            return null;
+        }
+
+        var name = $"job {change.Entry.Key.Name} of '{change.Entry.Key.Resource}'";
+        return job switch
+        {
+            { State: RedriveState.Cancelling } => $"cancel redrive {name}",
+            { IsMove: true } => $"start move {name}: {HumanFormat.Count(job.Total, "message")} to "
+                + (job.Destination is { Length: > 0 } queue ? $"'{queue}'" : "their source queues"),
+            _ => $"start redrive {name}: {HumanFormat.Count(job.Total, "dead letter")}"
+                + (job.Copies ? ", as copies" : ""),
+        };
+    }
 
     /// <summary>Cancelling writes a listed job back, which must not lose a destination that the list hid.</summary>
     public static CatalogEntry KeepDestination(CatalogSnapshot catalog, CatalogEntry entry) =>

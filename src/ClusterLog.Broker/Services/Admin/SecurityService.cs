@@ -14,7 +14,8 @@ internal sealed class SecurityService(ClientServices services)
     {
         var error = changeId == 0 ? "A change needs a random id other than 0." : SecurityValidation.Check(change);
         var administrator = Authorize(request, error is null ? change : null);
-        request.AuditChange(change.User.Length > 0 ? $"user:{change.User}" : "cluster", error ?? change.ToString());
+        request.AuditChange(
+            change.User.Length > 0 ? $"user:{change.User}" : "cluster", error ?? AuditDetails.Of(change));
         if (error is not null)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, error);

@@ -13,7 +13,7 @@ internal sealed class TenantService(ClientServices services)
     {
         new SecurityService(services).AuthorizeChange(request);
         var error = changeId == 0 ? "A change needs a random id other than 0." : TenantValidation.Check(change);
-        request.AuditChange($"tenant:{change.Name}", error ?? change.ToString());
+        request.AuditChange($"tenant:{change.Name}", error ?? AuditDetails.Of(change));
         if (error is not null)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, error);

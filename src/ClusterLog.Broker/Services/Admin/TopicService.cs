@@ -16,7 +16,9 @@ internal sealed class TopicService(ClientServices services)
         ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
         request.Access.CreateTopic(name);
-        request.AuditChange($"topic:{name}", $"partitions={partitions} replicas={replicas} {AuditLog.Describe(settings)}");
+        request.AuditChange(
+            $"topic:{name}",
+            AuditDetails.With($"create the topic{AuditDetails.Counts("with", partitions, replicas)}", settings));
         var config = TopicConfigText.Parse(settings);
         TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
         TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
@@ -33,7 +35,7 @@ internal sealed class TopicService(ClientServices services)
         ServiceRequest request, string name, Guid topicId, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
     {
         request.Access.Topic(name, AclOperation.AlterConfigs);
-        request.AuditChange($"topic:{name}", AuditLog.Describe(settings));
+        request.AuditChange($"topic:{name}", AuditDetails.With("alter the topic", settings));
         var change = TopicConfigText.ParseChange(settings);
         TopicConfigText.RequireStore(change.RemoteStorage, services.Options.TieredStorage.Location);
         TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
@@ -51,7 +53,7 @@ internal sealed class TopicService(ClientServices services)
     public async Task DeleteAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
     {
         request.Access.Topic(name, AclOperation.Delete);
-        request.AuditChange($"topic:{name}");
+        request.AuditChange($"topic:{name}", "delete the topic");
         await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
     }
 

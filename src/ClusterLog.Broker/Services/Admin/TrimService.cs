@@ -16,7 +16,8 @@ internal sealed class TrimService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, $"The offset must be 0 or more; found {offset}.");
         }
 
-        request.AuditChange($"topic:{target.Topic}", $"partition={target.Partition} offset={offset}");
+        request.AuditChange(
+            $"topic:{target.Topic}", $"delete the records of partition {target.Partition} before offset {offset}");
         var partition = services.FindPartition(target);
         if (partition.IsInternal)
         {

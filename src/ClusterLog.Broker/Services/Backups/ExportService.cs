@@ -25,7 +25,7 @@ internal sealed class ExportService(ClientServices services)
         ExportedTopic[] Topics, int? OmittedSecrets)> ExportClusterAsync(ServiceRequest request, bool omitsSecrets)
     {
         BackupCalls.Authorize(request);
-        request.AuditChange("cluster");
+        request.AuditChange("cluster", "export the metadata for a backup");
         var snapshot = await BackupCalls.ReadLatestAsync(request);
         var topics = snapshot.Topics.Values
             .Where(topic => !topic.IsInternal && !topic.Config.IsRestoring && !QueueRules.IsTemporary(snapshot, topic))

@@ -10,6 +10,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Backups;
@@ -38,7 +39,9 @@ internal sealed class ImportService(ClientServices services)
 
     public static async Task<(int Pending, long Version, ExportedTopic[] Topics, string[] Warnings)> RestoreAsync(ServiceRequest request, RestorePlan plan, bool finishes)
     {
-        request.AuditChange(plan.NewName.Length > 0 ? $"topic:{plan.NewName}" : "cluster", $"topics={plan.Names.Count} finish={finishes}");
+        request.AuditChange(
+            plan.IsWhole ? "cluster" : $"topic:{plan.NewName}",
+            $"{(finishes ? "finish" : "start")} restoring {HumanFormat.Count(plan.Names.Count, "topic")}");
         var target = await BackupCalls.ReadLatestAsync(request);
         if (!finishes)
         {
@@ -123,7 +126,7 @@ internal sealed class ImportService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, "Expected offsets of 0 or more for one group.");
         }
 
-        request.AuditChange($"group:{group}", $"offsets={offsets.Count}");
+        request.AuditChange($"group:{group}", $"restore {HumanFormat.Count(offsets.Count, "committed offset")}");
         var committed = offsets.Select(one => new CommittedOffset(
             one.Topic, (long)FindRestoring(new(one.Topic, one.Partition), one.TopicCreatedAt).CreatedAt.Value, one.Partition, Epoch: 0, one.Offset, one.Metadata)).ToArray();
         await new GroupService(services).FindCoordinatorAsync(request, group, timeoutMs: 0);

@@ -53,7 +53,8 @@ internal sealed class ClassicGroupService(ClientServices services)
 
         if (members.Any(static member => member.MemberId.Length == 0))
         {
-            request.AuditChange($"group:{name}", string.Join(' ', members.Select(static member => member.InstanceId)));
+            var removed = members.Select(static one => one.InstanceId.Length > 0 ? one.InstanceId : one.MemberId);
+            request.AuditChange($"group:{name}", $"remove members {string.Join(", ", removed)}");
         }
 
         return _router.AskAsync<GroupResult[]>(name, (work, machine) =>

@@ -73,7 +73,8 @@ internal sealed partial class GroupService(ClientServices services)
 
         if (memberId.Length == 0)
         {
-            request.AuditChange($"group:{group}", string.Join(' ', offsets.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
+            var audited = offsets.Select(static one => $"{one.Topic}/{one.Partition} to {one.Offset}");
+            request.AuditChange($"group:{group}", $"set the offsets of {string.Join(", ", audited)}");
         }
 
         var seen = new HashSet<(string, int)>(offsets.Count);
@@ -150,7 +151,7 @@ internal sealed partial class GroupService(ClientServices services)
     public async Task DeleteAsync(ServiceRequest request, string group, int timeoutMs)
     {
         request.Access.Group(group, AclOperation.Delete);
-        request.AuditChange($"group:{group}");
+        request.AuditChange($"group:{group}", "delete the group");
         await _router.AskAsync(new ChangeGroupWork(
             _router.Find(group), Delete, whenUnknown: ErrorCode.RequestTimedOut)
         {

@@ -49,7 +49,8 @@ internal sealed class KafkaOffsetService(ClientServices services)
 
         if (claim.Generation < 0)
         {
-            request.AuditChange($"group:{group}", string.Join(' ', valid.Select(static one => $"{one.Topic}/{one.Partition}={one.Offset}")));
+            var audited = valid.Select(static one => $"{one.Topic}/{one.Partition} to {one.Offset}");
+            request.AuditChange($"group:{group}", $"set the offsets of {string.Join(", ", audited)}");
         }
 
         var result = await _router.ChangeAsync(group, machine => new KafkaCommitCommand(group, claim, machine.UnixNow, machine.Limits, [.. valid])
@@ -89,7 +90,8 @@ internal sealed class KafkaOffsetService(ClientServices services)
         services.RequireCaughtUp();
         ErrorCode[] outcomes = [.. partitions.Select(one => Check(request, one.Topic, one.Partition, out _))];
         var valid = partitions.Where((_, i) => outcomes[i] == ErrorCode.None).Distinct().ToArray();
-        request.AuditChange($"group:{group}", string.Join(' ', valid.Select(static one => $"{one.Topic}/{one.Partition}")));
+        var audited = valid.Select(static one => $"{one.Topic}/{one.Partition}");
+        request.AuditChange($"group:{group}", $"delete the offsets of {string.Join(", ", audited)}");
         var command = new DeleteOffsetsCommand(
             group, [.. valid.GroupBy(static one => one.Topic, static one => one.Partition, static (topic, numbers) => new TopicPartitions(topic, [.. numbers]))]);
         var result = await _router.ChangeAsync(group, _ => command);

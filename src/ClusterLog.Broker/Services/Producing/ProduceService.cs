@@ -185,7 +185,8 @@ internal sealed class ProduceService(ClientServices services)
 
         if (partition.IsInternal)
         {
-            services.Audit.Record(request.Caller, request.ApiName, $"topic:{target.Topic}", AuditOutcome.Denied);
+            services.Audit.Record(
+                request.Caller, request.ApiName, $"topic:{target.Topic}", AuditOutcome.Denied, AuditLog.ReadOnly);
             request.Fail(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
             return null;
         }

@@ -22,7 +22,7 @@ internal sealed class CountService(ClientServices services)
         request.Access.Topic(target.Topic, purges ? AclOperation.Read : AclOperation.Describe);
         if (purges)
         {
-            request.AuditChange($"subscription:{name}", $"purge topic={target.Topic} partition={target.Partition}");
+            request.AuditChange($"subscription:{name}", $"purge the records of {target.Topic}/{target.Partition}");
             services.RequireCaughtUp();
             FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata);
         }

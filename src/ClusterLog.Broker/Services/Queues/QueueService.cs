@@ -30,7 +30,9 @@ internal sealed class QueueService(ClientServices services)
     public async Task<long> CreateAsync(ServiceRequest request, NewQueue body, int timeoutMs)
     {
         request.Access.Queue(body.Name, body.Name, AclOperation.Create);
-        request.AuditChange($"subscription:{body.Name}", $"topic={body.Name} {AuditLog.Describe([.. body.TopicConfig, .. body.Settings])}");
+        request.AuditChange(
+            $"subscription:{body.Name}",
+            AuditDetails.With("create the subscription and its topic", [.. body.TopicConfig, .. body.Settings]));
         var change = SubscriptionSettingsText.ParseChange(body.Name, body.Settings);
         var settings = change.ApplyTo(string.IsNullOrEmpty(change.DeadLetterTopic) ? new() { FailuresMax = 0 } : new());
         if (settings.DeadLetterTopic.Length > 0)
@@ -61,7 +63,7 @@ internal sealed class QueueService(ClientServices services)
     {
         var snapshot = services.Metadata.Snapshot;
         AuthorizeDeletion(request, snapshot, name);
-        request.AuditChange($"subscription:{name}", "with its topic");
+        request.AuditChange($"subscription:{name}", "delete the subscription and its topic");
         await _catalog.CommitAsync(request, new DeleteQueueCommand(name, Find(snapshot, name).Id, IfIdle: false), timeoutMs);
     }
 

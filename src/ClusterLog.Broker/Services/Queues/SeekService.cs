@@ -14,7 +14,8 @@ internal sealed class SeekService(ClientServices services)
         ServiceRequest request, string subscription, PartitionKey target, long offset, bool skipsEarlier, int timeoutMs)
     {
         request.Access.Queue(subscription, target.Topic, AclOperation.Alter);
-        request.AuditChange($"subscription:{subscription}", $"topic={target.Topic} partition={target.Partition} offset={offset}");
+        request.AuditChange(
+            $"subscription:{subscription}", $"seek to offset {offset} of {target.Topic}/{target.Partition}");
         if (offset < 0)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, $"The offset must be 0 or more; found {offset}.");

@@ -25,7 +25,9 @@ internal sealed class SubscriptionService(ClientServices services)
     {
         request.Access.Subscription(body.Name, AclOperation.Create);
         request.Access.ReadTopics(body.Topic);
-        request.AuditChange($"subscription:{body.Name}", $"topic={body.Topic} {AuditLog.Describe(body.Settings)}");
+        request.AuditChange(
+            $"subscription:{body.Name}",
+            AuditDetails.With($"create the subscription to topic '{body.Topic}'", body.Settings));
         var settings = SubscriptionSettingsText.Parse(body.Name, body.Settings);
         AuthorizeDeadLetters(request, settings.DeadLetterTopic);
         if (body.TopicStarts.FirstOrDefault(start => services.Metadata.Snapshot.HasOtherTopic(start.Topic, start.TopicId)) is { } stale)
@@ -50,7 +52,7 @@ internal sealed class SubscriptionService(ClientServices services)
         // A filter's match count reveals record contents. A subscription that this broker does not know yet may be on any topic.
         var topics = services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name)?.Topic ?? "*";
         request.Access.ReadTopicsOf(name, topics);
-        request.AuditChange($"subscription:{name}", AuditLog.Describe(changes));
+        request.AuditChange($"subscription:{name}", AuditDetails.With("alter the subscription", changes));
         var change = SubscriptionSettingsText.ParseChange(name, changes);
         if (change.DeadLetterTopic is { Length: > 0 } deadLetters)
         {
@@ -70,7 +72,7 @@ internal sealed class SubscriptionService(ClientServices services)
     public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
     {
         request.Access.Subscription(name, AclOperation.Delete);
-        request.AuditChange($"subscription:{name}");
+        request.AuditChange($"subscription:{name}", "delete the subscription");
         await services.MetadataService.DeleteSubscriptionAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
 

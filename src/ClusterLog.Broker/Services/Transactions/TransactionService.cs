@@ -96,7 +96,7 @@ internal sealed class TransactionService(ClientServices services)
     public async Task<TransactionState> AbortAsync(ServiceRequest request, string id, long number)
     {
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
-        request.AuditChange($"transactionalid:{id}", $"abort number={number}");
+        request.AuditChange($"transactionalid:{id}", $"abort transaction {number}");
         var state = await ChangeAsync(coordinator, new(TransactionVerb.ForceAbort, id, Argument: number));
         await services.Transactions.FinishAsync(coordinator.Group, state);
         return state;
