@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using ClusterLog.Client;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Serialization;
 

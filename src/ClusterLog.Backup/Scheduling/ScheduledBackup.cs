@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using ClusterLog.Client;
 using ClusterLog.Client.Metadata;
 using Microsoft.Extensions.Logging;
 

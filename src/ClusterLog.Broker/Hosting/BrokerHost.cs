@@ -92,7 +92,9 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// </summary>
     public Task<Exception> Failure => _parts.Failure.Task;
 
+#pragma warning disable RS0030 // Reads the result only if the task has completed.
     private bool CanHandOver => !Failure.IsCompletedSuccessfully || Failure.Result is RestartNeededException;
+#pragma warning restore RS0030
 
     /// <summary>Opens the data directory, starts to listen, and joins the cluster. Returns before there is a leader.</summary>
     /// <param name="diskLayer">What stands between storage and its disk; nothing when null. Tests have one.</param>

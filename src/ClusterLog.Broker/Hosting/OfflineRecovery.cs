@@ -93,6 +93,8 @@ internal sealed class OfflineRecovery
 
         RecoveryWriter.Write(storage, _options.BrokerId, plan, ReportCodec.Encode(Reports), task =>
         {
+            // An offline command waits for storage's own threads, in a process that does nothing else.
+#pragma warning disable RS0030
             while (Task.WaitAny([task], FullDiskPoll) < 0)
             {
                 if (storage.Engines.FirstOrDefault(static engine => engine.State is StorageState.Full or StorageState.Failed) is { } stuck)
@@ -102,6 +104,7 @@ internal sealed class OfflineRecovery
             }
 
             task.GetAwaiter().GetResult();
+#pragma warning restore RS0030
         });
     }
 

@@ -28,7 +28,10 @@ internal sealed class CommandContext
         Format = parse.GetValue(GlobalOptions.Output);
         _clientOptions = host.ClientOptions ?? ReadClientOptions(host, parse);
         (Names.IsVerbatim, Names.IsJson) = (false, Format == OutputFormat.Json);
+        // Tables and warnings are written synchronously; the names of queues are read once, for at most 5 s.
+#pragma warning disable RS0030
         Names.Recorded = new(() => Task.Run(ListNamesAsync).GetAwaiter().GetResult());
+#pragma warning restore RS0030
     }
 
     /// <summary>Translates between given and stored queue names.</summary>

@@ -116,7 +116,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     private static bool IsUsable(Task<BrokerConnection> connection) =>
-        !connection.IsCompleted || (connection.IsCompletedSuccessfully && !connection.Result.IsClosed);
+        !connection.IsCompleted || (connection.IsCompletedSuccessfully && !connection.GetCompletedResult().IsClosed);
 
     private static async Task DisposeAsync(Task<BrokerConnection> connection)
     {
@@ -124,7 +124,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         await ((Task)connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (connection.IsCompletedSuccessfully)
         {
-            await connection.Result.DisposeAsync().ConfigureAwait(false);
+            await connection.GetCompletedResult().DisposeAsync().ConfigureAwait(false);
         }
     }
 
@@ -132,8 +132,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _connections.GetValueOrDefault((address, lane)) is { IsCompletedSuccessfully: true } connection && !connection.Result.IsClosed
-                ? connection.Result
+            return _connections.GetValueOrDefault((address, lane)) is { IsCompletedSuccessfully: true } connection
+                && connection.GetCompletedResult() is { IsClosed: false } open
+                ? open
                 : null;
         }
     }
@@ -148,14 +149,15 @@ internal sealed class ConnectionPool : IAsyncDisposable
         if (broken is not null)
         {
             await DisposeAsync(broken).ConfigureAwait(false);
-            if (lane == Lane.Produce && broken.IsCompletedSuccessfully && broken.Result.CloseReason is { InnerException: TimeoutException } late)
+            if (lane == Lane.Produce && broken.IsCompletedSuccessfully
+                && broken.GetCompletedResult().CloseReason is { InnerException: TimeoutException } late)
             {
                 // The broker may be frozen. A metadata watch there would not report the new leaders for minutes.
                 FindOpen(address, Lane.Main)?.Close(late);
             }
 
             // Sharing is slower than a connection per lane, but works. It lasts until the shared connection closes.
-            if (broken is { IsCompletedSuccessfully: true, Result.WasRefusedByQuota: true }
+            if (broken.IsCompletedSuccessfully && broken.GetCompletedResult().WasRefusedByQuota
                 && FindAnyOpen(address) is { } shared)
             {
                 return shared;

@@ -62,7 +62,9 @@ internal sealed class Handoff : IDisposable
 
         public Wait GetAwaiter() => this;
 
+#pragma warning disable RS0030 // Part of the awaiter pattern: await calls it after completion.
         public void GetResult() => awaiter.GetResult();
+#pragma warning restore RS0030
 
         public void OnCompleted(Action continuation) => throw new NotSupportedException("Only async methods await it.");
 

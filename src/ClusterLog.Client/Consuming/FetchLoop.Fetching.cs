@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
@@ -60,7 +61,7 @@ internal sealed partial class FetchLoop
         var connecting = _access.Connections.GetAsync(question.Leader.Address);
         if (connecting.IsCompletedSuccessfully)
         {
-            connecting.Result.Send(question, isAlone: true);
+            connecting.GetCompletedResult().Send(question, isAlone: true);
         }
         else
         {

@@ -128,12 +128,12 @@ internal sealed partial class PartitionSender
         }
 
         // While batches are under way, later ones follow them on the same connection: on another they would overtake.
-        if (_outstanding > 0 && done.Result != _lastConnection)
+        if (_outstanding > 0 && done.GetCompletedResult() != _lastConnection)
         {
             return false;
         }
 
-        connection = _lastConnection = done.Result;
+        connection = _lastConnection = done.GetCompletedResult();
         return true;
     }
 
@@ -175,7 +175,7 @@ internal sealed partial class PartitionSender
         _identifying = null;
         if (done.IsCompletedSuccessfully)
         {
-            _identity = done.Result;
+            _identity = done.GetCompletedResult();
             return true;
         }
 

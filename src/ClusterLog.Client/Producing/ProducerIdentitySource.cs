@@ -1,3 +1,4 @@
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
 
@@ -32,7 +33,8 @@ internal sealed class ProducerIdentitySource
         lock (_gate)
         {
             var isUsable = _current is { IsCompleted: false }
-                || (_current is { IsCompletedSuccessfully: true } && !_isRetired && !_current.Result.Equals(spent));
+                || (_current is { IsCompletedSuccessfully: true } && !_isRetired
+                    && !_current.GetCompletedResult().Equals(spent));
             _isRetired = false;
             if (!isUsable)
             {

@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -36,7 +37,7 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
 
         _lookups.Remove(name);
         ObjectDisposedException.ThrowIf(lookup.Task.IsCanceled, typeof(Producer));
-        return lookup.Task.GetAwaiter().GetResult();
+        return lookup.Task.GetCompletedResult();
     }
 
     /// <summary>Waits for the lookups that are left after cancellation.</summary>

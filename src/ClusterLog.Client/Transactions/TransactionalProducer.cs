@@ -1,6 +1,5 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
-using ClusterLog.Client.Queues;
 using ClusterLog.Client.Transactions;
 
 namespace ClusterLog.Client;

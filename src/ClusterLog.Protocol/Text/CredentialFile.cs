@@ -17,7 +17,9 @@ internal static class CredentialFile
         using (var file = new FileStream(temporary, options))
         {
             file.Write(content);
+#pragma warning disable RS0030 // Certificates, profiles and the secrets of dev; no production data depends on them.
             file.Flush(flushToDisk: true);
+#pragma warning restore RS0030
         }
 
         File.Move(temporary, path, overwrite: true);

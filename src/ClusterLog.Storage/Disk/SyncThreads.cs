@@ -44,7 +44,9 @@ internal sealed class SyncThreads(int atOnceMax, bool portable) : IDisposable
 
         while (!round.IsDone)
         {
+#pragma warning disable RS0030 // The segment writer waits for the disk on its own thread, without the thread pool.
             _allDone.Wait(LongWait);
+#pragma warning restore RS0030
         }
 
         _round = null;

@@ -11,8 +11,10 @@ internal sealed class WindowsDisk(string root, WalSyncMode mode, int filesOpenMa
     private const string DeletedExtension = ".deleted";
     private const int RetriesMax = 200;
 
+#pragma warning disable RS0030 // Bounded backoff in blocking I/O; Windows signals nothing when a handle closes.
     /// <summary>Waits between attempts on a busy file; tests replace it.</summary>
     public Action Backoff { get; init; } = static () => Thread.Sleep(50);
+#pragma warning restore RS0030
 
     public override IDisposable Lock()
     {

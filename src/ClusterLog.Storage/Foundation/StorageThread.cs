@@ -37,7 +37,9 @@ internal sealed class StorageThread
     {
         if (!_isStopping)
         {
+#pragma warning disable RS0030 // A dedicated thread sleeps; it waits for no task and uses no pool thread.
             _end.Wait(duration);
+#pragma warning restore RS0030
         }
     }
 
@@ -78,6 +80,8 @@ internal sealed class StorageThread
         {
         }
 
+#pragma warning disable RS0030 // A dedicated thread sleeps until it has work, without the thread pool.
         return _news.Wait(isLast ? TimeSpan.Zero : _wait()) || !isLast;
+#pragma warning restore RS0030
     }
 }

@@ -7,7 +7,14 @@ namespace ClusterLog.Conventions.Tests.Api;
 
 public class VisibilityTests
 {
-    private static readonly string[] PublicProjects = ["ClusterLog.Client", "ClusterLog.Client.Hosting", "ClusterLog.Client.Spool", "ClusterLog.Client.Testing", "ClusterLog.Protocol"];
+    internal static string[] PublicProjects =>
+    [
+        "ClusterLog.Client",
+        "ClusterLog.Client.Hosting",
+        "ClusterLog.Client.Spool",
+        "ClusterLog.Client.Testing",
+        "ClusterLog.Protocol",
+    ];
 
     [Fact]
     public void Types_OutsideClientAndProtocol_AreInternal() => Report.None(

@@ -19,10 +19,13 @@ internal static class NameCompletion
         try
         {
             using var timeout = new CancellationTokenSource(TimeMax, host.Time);
+            // The shell asks for completions through a synchronous callback, in a process that does nothing else.
+#pragma warning disable RS0030
             var names = Task.Run(() => ListAsync(host, context.ParseResult, list, timeout.Token), timeout.Token)
                 .WaitAsync(timeout.Token)
                 .GetAwaiter()
                 .GetResult();
+#pragma warning restore RS0030
             return names.Select(name => new CompletionItem(name));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
