@@ -21,7 +21,10 @@ public sealed class FeatureLevelStateTests
         AssertRefused(ErrorCode.FeatureLevelMismatch, new SetFeatureLevelCommand(2), "no broker is registered");
         Register(1, Current);
         Register(2, Earlier);
-        AssertRefused(ErrorCode.FeatureLevelMismatch, new SetFeatureLevelCommand(2), "broker 2 runs version 0.1.0, which speaks feature level 1");
+        AssertRefused(
+            ErrorCode.FeatureLevelMismatch,
+            new SetFeatureLevelCommand(2),
+            "broker 2 runs version 0.1.0, which supports feature level 1");
         Register(2, "0.9.0+levels.3-4");
         AssertRefused(ErrorCode.FeatureLevelMismatch, new SetFeatureLevelCommand(2), "feature levels 3 to 4");
         Assert.Equal((1, LogIndex.Zero), (_state.Snapshot.FeatureLevel, _state.Snapshot.FeatureLevelSince));
@@ -113,7 +116,8 @@ public sealed class FeatureLevelStateTests
         var refusal = FeatureGate.Refuse(new RemoveBrokerCommand(1), _state.Snapshot);
         Assert.Equal(ErrorCode.FeatureLevelTooLow, refusal!.Error);
         Assert.Equal(
-            "The cluster's feature level is 1, and removing a broker needs 2: broker 2 runs version 0.1.0, which speaks feature "
+            "The cluster's feature level is 1, and removing a broker needs 2: "
+            + "broker 2 runs version 0.1.0, which supports feature "
             + "level 1.",
             refusal.Message);
         Assert.Null(FeatureGate.Refuse(new SetBrokerStateCommand(1, BrokerState.Draining), _state.Snapshot));

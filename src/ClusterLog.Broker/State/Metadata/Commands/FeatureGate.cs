@@ -57,7 +57,7 @@ internal static class FeatureGate
         var others = snapshot.Brokers.Values.Where(broker => !broker.Levels.Contains(level)).ToArray();
         return others.Length > 0
                 ? string.Join(", ", others.Select(static broker =>
-                    $"broker {broker.BrokerId} runs version {broker.Program}, which speaks {broker.Levels}"))
+                    $"broker {broker.BrokerId} runs version {broker.Program}, which supports {broker.Levels}"))
             : snapshot.Brokers.IsEmpty ? "no broker is registered"
             : string.Empty;
     }
