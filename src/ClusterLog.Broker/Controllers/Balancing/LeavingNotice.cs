@@ -1,4 +1,4 @@
-using System.Buffers;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Controllers.Balancing;
@@ -16,23 +16,11 @@ internal static class LeavingNotice
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 5;
 
-    public static ReadOnlyMemory<byte> Encode()
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(1);
-        writer.Write(Kind);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> Encode() => PeerMessage.EncodeNumbers(Kind);
 
     /// <summary>That it was heard.</summary>
-    public static ReadOnlyMemory<byte> EncodeResponse()
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(0);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> EncodeResponse() => PeerMessage.Encode(new LeavingResponse());
 }
+
+[WireRecord]
+internal sealed partial record LeavingResponse : IPeerMessage<LeavingResponse>;

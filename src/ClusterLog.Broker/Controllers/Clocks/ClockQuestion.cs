@@ -1,4 +1,4 @@
-using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Controllers.Clocks;
@@ -18,10 +18,10 @@ internal static class ClockQuestion
     /// <summary>The year 6429. A later time could overflow a date.</summary>
     public const long TimeMax = 1L << 47;
 
-    public static ReadOnlyMemory<byte> Request { get; } = CommandFields.Encode(Kind);
+    public static ReadOnlyMemory<byte> Request { get; } = PeerMessage.EncodeNumbers(Kind);
 
     public static ReadOnlyMemory<byte> EncodeResponse(long wallMs, long agreedMs) =>
-        CommandFields.Encode(Kind, wallMs, agreedMs);
+        PeerMessage.EncodeNumbers(Kind, wallMs, agreedMs);
 
     /// <summary>Null if the response is malformed or a time is out of range.</summary>
     public static (long WallMs, long AgreedMs)? DecodeResponse(ReadOnlyMemory<byte> response)

@@ -1,11 +1,9 @@
-using System.Buffers;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -23,8 +21,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 11;
 
-    private const int FieldCount = 2;
-    private const int ResponseFieldCount = 4;
     private const int PartitionsPerRequest = 100;
 
     // A heartbeat's answer may wait for it.
@@ -43,27 +39,26 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
     public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShards shards, ReadOnlyMemory<byte> request)
     {
-        var facts = await Task.WhenAll(DecodeRequest(request).Select(group => shards.AskAsync(group, shard =>
+        var groups = PeerMessage.Decode<ProbeRequest>(request, Kind)?.Groups ?? [];
+        var facts = await Task.WhenAll(groups.Select(group => shards.AskAsync(group, shard =>
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition }
                 ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
                 {
                     DiskBytes = partition.Replica.Log.DiskBytes,
                 }
                 : new PartitionFacts(-1, -1, string.Empty))));
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(ResponseFieldCount);
-        WireList.WriteLongs(ref writer, Array.ConvertAll(facts, static one => one.FirstOffset));
-        WireList.WriteLongs(ref writer, Array.ConvertAll(facts, static one => one.EndOffset));
-        WireList.WriteStrings(ref writer, Array.ConvertAll(facts, static one => one.ResizeObstacle));
-        WireList.WriteLongs(ref writer, Array.ConvertAll(facts, static one => one.DiskBytes));
-        writer.Flush();
-        return output.WrittenMemory;
+        return PeerMessage.Encode(new ProbeResponse(
+            Array.ConvertAll(facts, static one => one.FirstOffset),
+            Array.ConvertAll(facts, static one => one.EndOffset),
+            Array.ConvertAll(facts, static one => one.ResizeObstacle))
+        {
+            DiskBytes = Array.ConvertAll(facts, static one => one.DiskBytes),
+        });
     }
 
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
-        var request = EncodeRequest(partitions);
+        var request = PeerMessage.Encode(new ProbeRequest([.. partitions.Select(static one => one.Group)]), Kind);
         try
         {
             return DecodeResponse(leader.Value == brokerId
@@ -76,32 +71,28 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
         }
     }
 
-    private static ReadOnlyMemory<byte> EncodeRequest(PartitionInfo[] partitions)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(Kind);
-        WireList.WriteLongs(ref writer, Array.ConvertAll(partitions, static partition => (long)partition.Group.Value));
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private static GroupId[] DecodeRequest(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var groups = reader.ReadArrayHeader() >= FieldCount && reader.ReadInt32() == Kind ? WireList.ReadLongs(ref reader) : [];
-        return reader.Ok ? [.. groups.Select(static group => new GroupId((ulong)group))] : [];
-    }
-
     private static PartitionFacts[] DecodeResponse(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new WireReader(bytes);
-        var fields = reader.ReadArrayHeader();
-        var (starts, ends, obstacles) = (WireList.ReadLongs(ref reader), WireList.ReadLongs(ref reader), WireList.ReadStrings(ref reader));
-        var sizes = fields >= ResponseFieldCount ? WireList.ReadLongs(ref reader) : [];
-        var facts = starts.Zip(ends, obstacles).Select((one, i) =>
+        if (PeerMessage.Decode<ProbeResponse>(bytes) is not { } response)
+        {
+            return [];
+        }
+
+        var sizes = response.DiskBytes ?? [];
+        var facts = response.FirstOffsets.Zip(response.EndOffsets, response.ResizeObstacles).Select((one, i) =>
             new PartitionFacts(one.First, one.Second, one.Third) { DiskBytes = sizes.ElementAtOrDefault(i) });
-        return reader.Ok ? [.. facts] : [];
+        return [.. facts];
     }
+}
+
+[WireRecord]
+internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>;
+
+[WireRecord]
+internal sealed partial record ProbeResponse(
+    IReadOnlyList<long> FirstOffsets, IReadOnlyList<long> EndOffsets, IReadOnlyList<string> ResizeObstacles)
+    : IPeerMessage<ProbeResponse>
+{
+    [WireOptional]
+    public IReadOnlyList<long>? DiskBytes { get; init; }
 }

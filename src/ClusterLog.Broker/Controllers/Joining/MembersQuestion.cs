@@ -1,4 +1,4 @@
-using System.Buffers;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -17,41 +17,21 @@ internal static class MembersQuestion
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 6;
 
-    private const int ResponseFieldCount = 3;
+    public static ReadOnlyMemory<byte> EncodeRequest() => PeerMessage.EncodeNumbers(Kind);
 
-    public static ReadOnlyMemory<byte> EncodeRequest()
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(1);
-        writer.Write(Kind);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    public static ReadOnlyMemory<byte> EncodeResponse(KnownMembers known)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(ResponseFieldCount);
-        writer.Write(known.Version.Value);
-        writer.Write(known.ClusterId);
-        writer.Write(string.Join(',', known.Members));
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> EncodeResponse(KnownMembers known) =>
+        PeerMessage.Encode(new MembersResponse(known.Version, known.ClusterId, string.Join(',', known.Members)));
 
     /// <summary>
     /// What was answered; null where it cannot be read. A broker of a version that does not know the question answers as to
     /// a change of the metadata that it cannot read: with words in the place of the cluster's id.
     /// </summary>
-    public static KnownMembers? DecodeResponse(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var count = reader.ReadArrayHeader();
-        var (version, clusterId, members) = (reader.ReadUInt64(), reader.ReadInt64(), reader.ReadString());
-        return reader.Ok && count >= ResponseFieldCount
-            ? new KnownMembers(new LogIndex(version), clusterId, KnownMembers.Read(members))
+    public static KnownMembers? DecodeResponse(ReadOnlyMemory<byte> bytes) =>
+        PeerMessage.Decode<MembersResponse>(bytes) is { } response
+            ? new KnownMembers(response.Version, response.ClusterId, KnownMembers.Read(response.Members))
             : null;
-    }
 }
+
+[WireRecord]
+internal sealed partial record MembersResponse(LogIndex Version, long ClusterId, string Members)
+    : IPeerMessage<MembersResponse>;

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Controllers.Metering;
 
@@ -11,8 +12,13 @@ namespace ClusterLog.Broker.Controllers.Metering;
 /// <param name="IsOnlyCopy">The partitions have no other replica from which to estimate them.</param>
 /// <param name="Bytes">What the tenant has not deleted.</param>
 /// <param name="DeletedBytes">What it has deleted, but is still on the disks.</param>
-internal readonly record struct TenantBytes(
-    string Tenant, int Broker, bool IsOnlyCopy, long Bytes, long DeletedBytes = 0)
+[WireRecord]
+internal readonly partial record struct TenantBytes(
+    string Tenant,
+    int Broker,
+    bool IsOnlyCopy,
+    [WireField(Min = 0)] long Bytes,
+    [WireField(Min = 0)] long DeletedBytes = 0)
 {
     /// <summary>Measures a shard's replicas. On the shard's thread; does no I/O.</summary>
     /// <param name="silent">The brokers that do not report.</param>

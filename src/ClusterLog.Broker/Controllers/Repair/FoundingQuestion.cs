@@ -1,4 +1,4 @@
-using System.Buffers;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Controllers.Repair;
@@ -16,39 +16,24 @@ internal static class FoundingQuestion
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 2;
 
-    private const int FieldCount = 2;
-
-    public static ReadOnlyMemory<byte> EncodeRequest(long directoryId) => Encode(Kind, directoryId);
+    public static ReadOnlyMemory<byte> EncodeRequest(long directoryId) =>
+        PeerMessage.Encode(new FoundingRequest(directoryId), Kind);
 
     /// <summary>The asking broker's directory; null where there is none to read.</summary>
     public static long? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
-        Decode(bytes) is (Kind, var directoryId) ? directoryId : null;
+        PeerMessage.Decode<FoundingRequest>(bytes, Kind)?.DirectoryId;
 
     public static ReadOnlyMemory<byte> EncodeResponse(FoundingAnswer answer, long directoryId) =>
-        Encode((int)answer, directoryId);
+        PeerMessage.Encode(new FoundingResponse(answer, directoryId));
 
     /// <summary>What was answered, and by which directory; null where it cannot be read.</summary>
     public static (FoundingAnswer Answer, long DirectoryId)? DecodeResponse(ReadOnlyMemory<byte> bytes) =>
-        Decode(bytes) is { } found && Enum.IsDefined((FoundingAnswer)found.First)
-            ? ((FoundingAnswer)found.First, found.DirectoryId)
-            : null;
-
-    private static ReadOnlyMemory<byte> Encode(int first, long directoryId)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(first);
-        writer.Write(directoryId);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private static (int First, long DirectoryId)? Decode(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var count = reader.ReadArrayHeader();
-        var (first, directoryId) = (reader.ReadInt32(), reader.ReadInt64());
-        return reader.Ok && count >= FieldCount ? (first, directoryId) : null;
-    }
+        PeerMessage.Decode<FoundingResponse>(bytes) is { } response ? (response.Answer, response.DirectoryId) : null;
 }
+
+[WireRecord]
+internal sealed partial record FoundingRequest(long DirectoryId) : IPeerMessage<FoundingRequest>;
+
+[WireRecord]
+internal sealed partial record FoundingResponse([WireField(Defined = true)] FoundingAnswer Answer, long DirectoryId)
+    : IPeerMessage<FoundingResponse>;

@@ -243,13 +243,13 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         var fitness = isFull || IsStopping || !IsLive ? BrokerFitness.Unwritable
             : hasFailedDirectory || _readiness.IsLagging ? BrokerFitness.Degraded
             : BrokerFitness.Healthy;
-        var refilling = (_refilling ?? []).Select(group => new SyncReport.Entry(group, _broker, ReplicaHealth.Behind));
+        var refilling = (_refilling ?? []).Select(group => new SyncEntry(group, _broker, ReplicaHealth.Behind));
         return new(fitness, [.. refilling, .. FindLost()]);
     }
 
-    private IEnumerable<SyncReport.Entry> FindLost() => Lost() is { Count: > 0 } lost
+    private IEnumerable<SyncEntry> FindLost() => Lost() is { Count: > 0 } lost
         ? _metadata.Snapshot.ByGroup.Values.IntersectBy(lost, static partition => partition.ToString())
-            .Select(partition => new SyncReport.Entry(partition.Group, _broker, ReplicaHealth.Offline))
+            .Select(partition => new SyncEntry(partition.Group, _broker, ReplicaHealth.Offline))
         : [];
 
     private static async Task<IReadOnlyList<GroupId>> RunningAsync(ShardSet shards)

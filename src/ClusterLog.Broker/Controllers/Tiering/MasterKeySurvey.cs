@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
@@ -39,7 +38,7 @@ internal sealed class MasterKeySurvey(
         return new(brokerId, () => ownKey, peers, () => metadata.Snapshot, time);
     }
 
-    public ReadOnlyMemory<byte> Answer() => CommandFields.Encode(Kind, ownKey());
+    public ReadOnlyMemory<byte> Answer() => PeerMessage.EncodeNumbers(Kind, ownKey());
 
     /// <summary>A result that is at most about a second old.</summary>
     public async Task<MasterKeys> GetAsync(CancellationToken cancellationToken)
@@ -69,7 +68,7 @@ internal sealed class MasterKeySurvey(
     {
         try
         {
-            var request = CommandFields.Encode(Kind);
+            var request = PeerMessage.EncodeNumbers(Kind);
             return Decode(await peers.RequestAsync(new(broker), request, Timeout, cancellationToken));
         }
         catch (PeerUnavailableException)

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
@@ -22,8 +21,6 @@ internal sealed class UploadQuorum(
 {
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 28;
-
-    private const int FieldCount = 6;
 
     // Brokers without a replica are asked too, so that they can outvote the leader of a single replica.
     private const int VotersMin = 3;
@@ -76,7 +73,7 @@ internal sealed class UploadQuorum(
             var vote = Interlocked.Increment(ref _answering) <= AnswersMax
                 ? await LookAsync(request, cancellationToken)
                 : Vote.Unknown;
-            return CommandFields.Encode(Kind, (long)vote);
+            return PeerMessage.EncodeNumbers(Kind, (long)vote);
         }
         finally
         {
@@ -125,26 +122,13 @@ internal sealed class UploadQuorum(
         }
     }
 
-    private static ReadOnlyMemory<byte> EncodeRequest(GroupId group, RemoteSegment segment) => CommandFields.Encode(
-        Kind,
-        (long)group.Value,
-        (long)segment.Id.Term,
-        (long)segment.Id.Sequence,
-        segment.Info.SizeBytes,
-        segment.Info.Checksum);
+    private static ReadOnlyMemory<byte> EncodeRequest(GroupId group, RemoteSegment segment) =>
+        PeerMessage.Encode(new UploadRequest(group, segment.Id, segment.Info.SizeBytes, segment.Info.Checksum), Kind);
 
-    private static (GroupId Group, RemoteSegment Segment)? DecodeRequest(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        if (reader.ReadArrayHeader() < FieldCount || reader.ReadInt32() != Kind)
-        {
-            return null;
-        }
-
-        var (group, id) = (new GroupId(reader.ReadUInt64()), new UploadId(reader.ReadUInt64(), reader.ReadUInt64()));
-        var segment = new RemoteSegment(id, new(0, 0, 0, SizeBytes: reader.ReadInt64(), Checksum: reader.ReadUInt32()));
-        return reader.Ok ? (group, segment) : null;
-    }
+    private static (GroupId Group, RemoteSegment Segment)? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
+        PeerMessage.Decode<UploadRequest>(bytes, Kind) is var (group, id, sizeBytes, checksum)
+            ? (group, new RemoteSegment(id, new(0, 0, 0, SizeBytes: sizeBytes, Checksum: checksum)))
+            : null;
 
     // A broker without a store answers with an error in another format.
     private static Vote DecodeResponse(ReadOnlyMemory<byte> bytes)
@@ -154,3 +138,7 @@ internal sealed class UploadQuorum(
         return reader.Ok ? vote : Vote.Unknown;
     }
 }
+
+[WireRecord]
+internal sealed partial record UploadRequest(
+    GroupId Group, [WireField(Inline = true)] UploadId Id, long SizeBytes, uint Checksum) : IPeerMessage<UploadRequest>;

@@ -3,7 +3,7 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Accounts;
 
-/// <summary>Stores the security state, in a metadata snapshot or a restore, as a <see cref="StoredSecurity"/>.</summary>
+/// <summary>Stores the security state of a snapshot or a restore as a <see cref="StoredSecurity"/>.</summary>
 internal static class SecurityCodec
 {
     public static void Write(ref WireWriter writer, SecuritySnapshot security)

@@ -1,4 +1,6 @@
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -10,7 +12,9 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <param name="Payload">
 /// The first id of the block for AllocateProducerIds; the incarnation that there is now for ReplaceReplica; else 0.
 /// </param>
-internal sealed record MetadataResult(ErrorCode Error, string Message, LogIndex Index, long Payload = 0)
+[WireRecord]
+internal sealed partial record MetadataResult(ErrorCode Error, string Message, LogIndex Index, long Payload = 0)
+    : IPeerMessage<MetadataResult>
 {
     public bool IsOk => Error == ErrorCode.None;
 }

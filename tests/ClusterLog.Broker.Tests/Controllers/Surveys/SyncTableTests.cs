@@ -58,7 +58,7 @@ public sealed class SyncTableTests
     {
         var random = new Random(seed);
         var entries = Enumerable.Range(0, random.Next(5)).Select(
-            _ => new SyncReport.Entry(new((ulong)random.NextInt64()), random.Next(), (ReplicaHealth)random.Next(3)));
+            _ => new SyncEntry(new((ulong)random.NextInt64()), random.Next(), (ReplicaHealth)random.Next(3)));
         var report = new SyncReport((BrokerFitness)random.Next(3), [.. entries]);
         var bytes = report.Encode().ToArray();
 

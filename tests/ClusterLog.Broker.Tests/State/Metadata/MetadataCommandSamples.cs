@@ -13,8 +13,8 @@ internal static class MetadataCommandSamples
 {
     private static readonly string[] TopicSettings =
     [
-        "retention.time=1h", "tombstone.grace=1h", "max.record.bytes=4096", "deduplication.window=1m", "depth.records=5",
-        "overflow=drop-oldest", "segment.bytes=16777216", "remote.storage=true",
+        "retention.time=1h", "tombstone.grace=1h", "max.record.bytes=4096", "deduplication.window=1m",
+        "depth.records=5", "overflow=drop-oldest", "segment.bytes=16777216", "remote.storage=true",
     ];
 
     private static readonly string[] QueueSettings = ["lease=5s", "order=key", "depth.records=5", "ttl=1h"];

@@ -1,7 +1,10 @@
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Horizons;
 
 /// <summary>How far one replica's log is clean.</summary>
 /// <param name="Replica">Which one says so: of another incarnation it says nothing.</param>
-internal readonly record struct CleanAnswer(GroupId Group, ReplicaId Replica, long CleanTo);
+[WireRecord]
+internal readonly partial record struct CleanAnswer(
+    GroupId Group, [WireField(Inline = true)] ReplicaId Replica, long CleanTo);

@@ -1,7 +1,6 @@
 using System.Buffers;
-using ClusterLog.Protocol;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -16,7 +15,6 @@ namespace ClusterLog.Broker.State.Metadata;
 internal static class MetadataForward
 {
     private const int Kind = 1;
-    private const int ResponseFieldCount = 4;
 
     /// <summary>Encodes a request.</summary>
     public static ReadOnlyMemory<byte> EncodeRequest(MetadataCommand command)
@@ -47,31 +45,13 @@ internal static class MetadataForward
     }
 
     /// <summary>Encodes a response.</summary>
-    public static ReadOnlyMemory<byte> EncodeResponse(MetadataResult result)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(ResponseFieldCount);
-        writer.Write((short)result.Error);
-        writer.Write(result.Message);
-        writer.Write(result.Index.Value);
-        writer.Write(result.Payload);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public static ReadOnlyMemory<byte> EncodeResponse(MetadataResult result) => PeerMessage.Encode(result);
 
     /// <summary>Decodes a response; null with the reason in words where there is none.</summary>
     public static MetadataResult? DecodeResponse(ReadOnlyMemory<byte> bytes, out string? error)
     {
         var reader = new WireReader(bytes);
-        var count = reader.ReadArrayHeader();
-        if (reader.Ok && count < ResponseFieldCount)
-        {
-            reader.Fail($"{ResponseFieldCount} fields of a response", $"{count}");
-        }
-
-        var result = new MetadataResult(
-            (ErrorCode)reader.ReadInt16(), reader.ReadString(), new LogIndex(reader.ReadUInt64()), reader.ReadInt64());
+        var result = MetadataResult.Read(ref reader);
         error = reader.Error;
         return reader.Ok ? result : null;
     }
