@@ -1,8 +1,8 @@
 namespace ClusterLog.Protocol;
 
 /// <summary>
-/// The names of the subscription settings, used to create, alter and describe subscriptions. The broker parses the
-/// values. For the defaults, see docs/reference/topic-settings.md.
+/// The names of the settings with which subscriptions are created, altered and described. Values are text, and the
+/// value <c>default</c> resets a setting. For the defaults, see docs/reference/topic-settings.md.
 /// </summary>
 public static class SubscriptionSetting
 {
@@ -11,7 +11,7 @@ public static class SubscriptionSetting
     /// </summary>
     public const string Lease = "lease";
 
-    /// <summary>Failures after which a record is dead-lettered, up to 1000. 0 retries forever.</summary>
+    /// <summary>Number of failures after which a record is dead-lettered, up to 1000. 0 retries forever.</summary>
     public const string FailuresMax = "failures.max";
 
     /// <summary>Retry delay after the first failure, up to <c>12h</c>. It doubles with each further failure.</summary>
@@ -21,8 +21,8 @@ public static class SubscriptionSetting
     public const string BackoffMax = "backoff.max";
 
     /// <summary>
-    /// <c>proportional</c> multiplies each delay by 0.5 to 1.5. A duration adds up to that much, within
-    /// <c>backoff.max</c>; <c>0</c> disables jitter.
+    /// <c>proportional</c> multiplies each retry delay by a random factor from 0.5 to 1.5. A duration adds a random
+    /// delay of up to that length, capped at <c>backoff.max</c>. <c>0</c> disables jitter.
     /// </summary>
     public const string BackoffJitter = "backoff.jitter";
 
@@ -57,8 +57,8 @@ public static class SubscriptionSetting
     public const string Filter = "filter";
 
     /// <summary>
-    /// After a record is dead-lettered, <c>skip</c> continues with its key, and <c>park</c> blocks the key until a
-    /// redrive or purge. <c>park</c> requires <c>order=key</c> and a dead-letter topic.
+    /// After a record is dead-lettered, <c>skip</c> delivers the next record with its key, and <c>park</c> blocks the
+    /// key until a redrive or purge. <c>park</c> requires <c>order=key</c> and a dead-letter topic.
     /// </summary>
     public const string DeadKeys = "dead.keys";
 
@@ -72,35 +72,62 @@ public static class SubscriptionSetting
     public const string DepthAge = "depth.age";
 
     /// <summary>
-    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the reply waits
-    /// for room) or <c>drop-oldest</c> (skip the oldest waiting records).
+    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the produce
+    /// request waits for space) or <c>drop-oldest</c> (skip the oldest waiting records).
     /// </summary>
     public const string Overflow = "overflow";
 
-    /// <summary>Time after its append at which a record expires, such as <c>10m</c>, or <c>none</c>.</summary>
+    /// <summary>How long after it is appended a record expires, such as <c>10m</c>, or <c>none</c>.</summary>
     public const string Ttl = "ttl";
 
     /// <summary>What happens to expired records and to those that <c>drop-oldest</c> removes: <c>drop</c> or <c>dead-letter</c>.</summary>
     public const string Discards = "discards";
 
-    /// <summary>Order of records that return without a delay: <c>time</c> of their return, or <c>offset</c> for their original order.</summary>
+    /// <summary>
+    /// Redelivery order of records that are requeued without a delay: <c>time</c> (the order in which they were
+    /// requeued) or <c>offset</c> (their original order).
+    /// </summary>
     public const string Requeue = "requeue";
 
     /// <summary>
-    /// <c>true</c> retries records alone before an expired lease dead-letters them. With <c>false</c>, every expired lease is a failure.
+    /// <c>true</c> redelivers a record on its own before an expired lease can dead-letter it, so a record that crashes
+    /// a worker does not dead-letter the rest of its batch. With <c>false</c>, every expired lease counts as a failure.
     /// </summary>
     public const string CrashIsolation = "crash.isolation";
 
     /// <summary>Deletes the queue after this long without a receive, settlement or attached consumer, such as <c>30m</c>, or <c>none</c>.</summary>
     public const string IdleTimeout = "idle.timeout";
 
-    /// <summary><c>true</c> deletes the queue when its last attached consumer leaves.</summary>
+    /// <summary><c>true</c> deletes the queue when its last attached consumer detaches.</summary>
     public const string AutoDelete = "auto.delete";
 
-    /// <summary>All setting names, in the order in which brokers list them.</summary>
-    public static IReadOnlyList<string> All { get; } =
+    // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
+    internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
-        Lease, FailuresMax, Backoff, BackoffMax, BackoffJitter, DeadLetterTopic, InFlightMax, Order, Priority, RoutingKeys, Filter,
-        DeadKeys, DepthRecords, DepthBytes, DepthAge, Overflow, Ttl, Discards, Requeue, CrashIsolation, IdleTimeout, AutoDelete,
+        (Lease, "visibility timeout, such as 30s"),
+        (FailuresMax, "failures before dead-lettering; 0 = unlimited"),
+        (Backoff, "first retry delay"),
+        (BackoffMax, "maximum retry delay"),
+        (BackoffJitter, "proportional or a duration"),
+        (DeadLetterTopic, "a topic or none"),
+        (InFlightMax, "leased records per partition"),
+        (Order, "none or key"),
+        (Priority, "strict or weighted"),
+        (RoutingKeys, "patterns such as `orders.*,bills.#`"),
+        (Filter, "a condition on headers, such as \"tenant = '7'\""),
+        (DeadKeys, "skip or park"),
+        (DepthRecords, "such as 100000"),
+        (DepthBytes, "such as 1GiB"),
+        (DepthAge, "such as 10m"),
+        (Overflow, "reject, hold or drop-oldest"),
+        (Ttl, "such as 10m"),
+        (Discards, "drop or dead-letter"),
+        (Requeue, "time or offset"),
+        (CrashIsolation, "true or false"),
+        (IdleTimeout, "such as 30m"),
+        (AutoDelete, "true or false"),
     ];
+
+    /// <summary>All setting names, in the order in which brokers list them.</summary>
+    public static IReadOnlyList<string> All { get; } = [.. Hints.Select(static setting => setting.Name)];
 }

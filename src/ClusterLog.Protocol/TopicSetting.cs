@@ -1,54 +1,57 @@
 namespace ClusterLog.Protocol;
 
 /// <summary>
-/// The names of the topic settings, used to create and describe topics. The broker parses the values. For the defaults,
-/// see docs/reference/topic-settings.md.
+/// The names of the settings with which topics are created, altered and described. Values are text, and the value
+/// <c>default</c> resets a setting. For the defaults, see docs/reference/topic-settings.md.
 /// </summary>
 public static class TopicSetting
 {
     /// <summary>
     /// How records are removed: <c>delete</c> (by retention), <c>compact</c> (keep each key's latest record and ignore
-    /// retention), <c>compact,delete</c> (both), or <c>acked</c> (by retention, and when all subscriptions are done
-    /// with them).
+    /// retention), <c>compact,delete</c> (both), or <c>acked</c> (by retention, and once all subscriptions have
+    /// acknowledged, dead-lettered or skipped them).
     /// </summary>
     public const string Cleanup = "cleanup";
 
     /// <summary>
-    /// Bytes kept per partition replica, such as <c>64MiB</c>. At least 1, or <c>-1</c> for no limit.
+    /// Maximum bytes kept per partition replica, such as <c>64MiB</c>, or <c>-1</c> for no limit.
     /// </summary>
     public const string RetentionBytes = "retention.bytes";
 
     /// <summary>
-    /// How long a record is kept after it is appended or due, such as <c>7d</c>. At least <c>1ms</c>, or <c>-1</c> for
-    /// no limit.
+    /// How long a record is kept after it is appended, or after its delivery time if it is delayed, such as
+    /// <c>7d</c>. At least <c>1ms</c>, or <c>-1</c> for no limit.
     /// </summary>
     public const string RetentionTime = "retention.time";
 
     /// <summary>
-    /// When a record is committed: <c>disk</c> (fsynced on a majority) or <c>memory</c> (in memory on a majority; not
-    /// with <c>compact</c>).
+    /// When a record is committed: <c>disk</c> (fsynced on a majority) or <c>memory</c> (in memory on a majority).
+    /// <c>memory</c> cannot be combined with compaction or subscriptions.
     /// </summary>
     public const string Durability = "durability";
 
     /// <summary>
-    /// How long a tombstone is kept after every replica has removed the records that it deletes; 0 or more. Consumers
-    /// that reach the end within this time see every deletion.
+    /// How long a tombstone is kept after every replica has removed the records that it deletes. Consumers that
+    /// read to the end of the partition within this time see every deletion.
     /// </summary>
     public const string TombstoneGrace = "tombstone.grace";
 
     /// <summary>
     /// Maximum encoded record size, up to the broker's <c>Limits.RecordBytesMax</c>; <c>-1</c> uses that limit. A
-    /// larger record fails its batch with <c>RecordTooLarge</c>, and the .NET producer resends the rest. Dead letters
-    /// and stored records are exempt.
+    /// larger record fails its batch with <c>RecordTooLarge</c>, and the .NET producer resends the rest. The limit
+    /// does not apply to dead letters or to records that are already stored.
     /// </summary>
     public const string MaxRecordBytes = "max.record.bytes";
 
-    /// <summary>Size at which a segment file is closed at the latest, but not below the broker's <c>Storage.SegmentFlushBytes</c>. Listed only when set.</summary>
+    /// <summary>
+    /// Maximum size of a segment file, or <c>-1</c> to let the broker choose. Values below the broker's
+    /// <c>Storage.SegmentFlushBytes</c> have the effect of that value. Descriptions list it only when it is set.
+    /// </summary>
     public const string SegmentBytes = "segment.bytes";
 
     /// <summary>
-    /// How long message ids are remembered, from <c>0</c> (off) to <c>7d</c>. A longer window applies only to new
-    /// records.
+    /// How long message ids are kept for deduplication, from <c>0</c> (off) to <c>7d</c>. Increasing it affects only
+    /// new records.
     /// </summary>
     public const string DeduplicationWindow = "deduplication.window";
 
@@ -64,27 +67,43 @@ public static class TopicSetting
     public const string DepthAge = SubscriptionSetting.DepthAge;
 
     /// <summary>
-    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the reply waits
-    /// for room) or <c>drop-oldest</c> (delete the oldest records).
+    /// Action at a depth limit: <c>reject</c> (producers get <c>QueueFull</c> and retry), <c>hold</c> (the produce
+    /// request waits for space) or <c>drop-oldest</c> (delete the oldest records).
     /// </summary>
     public const string Overflow = SubscriptionSetting.Overflow;
 
     /// <summary>
-    /// <c>true</c> uploads records to the brokers' object store. It cannot be turned off again, or combined with <c>compact</c> or
-    /// <c>memory</c>. This and the next two settings are listed only when it is on.
+    /// <c>true</c> uploads records to the brokers' object store. It cannot be turned off again, or combined with
+    /// <c>compact</c> or <c>memory</c>. Descriptions list it and the local retention settings only when it is on.
     /// </summary>
     public const string RemoteStorage = "remote.storage";
 
-    /// <summary>Bytes kept on local disk per partition replica once they are uploaded, or <c>-1</c> for no limit.</summary>
+    /// <summary>Maximum bytes of uploaded records that each replica keeps on disk, or <c>-1</c> for no limit.</summary>
     public const string LocalRetentionBytes = "local.retention.bytes";
 
-    /// <summary>Age at which an uploaded record leaves the local disk, or <c>-1</c> for no limit.</summary>
+    /// <summary>Age at which an uploaded record is deleted from local disk, or <c>-1</c> for no limit.</summary>
     public const string LocalRetentionTime = "local.retention.time";
 
-    /// <summary>All setting names, in the order in which brokers list them.</summary>
-    public static IReadOnlyList<string> All { get; } =
+    // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
+    internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
-        Cleanup, RetentionBytes, RetentionTime, Durability, TombstoneGrace, MaxRecordBytes, DepthRecords, DepthBytes, DepthAge, Overflow,
-        DeduplicationWindow, SegmentBytes, RemoteStorage, LocalRetentionBytes, LocalRetentionTime,
+        (Cleanup, "delete, compact, 'compact,delete' or acked"),
+        (RetentionBytes, "per partition, such as 64MiB"),
+        (RetentionTime, "such as 7d"),
+        (Durability, "disk or memory"),
+        (TombstoneGrace, "such as 24h"),
+        (MaxRecordBytes, "such as 64KiB"),
+        (DepthRecords, "such as 100000"),
+        (DepthBytes, "such as 1GiB"),
+        (DepthAge, "such as 10m"),
+        (Overflow, "reject, hold or drop-oldest"),
+        (DeduplicationWindow, "such as 1h"),
+        (SegmentBytes, "such as 64MiB"),
+        (RemoteStorage, "true or false"),
+        (LocalRetentionBytes, "such as 1GiB"),
+        (LocalRetentionTime, "such as 1d"),
     ];
+
+    /// <summary>All setting names, in the order in which brokers list them.</summary>
+    public static IReadOnlyList<string> All { get; } = [.. Hints.Select(static setting => setting.Name)];
 }

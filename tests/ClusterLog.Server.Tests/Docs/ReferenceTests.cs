@@ -27,20 +27,27 @@ public sealed class ReferenceTests
     public void TopicSettings_Page_IsCurrent()
     {
         var page = new ReferencePage("topic-settings.md");
-        Add("Topics", new XmlDocs(typeof(TopicSetting)), TopicSetting.All, TopicSetting.All.ToDictionary(name => name, TopicConfigText.DefaultOf));
+        Add("Topics", new XmlDocs(typeof(TopicSetting)), TopicDescriptors.Table, TopicConfig.Default);
         Add(
             "Subscriptions",
             new XmlDocs(typeof(SubscriptionSetting)),
-            SubscriptionSetting.All,
-            SubscriptionSettingsText.Format(SubscriptionSettingsText.Parse("NAME", [])).ToDictionary());
+            SubscriptionDescriptors.Table,
+            SubscriptionSettingsText.Parse("NAME", []));
         page.AssertCurrent();
 
-        void Add(string title, XmlDocs docs, IEnumerable<string> names, Dictionary<string, string> defaults)
+        void Add<T>(string title, XmlDocs docs, SettingTable<T> table, T defaults)
         {
             page.Add($"## {title}");
             page.AddTable(
-                ["Setting", "Default", "Description"],
-                names.Select(name => new[] { $"`{name}`", $"`{defaults[name]}`", docs.Of(name, "summary") }));
+                ["Setting", "Default", "Kafka name", "Description"],
+                table.Writable.Select(setting => new[]
+                {
+                    $"`{setting.Name}`",
+                    $"`{setting.Format(defaults)}`",
+                    string.Join(", ", new[] { setting.Kafka?.Name, setting.Kafka?.Synonym }.OfType<string>()
+                        .Select(name => $"`{name}`")),
+                    docs.Of(setting.Name, "summary"),
+                }));
         }
     }
 

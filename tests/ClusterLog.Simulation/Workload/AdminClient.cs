@@ -102,7 +102,7 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
                 {
                     await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.ObjectStorage), CancellationToken.None);
                 }
-                else if (topic.Config.IsOfQueueControl)
+                else if (SettingsGate.Needed(topic.Config).Level >= FeatureLevel.QueueControl)
                 {
                     await RaiseAsync(life);
                 }

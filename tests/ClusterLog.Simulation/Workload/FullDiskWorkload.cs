@@ -148,7 +148,10 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
             }
         }),
         1 => RetryAsync("lower retention", Small, at => at.Life.MetadataService.AlterTopicAsync(
-            Big, new TopicConfigChange { RetentionBytes = 4 * BigRecordBytes }, Timeout, CancellationToken.None)),
+            Big,
+            new TopicConfigChange().With(TopicDescriptors.RetentionBytes, 4 * BigRecordBytes),
+            Timeout,
+            CancellationToken.None)),
         var kind => RetryAsync("trim the topic", Big, async at =>
         {
             var end = await at.AskAsync<Partition, long>(static partition => partition.HighWatermark);

@@ -101,7 +101,9 @@ internal sealed class AuditWriter(
         var topic = metadata.Snapshot.Topics.GetValueOrDefault(InternalTopics.Audit) is { IsInternal: true } existing
             ? existing
             : await service.MakeInternalTopicAsync(InternalTopics.Audit, buffers.Count, WriteTimeout, cancellationToken);
-        var retention = new TopicConfigChange { RetentionMs = (long)options.Retention.TotalMilliseconds, RetentionBytes = options.RetentionBytes };
+        var retention = new TopicConfigChange()
+            .With(TopicDescriptors.RetentionTime, (long)options.Retention.TotalMilliseconds)
+            .With(TopicDescriptors.RetentionBytes, options.RetentionBytes);
         if (metadata.IsLeader && retention.ApplyTo(topic.Config) != topic.Config)
         {
             await service.AlterTopicAsync(topic.Name, retention, WriteTimeout, cancellationToken);

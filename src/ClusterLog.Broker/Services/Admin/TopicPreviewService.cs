@@ -24,8 +24,7 @@ internal sealed class TopicPreviewService(ClientServices services)
         request.Access.CreateTopic(name);
         services.RequireCaughtUp();
         var config = TopicConfigText.Parse(settings);
-        TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
-        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        TopicConfigText.RequireSupported(config, services.Options);
         return services.MetadataService.Preview(new CreateTopicCommand(name, partitions, replicas, CreationId: 0, []) { Config = config }).Topics[name];
     }
 
@@ -33,8 +32,7 @@ internal sealed class TopicPreviewService(ClientServices services)
     {
         Find(request, name, AclOperation.AlterConfigs);
         var change = TopicConfigText.ParseChange(settings);
-        TopicConfigText.RequireStore(change.RemoteStorage, services.Options.TieredStorage.Location);
-        TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        TopicConfigText.RequireSupported(change.Values, services.Options);
         services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
         return ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
     }

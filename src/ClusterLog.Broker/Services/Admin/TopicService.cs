@@ -20,8 +20,7 @@ internal sealed class TopicService(ClientServices services)
             $"topic:{name}",
             AuditDetails.With($"create the topic{AuditDetails.Counts("with", partitions, replicas)}", settings));
         var config = TopicConfigText.Parse(settings);
-        TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
-        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        TopicConfigText.RequireSupported(config, services.Options);
         return await services.MetadataService.CreateTopicAsync(
             name,
             partitions,
@@ -37,8 +36,7 @@ internal sealed class TopicService(ClientServices services)
         request.Access.Topic(name, AclOperation.AlterConfigs);
         request.AuditChange($"topic:{name}", AuditDetails.With("alter the topic", settings));
         var change = TopicConfigText.ParseChange(settings);
-        TopicConfigText.RequireStore(change.RemoteStorage, services.Options.TieredStorage.Location);
-        TopicConfigText.RequireWithin(change.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
+        TopicConfigText.RequireSupported(change.Values, services.Options);
         services.RequireCaughtUp();
         if (name == InternalTopics.Audit && services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false })
         {

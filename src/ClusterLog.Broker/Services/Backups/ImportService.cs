@@ -28,7 +28,8 @@ internal sealed class ImportService(ClientServices services)
             var plan = new RestorePlan(id, MetadataSnapshotCodec.Decode(state.ToArray()), topics.ToHashSet(), newName, replicas);
             FeatureGate.Require(plan.Source.FeatureLevel, "this backup", request.Services.Metadata);
             plan.Validate();
-            TopicConfigText.RequireStore(plan.Names.Any(name => plan.Source.Topics[name].Config.RemoteStorage), request.Services.Options.TieredStorage.Location);
+            var isTiered = plan.Names.Any(name => plan.Source.Topics[name].Config.RemoteStorage);
+            TopicConfigText.RequireSupported(new() { RemoteStorage = isTiered }, request.Services.Options);
             return plan;
         }
         catch (Exception error) when (error is InvalidDataException or FeatureLevelException)

@@ -122,10 +122,10 @@ internal sealed class QueueService(ClientServices services)
         }
 
         request.Access.CreateTopic(body.Name);
-        var hasCleanup = body.TopicConfig.Any(static setting => SettingInput.ForTopic(setting).Name == TopicSetting.Cleanup);
+        var hasCleanup = body.TopicConfig.Any(
+            static setting => TopicDescriptors.Table.Find(setting.Key) == TopicDescriptors.Cleanup);
         var config = TopicConfigText.Parse(hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")]);
-        TopicConfigText.RequireWithin(config.MaxRecordBytes, services.Options.Limits.RecordBytesMax);
-        TopicConfigText.RequireStore(config.RemoteStorage, services.Options.TieredStorage.Location);
+        TopicConfigText.RequireSupported(config, services.Options);
         return new CreateTopicCommand(body.Name, body.Partitions, body.Replicas, body.CreationId, []) { Config = config };
     }
 }

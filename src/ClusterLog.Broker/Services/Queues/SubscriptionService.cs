@@ -59,7 +59,7 @@ internal sealed class SubscriptionService(ClientServices services)
             request.Access.Topic(deadLetters, AclOperation.Write);
         }
 
-        if (change.Policy is { IdleMs: > 0 } or { AutoDeletes: true })
+        if (change.Values.Policy is { IdleMs: > 0 } or { AutoDeletes: true })
         {
             QueueService.AuthorizeDeletion(request, services.Metadata.Snapshot, name);
         }

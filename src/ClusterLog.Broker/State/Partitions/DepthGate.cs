@@ -219,7 +219,7 @@ internal sealed class DepthGate(Partition partition)
         var (count, first) = WaitingOf(full);
         var who = full.Subscription is { } subscription ? $"subscription '{subscription.Name}' has" : "the topic has";
         return $"{partition.Address} is full: {count} records are waiting from offset {first}, and {who} "
-            + string.Join(", ", DepthLimitsText.Format(full.Limits).Select(static setting => $"{setting.Key}={setting.Value}")) + ".";
+            + DepthDescriptors.Describe(full.Limits) + ".";
     }
 
     /// <param name="Limits">Which hold.</param>

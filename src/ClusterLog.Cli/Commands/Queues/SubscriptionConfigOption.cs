@@ -7,12 +7,8 @@ namespace ClusterLog.Cli.Commands;
 internal static class SubscriptionConfigOption
 {
     /// <summary>The settings that there are, for the help below the options.</summary>
-    public const string Settings =
-        "Settings include lease (visibility timeout, such as 30s), failures.max (failures before dead-lettering; 0 "
-        + "= unlimited), backoff and backoff.max (first and maximum retry delay), backoff.jitter (proportional or a "
-        + "duration), dead.letter.topic, in.flight.max (leased records per partition), order (none or key), priority "
-        + "(strict or weighted), routing.keys (patterns such as `orders.*,bills.#`), filter (a condition on headers, "
-        + "such as \"tenant = '7'\") and dead.keys (skip or park)";
+    public static string Settings =>
+        "The settings are " + string.Join(", ", SubscriptionSetting.Hints.Select(one => $"{one.Name} ({one.Hint})"));
 
     /// <summary>Makes the option.</summary>
     public static Option<Dictionary<string, string>?> New() =>

@@ -7,14 +7,11 @@ namespace ClusterLog.Cli.Commands;
 internal static class TopicConfigOption
 {
     /// <summary>What the help says below the options.</summary>
-    public const string Details =
-        Settings + ". By default, records are fsynced and kept forever.";
+    public static string Details => Settings + ". By default, records are fsynced and kept forever.";
 
     /// <summary>The settings that there are.</summary>
-    public const string Settings =
-        "Settings include cleanup (delete, compact, 'compact,delete' or acked), retention.bytes (per partition, "
-        + "such as 64MiB), retention.time (such as 7d), durability (disk or memory), tombstone.grace (such as 24h) "
-        + "and max.record.bytes (such as 64KiB)";
+    public static string Settings =>
+        "The settings are " + string.Join(", ", TopicSetting.Hints.Select(one => $"{one.Name} ({one.Hint})"));
 
     /// <summary>Makes the option.</summary>
     public static Option<Dictionary<string, string>?> New() =>

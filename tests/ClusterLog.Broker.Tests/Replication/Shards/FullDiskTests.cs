@@ -4,6 +4,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
@@ -88,7 +89,7 @@ public sealed class FullDiskTests
         disk.Fill(2 << 20);
         await WaitUntilFullAsync(cluster[1]);
 
-        var change = new TopicConfigChange { RetentionBytes = 1 << 20 };
+        var change = SettingChanges.OfTopic("retention.bytes=1MiB");
         await cluster[1].MetadataService.AlterTopicAsync("t", change, TimeSpan.FromMinutes(1), Cancelled);
         await ProduceUntilTakenAsync(client, "t", 0, "room again");
     }
@@ -111,7 +112,7 @@ public sealed class FullDiskTests
         disk.Fill(2 << 20);
         await WaitUntilFullAsync(cluster[1]);
 
-        var change = new TopicConfigChange { Cleanup = CleanupPolicy.Compact };
+        var change = SettingChanges.OfTopic("cleanup=compact");
         await cluster[1].MetadataService.AlterTopicAsync("t", change, TimeSpan.FromMinutes(1), Cancelled);
         await ProduceUntilAsync(ErrorCode.None);
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
@@ -55,7 +56,7 @@ public sealed class TenantLimitTests
 
         _cluster.Require(
             Put("a.x", bytes: 500),
-            new AlterSubscriptionCommand("a.s", new() { Policy = new(TtlMs: 1_000) }),
+            new AlterSubscriptionCommand("a.s", SettingChanges.OfSubscription("ttl=1s")),
             _cluster.By(Ann, new(SecurityAction.SetPassword, "a.u")),
             _cluster.By(Ann, new(SecurityAction.DeleteUser, "a.u")),
             _cluster.By(Ann, Remove(Acl("User:x", "a.t"))),

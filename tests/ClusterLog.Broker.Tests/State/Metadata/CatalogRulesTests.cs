@@ -18,7 +18,7 @@ public sealed class CatalogRulesTests
         new CreateQueueCommand(null, new("q", "q", 7, [], new()), [CatalogChange.Put(Entry)]),
         new AttachQueueCommand(new LogIndex(4), new Attachment("q", 7, AttachmentRole.Consumer, 1_000).ToEntry()),
         new DeleteQueueCommand("q", new LogIndex(4), IfIdle: true),
-        new AlterSubscriptionCommand("q", new() { Policy = new(TtlMs: 0) }),
+        new AlterSubscriptionCommand("q", SettingChanges.OfSubscription("ttl=none")),
     ];
 
     [Fact]

@@ -40,16 +40,16 @@ public sealed class MetadataCodecTests
         (new DeleteTopicCommand("ab"), "92" + "03" + "a26162"),
         (new CreateTopicCommand("ab", 0, 0, 1, []) { Config = new TopicConfig { MaxRecordBytes = 5 } },
             "97" + "02" + "a26162" + "00" + "00" + "01" + "90" + "96" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "05"),
-        (new AlterTopicCommand("ab", new TopicConfigChange { Durability = Durability.Memory }) { IsWide = true },
+        (new AlterTopicCommand("ab", SettingChanges.OfTopic("durability=memory")) { IsWide = true },
             "93" + "28" + "a26162" + "95" + "c0" + "c0" + "c0" + "01" + "c0"),
-        (new AlterTopicCommand("ab", new TopicConfigChange { MaxRecordBytes = 5 }) { IsWide = true },
+        (new AlterTopicCommand("ab", SettingChanges.OfTopic("max.record.bytes=5")) { IsWide = true },
             "93" + "28" + "a26162" + "96" + "c0" + "c0" + "c0" + "c0" + "c0" + "05"),
         (new CreateTopicCommand("ab", 0, 0, 1, []) { Config = new TopicConfig { DeduplicationMs = 5 } },
             "97" + "02" + "a26162" + "00" + "00" + "01" + "90" + "98" + "01" + "ff" + "ff" + "00" + "ce05265c00" + "ff" + "9400000000" + "05"),
-        (new AlterTopicCommand("ab", new TopicConfigChange { DeduplicationMs = 5 }),
+        (new AlterTopicCommand("ab", SettingChanges.OfTopic("deduplication.window=5ms")),
             "93" + "07" + "a26162" + "98" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "05"),
         (new ReachDurabilityCommand(new GroupId(3), new LogIndex(300)), "93" + "29" + "03" + "cd012c"),
-        (new AlterTopicCommand("ab", new TopicConfigChange { RetentionMs = 1000, Cleanup = CleanupPolicy.Compact }),
+        (new AlterTopicCommand("ab", SettingChanges.OfTopic("retention.time=1s", "cleanup=compact")),
             "93" + "07" + "a26162" + "95" + "02" + "c0" + "cd03e8" + "c0" + "c0"),
         (new DeleteTopicCommand("a") { Guard = new("a", new Guid("00010203-0405-0607-0809-0a0b0c0d0e0f")) },
             "94" + "3c" + "a161" + "c410000102030405060708090a0b0c0d0e0f" + "9203a161"),
@@ -61,19 +61,19 @@ public sealed class MetadataCodecTests
         (new ReachAssignmentCommand(new GroupId(9), new LogIndex(300)), "93" + "1e" + "09" + "cd012c"),
         (new CreateSubscriptionCommand("s", "t", 5, [7, 0], new SubscriptionSettings { DeadLetterTopic = "d" }),
             "96" + "32" + "a173" + "a174" + "05" + "920700" + "97" + "cd7530" + "05" + "cd03e8" + "cdea60" + "ff" + "a164" + "00"),
-        (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange { FailuresMax = 3 }),
+        (new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("failures.max=3")),
             "93" + "33" + "a173" + "97" + "c0" + "03" + "c0" + "c0" + "c0" + "c0" + "c0"),
-        (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange
-            {
-                LeaseMs = 1, BackoffMs = 2, BackoffMaxMs = 3, JitterMs = 4, DeadLetterTopic = "d", InFlightMax = 5,
-            }),
+        (new AlterSubscriptionCommand("s", SettingChanges.OfSubscription(
+                "lease=1ms", "backoff=2ms", "backoff.max=3ms", "backoff.jitter=4ms", "dead.letter.topic=d",
+                "in.flight.max=5")),
             "93" + "33" + "a173" + "97" + "01" + "c0" + "02" + "03" + "04" + "a164" + "05"),
         (new CreateSubscriptionCommand("s", "t", 5, [], new SubscriptionSettings { DeadLetterTopic = "d", Filter = "a=1", IsByKey = true }),
             "96" + "32" + "a173" + "a174" + "05" + "90" + "9c" + "cd7530" + "05" + "cd03e8" + "cdea60" + "ff" + "a164" + "00"
             + "c3" + "c2" + "a0" + "a3613d31" + "c2"),
-        (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange { RoutingKeys = "#" }),
+        (new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("routing.keys=#")),
             "93" + "33" + "a173" + "9c" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "a123" + "c0" + "c0"),
-        (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange { IsByKey = false, IsWeighted = true, Filter = "", IsParking = true }),
+        (new AlterSubscriptionCommand("s", SettingChanges.OfSubscription(
+                "order=none", "priority=weighted", "filter=none", "dead.keys=park")),
             "93" + "33" + "a173" + "9c" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c0" + "c2" + "c3" + "c0" + "a0" + "c3"),
         (new CreateSubscriptionCommand("s", "t", 5, [], new SubscriptionSettings
             {
@@ -81,14 +81,14 @@ public sealed class MetadataCodecTests
             }),
             "96" + "32" + "a173" + "a174" + "05" + "90" + "9d" + "cd7530" + "05" + "cd03e8" + "cdea60" + "ff" + "a164" + "00"
             + "c2" + "c2" + "a0" + "a0" + "c2" + "9405000001"),
-        (new AlterSubscriptionCommand("s", new SubscriptionSettingsChange { Depth = new DepthLimitsChange { AgeMs = 5 } }),
+        (new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("depth.age=5ms")),
             "93" + "33" + "a173" + "9d" + "c0c0c0c0c0c0c0" + "c0c0c0c0c0" + "94c0c005c0"),
         (new CreateTopicCommand("ab", 0, 0, 1, [])
             {
                 Config = new TopicConfig { Cleanup = CleanupPolicy.Delete | CleanupPolicy.Acked, Depth = new DepthLimits { Bytes = 5 } },
             },
             "97" + "02" + "a26162" + "00" + "00" + "01" + "90" + "97" + "05" + "ff" + "ff" + "00" + "ce05265c00" + "ff" + "9400050000"),
-        (new AlterTopicCommand("ab", new TopicConfigChange { Depth = new DepthLimitsChange { Overflow = Overflow.Hold } }),
+        (new AlterTopicCommand("ab", SettingChanges.OfTopic("overflow=hold")),
             "93" + "07" + "a26162" + "97" + "c0c0c0c0c0" + "c0" + "94c0c0c001"),
         (new DeleteSubscriptionCommand("s"), "92" + "34" + "a173"),
         (new CreatePatternSubscriptionCommand(

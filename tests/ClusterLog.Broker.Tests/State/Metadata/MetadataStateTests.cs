@@ -246,7 +246,9 @@ public sealed class MetadataStateTests
             3 => new DeleteTopicCommand(name),
             4 => new AllocateProducerIdsCommand(random.Next(-1, 100)),
             5 => new AssignReplicasCommand(new GroupId((ulong)random.Next(30)), [random.Next(1, 4), random.Next(1, 4)]),
-            6 => new AlterTopicCommand(name, new TopicConfigChange { RetentionMs = random.Next(3), Durability = (Durability)random.Next(2) }),
+            6 => new AlterTopicCommand(name, new TopicConfigChange()
+                .With(TopicDescriptors.RetentionTime, random.Next(3))
+                .With(TopicDescriptors.Durability, (Durability)random.Next(2))),
             _ => Create(name, [[1], [2], [3]], random.Next(3)),
         };
         var bytes = MetadataCommandCodec.Encode(command).ToArray();

@@ -74,7 +74,7 @@ public sealed class PatternSubscriptionsTests
         Apply(Topic("fast") with { Config = new TopicConfig { Durability = Durability.Memory } });
         Assert.Empty(TopicsOf("work"));
 
-        var altered = Apply(new AlterTopicCommand("fast", new TopicConfigChange { Durability = Durability.Disk }) { IsWide = true });
+        var altered = Apply(new AlterTopicCommand("fast", SettingChanges.OfTopic("durability=disk")) { IsWide = true });
         Assert.Empty(TopicsOf("work"));
         Apply(new ReachDurabilityCommand(Snapshot.Topics["fast"].Partitions[0].Group, altered.Index));
         Assert.Equal(["fast"], TopicsOf("work"));
@@ -82,7 +82,7 @@ public sealed class PatternSubscriptionsTests
         // There is no way back: what is done could be forgotten.
         AssertRefused(
             ErrorCode.InvalidArgument,
-            new AlterTopicCommand("fast", new TopicConfigChange { Cleanup = CleanupPolicy.Compact }),
+            new AlterTopicCommand("fast", SettingChanges.OfTopic("cleanup=compact")),
             "a subscription relies on it");
     }
 
@@ -135,7 +135,10 @@ public sealed class PatternSubscriptionsTests
     {
         AssertRefused(ErrorCode.InvalidArgument, Create("a/b", "#"), "its name must have 1 to 249 letters");
         AssertRefused(ErrorCode.InvalidArgument, Create("work", "#", starts: ("a", [-1])), "offsets must be 0 or more");
-        AssertRefused(ErrorCode.InvalidArgument, Create("work", "#", Settings with { LeaseMs = -1 }), "lease must be 0 to 12h");
+        AssertRefused(
+            ErrorCode.InvalidArgument,
+            Create("work", "#", Settings with { LeaseMs = -1 }),
+            "lease must be a duration from 0 to 12h");
         AssertRefused(ErrorCode.InvalidArgument, Create("work", new string('*', 5_000)), "at most 4096 characters; found 5000");
         AssertRefused(
             ErrorCode.UnknownTopic,

@@ -27,7 +27,7 @@ public sealed class SettingInputTests
     [InlineData("retention.time=1M", "M is ambiguous")]
     [InlineData("retention.ms=1M", "M is ambiguous")]
     [InlineData("depth.age=6 M", "M is ambiguous")]
-    [InlineData("retention.ms=5;retention.time=1d", "named once")]
+    [InlineData("retention.ms=5;retention.time=1d", "retention.time is given more than once")]
     public void Topic_AmbiguousInput_IsRejected(string given, string expected) =>
         AssertRejected(expected, () => TopicConfigText.ParseChange(Split(given)));
 

@@ -5,27 +5,28 @@ namespace ClusterLog.Broker.Tests.State.Metadata;
 public sealed class SubscriptionSettingsTests
 {
     private const long Day = 86_400_000;
+    private const string Delay = "a duration from 0 to 12h, such as 30s or 2h";
 
     private static readonly SubscriptionSettings Usable = new() { DeadLetterTopic = "mails.dead" };
 
     private static readonly (string Why, SubscriptionSettings Settings)[] Refused =
     [
-        ("lease must be 0 to 12h; found -1 ms", Usable with { LeaseMs = -1 }),
-        ("lease must be 0 to 12h; found 86400000 ms", Usable with { LeaseMs = Day }),
-        ("failures.max must be 0 to 1000; found -1", Usable with { FailuresMax = -1 }),
-        ("failures.max must be 0 to 1000; found 1001", Usable with { FailuresMax = 1001 }),
-        ("backoff must be 0 to 12h; found -1 ms", Usable with { BackoffMs = -1 }),
-        ("backoff must be 0 to 12h; found 86400000 ms", Usable with { BackoffMs = Day, BackoffMaxMs = Day }),
-        ("backoff.max must be at most 12h; found 86400000 ms", Usable with { BackoffMaxMs = Day }),
-        ("backoff.max must be at least backoff, which is 1000 ms; found 999 ms", Usable with { BackoffMaxMs = 999 }),
-        ("backoff.jitter must be proportional or 0 to 12h; found -2 ms", Usable with { JitterMs = -2 }),
-        ("backoff.jitter must be proportional or 0 to 12h; found 86400000 ms", Usable with { JitterMs = Day }),
-        ("found none with failures.max 5", new SubscriptionSettings()),
+        ($"lease must be {Delay}; found '-1ms'", Usable with { LeaseMs = -1 }),
+        ($"lease must be {Delay}; found '1d'", Usable with { LeaseMs = Day }),
+        ("failures.max must be a whole number from 0 to 1000; found '-1'", Usable with { FailuresMax = -1 }),
+        ("failures.max must be a whole number from 0 to 1000; found '1001'", Usable with { FailuresMax = 1001 }),
+        ($"backoff must be {Delay}; found '-1ms'", Usable with { BackoffMs = -1 }),
+        ($"backoff must be {Delay}; found '1d'", Usable with { BackoffMs = Day, BackoffMaxMs = Day }),
+        ($"backoff.max must be {Delay}; found '1d'", Usable with { BackoffMaxMs = Day }),
+        ("backoff.max must be at least backoff, which is 1s; found '999ms'", Usable with { BackoffMaxMs = 999 }),
+        ($"backoff.jitter must be proportional or {Delay}; found '-2ms'", Usable with { JitterMs = -2 }),
+        ($"backoff.jitter must be proportional or {Delay}; found '1d'", Usable with { JitterMs = Day }),
+        ("failures.max=5 needs a dead.letter.topic", new SubscriptionSettings()),
         ("found 'a/b'", Usable with { DeadLetterTopic = "a/b" }),
         ("found '__groups'", Usable with { DeadLetterTopic = "__groups" }),
-        ("in.flight.max must be at least 0; found -1", Usable with { InFlightMax = -1 }),
-        ("dead.keys must be skip unless order is key; found park", Usable with { IsParking = true }),
-        ("dead.keys must be skip without a dead.letter.topic", new() { FailuresMax = 0, IsByKey = true, IsParking = true }),
+        ("in.flight.max must be a whole number from 0 to 2147483647; found '-1'", Usable with { InFlightMax = -1 }),
+        ("dead.keys=park needs order=key", Usable with { IsParking = true }),
+        ("dead.keys=park needs a dead.letter.topic", new() { FailuresMax = 0, IsByKey = true, IsParking = true }),
         ("routing.keys must have a pattern at character 1; found none", Usable with { RoutingKeys = " " }),
         ("filter must have a header name, NOT or '(' at character 2; found the end", Usable with { Filter = " " }),
     ];

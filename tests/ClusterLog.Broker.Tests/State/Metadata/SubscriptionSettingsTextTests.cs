@@ -42,25 +42,25 @@ public sealed class SubscriptionSettingsTextTests
     }
 
     [Theory]
-    [InlineData("leases=1", "A subscription has the settings lease, failures.max, backoff, backoff.max, backoff.jitter, dead.letter.topic, in.flight.max, order, priority, routing.keys, filter, dead.keys, depth.records, depth.bytes, depth.age, overflow, ttl, discards, requeue, crash.isolation, idle.timeout, auto.delete; found 'leases'.")]
-    [InlineData("lease=1s lease=2s", "named once; found 'lease' more often.")]
-    [InlineData("lease=10", "lease must be a time, such as 500ms, 30s, 5m or 2h; found '10'.")]
-    [InlineData("lease=13h", "lease must be 0 to 12h; found 46800000 ms")]
-    [InlineData("failures.max=-1", "failures.max must be a number of at least 0; found '-1'.")]
-    [InlineData("backoff.jitter=none", "backoff.jitter must be proportional or a time")]
-    [InlineData("in.flight.max=many", "in.flight.max must be a number of at least 0; found 'many'.")]
-    [InlineData("order=offset", "order must be none or key; found 'offset'.")]
-    [InlineData("priority=none", "priority must be strict or weighted; found 'none'.")]
+    [InlineData("leases=1", "Unknown subscription setting 'leases'. The settings are lease, failures.max, ")]
+    [InlineData("lease=1s lease=2s", "Invalid subscription setting: lease is given more than once.")]
+    [InlineData("lease=10", "lease must be a duration from 0 to 12h, such as 30s or 2h; found '10'.")]
+    [InlineData("lease=13h", "lease must be a duration from 0 to 12h, such as 30s or 2h; found '13h'.")]
+    [InlineData("failures.max=-1", "failures.max must be a whole number from 0 to 1000; found '-1'.")]
+    [InlineData("backoff.jitter=none", "backoff.jitter must be proportional or a duration")]
+    [InlineData("in.flight.max=many", "in.flight.max must be a whole number from 0 to 2147483647; found 'many'.")]
+    [InlineData("order=offset", "order must be 'none' or 'key'; found 'offset'.")]
+    [InlineData("priority=none", "priority must be 'strict' or 'weighted'; found 'none'.")]
     [InlineData("routing.keys=a*", "routing.keys must have * and # only as whole words at character 1; found 'a*'.")]
     [InlineData("filter=tenant", "filter must have =, <>, <, <=, >, >=, IN, BETWEEN, LIKE or IS at character 7; found the end.")]
-    [InlineData("dead.keys=park", "dead.keys must be skip unless order is key; found park")]
-    [InlineData("depth.records=0", "depth.records must be none or a number of at least 1; found '0'.")]
-    [InlineData("depth.bytes=many", "depth.bytes must be none or bytes, such as")]
-    [InlineData("depth.age=10", "depth.age must be none or a time, such as 7d, 36h, 90m or 30s, at least 1 ms; found '10'.")]
-    [InlineData("ttl=0", "ttl must be none or at least 1ms; found '0'.")]
-    [InlineData("discards=dead-letter dead.letter.topic=none failures.max=0", "discards must be drop without a dead.letter.topic")]
-    [InlineData("overflow=drop", "overflow must be reject, hold or drop-oldest; found 'drop'.")]
-    [InlineData("dead.letter.topic=none", "dead.letter.topic must be named unless failures.max is 0")]
+    [InlineData("dead.keys=park", "dead.keys=park needs order=key")]
+    [InlineData("depth.records=0", "depth.records must be none or a whole number of at least 1; found '0'.")]
+    [InlineData("depth.bytes=many", "depth.bytes must be none or a size in bytes")]
+    [InlineData("depth.age=10", "must be none or a duration of at least 1ms, such as 30s or 2h; found '10'.")]
+    [InlineData("ttl=0", "ttl must be none or a duration of at least 1ms, such as 30s or 2h; found '0'.")]
+    [InlineData("discards=dead-letter dead.letter.topic=none failures.max=0", "dead-letter needs a dead.letter.topic")]
+    [InlineData("overflow=drop", "overflow must be 'reject', 'hold' or 'drop-oldest'; found 'drop'.")]
+    [InlineData("dead.letter.topic=none", "failures.max=5 needs a dead.letter.topic")]
     public void Parse_OfWhatMayNotBeSet_SaysWhatWasExpectedAndFound(string given, string expected)
     {
         var error = Assert.Throws<BrokerException>(() => SubscriptionSettingsText.Parse("mails", Split(given)));
@@ -70,8 +70,9 @@ public sealed class SubscriptionSettingsTextTests
 
     [Fact]
     public void ParseChange_OfSomeSettings_LeavesTheOthers() => Assert.Equal(
-        new SubscriptionSettingsChange { LeaseMs = 5_000, DeadLetterTopic = "mails.dead" },
-        SubscriptionSettingsText.ParseChange("mails", Split("lease=5s dead.letter.topic=default")));
+        new SubscriptionSettings { LeaseMs = 5_000, DeadLetterTopic = "mails.dead", FailuresMax = 9 },
+        SubscriptionSettingsText.ParseChange("mails", Split("lease=5s dead.letter.topic=default"))
+            .ApplyTo(new() { FailuresMax = 9 }));
 
     private static KeyValuePair<string, string>[] Split(string settings) =>
         [.. settings.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static setting => setting.Split('=', 2)).Select(

@@ -61,7 +61,10 @@ public sealed class SubscriptionsTests
         AssertRefused(
             ErrorCode.InvalidArgument, Create("mails", starts: [1, 2, 3]), "2 start offsets, each 0 or more; found 3");
         AssertRefused(ErrorCode.InvalidArgument, Create("mails", starts: [5, -1]), "the lowest is -1");
-        AssertRefused(ErrorCode.InvalidArgument, Create("mails", settings: Settings with { LeaseMs = -1 }), "lease must be 0 to 12h");
+        AssertRefused(
+            ErrorCode.InvalidArgument,
+            Create("mails", settings: Settings with { LeaseMs = -1 }),
+            "lease must be a duration from 0 to 12h");
         AssertRefused(
             ErrorCode.InvalidArgument,
             Create("mails", settings: Settings with { DeadLetterTopic = "orders" }),
@@ -92,8 +95,8 @@ public sealed class SubscriptionsTests
     }
 
     [Theory]
-    [InlineData("cleanup=compact", "cleanup=compact deletes records")]
-    [InlineData("durability=memory", "with durability=memory")]
+    [InlineData("cleanup=compact", "cleanup=compact could delete unacknowledged records")]
+    [InlineData("durability=memory", "durability=memory could lose acknowledgements")]
     public void Topic_ThatIsCompactedOrInMemoryOnly_HasNoSubscriptionsAndTakesNoDeadLetters(string setting, string expected)
     {
         var change = TopicConfigText.ParseChange([new(setting.Split('=')[0], setting.Split('=')[1])]);
@@ -118,7 +121,8 @@ public sealed class SubscriptionsTests
     public void Create_WhileTheTopicsDurabilityIsStillToChange_IsRefused()
     {
         Apply(Topic("other") with { Config = new TopicConfig { Durability = Durability.Memory } });
-        var altered = Apply(new AlterTopicCommand("other", new TopicConfigChange { Durability = Durability.Disk }) { IsWide = true });
+        var altered = Apply(
+            new AlterTopicCommand("other", SettingChanges.OfTopic("durability=disk")) { IsWide = true });
         AssertRefused(ErrorCode.InvalidArgument, Create("mails", topic: "other"), "still changing to durability=disk");
         Apply(new ReachDurabilityCommand(Snapshot.Topics["other"].Partitions[0].Group, altered.Index));
         Assert.True(Apply(Create("mails", topic: "other")).IsOk);
@@ -128,19 +132,20 @@ public sealed class SubscriptionsTests
     public void Alter_OfSettings_ChangesWhatItNames()
     {
         Apply(Create("mails"));
-        var altered = Apply(new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { FailuresMax = 9, LeaseMs = 1 }));
+        var altered = Apply(
+            new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("failures.max=9", "lease=1ms")));
         Assert.Equal(Settings with { FailuresMax = 9, LeaseMs = 1 }, Snapshot.Subscriptions["mails"].Settings);
         AssertKnown("orders", altered.Index, "mails");
 
         AssertRefused(ErrorCode.UnknownSubscription, new AlterSubscriptionCommand("bills", new()), "'bills' does not exist");
         AssertRefused(
             ErrorCode.InvalidArgument,
-            new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { FailuresMax = 1001 }),
-            "failures.max must be 0 to 1000");
+            new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("failures.max=1001")),
+            "failures.max must be a whole number from 0 to 1000");
         AssertRefused(
             ErrorCode.InvalidArgument,
-            new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { DeadLetterTopic = "orders" }),
-            "dead.letter.topic is decided when a subscription is created");
+            new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("dead.letter.topic=orders")),
+            "dead.letter.topic cannot be changed");
     }
 
     [Fact]
@@ -217,13 +222,13 @@ public sealed class SubscriptionsTests
     {
         Apply(Create("mails"));
         Assert.Null(Snapshot.Subscriptions["mails"].Filter);
-        Apply(new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { RoutingKeys = "orders" }));
+        Apply(new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("routing.keys=orders")));
         Assert.False(Snapshot.Subscriptions["mails"].Filter!.IsRouted("bills"));
-        Apply(new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { RoutingKeys = "" }));
+        Apply(new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("routing.keys=none")));
         Assert.Null(Snapshot.Subscriptions["mails"].Filter);
         AssertRefused(
             ErrorCode.InvalidArgument,
-            new AlterSubscriptionCommand("mails", new SubscriptionSettingsChange { Filter = "a" }),
+            new AlterSubscriptionCommand("mails", SettingChanges.OfSubscription("filter=a")),
             "'mails' cannot be altered: filter must have =");
     }
 
@@ -260,35 +265,40 @@ public sealed class SubscriptionsTests
     {
         var earlier = Snapshot with { FeatureLevel = FeatureLevel.Deliveries - 1 };
         MetadataCommand[] commands =
-            [Create("s", settings: Settings with { IsWeighted = true }), new AlterSubscriptionCommand("s", new() { Filter = "" })];
+        [
+            Create("s", settings: Settings with { IsWeighted = true }),
+            new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("filter=none")),
+        ];
         Assert.All(commands, command =>
         {
             var refused = FeatureGate.Refuse(command, earlier);
             Assert.Equal(ErrorCode.FeatureLevelTooLow, refused?.Error);
-            Assert.Contains("order, priority, routing.keys, filter and dead.keys", refused?.Message, StringComparison.Ordinal);
+            Assert.Matches("the subscription setting (priority|filter) needs", refused?.Message);
             Assert.Null(FeatureGate.Refuse(command, Snapshot));
         });
         Assert.Null(FeatureGate.Refuse(Create("s"), earlier));
-        Assert.Null(FeatureGate.Refuse(new AlterSubscriptionCommand("s", new() { LeaseMs = 1 }), earlier));
+        Assert.Null(
+            FeatureGate.Refuse(new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("lease=1ms")), earlier));
     }
 
     [Fact]
     public void Gate_BelowTheLevelOfQueueControl_KeepsLimitsOfDepthOut()
     {
         var earlier = Snapshot with { FeatureLevel = FeatureLevel.QueueControl - 1 };
-        var (limits, change) = (new DepthLimits { Records = 1 }, new DepthLimitsChange { Records = 1 });
+        var limits = new DepthLimits { Records = 1 };
         MetadataCommand[] commands =
         [
             Create("s", settings: Settings with { Depth = limits }),
-            new AlterSubscriptionCommand("s", new() { Depth = change }),
+            new AlterSubscriptionCommand("s", SettingChanges.OfSubscription("depth.records=1")),
             Topic("t") with { Config = new TopicConfig { Depth = limits } },
             Topic("t") with { Config = new TopicConfig { Cleanup = CleanupPolicy.Delete | CleanupPolicy.Acked } },
-            new AlterTopicCommand("t", new TopicConfigChange { Depth = change }),
-            new AlterTopicCommand("t", new TopicConfigChange { Cleanup = CleanupPolicy.Delete | CleanupPolicy.Acked }),
+            new AlterTopicCommand("t", SettingChanges.OfTopic("depth.records=1")),
+            new AlterTopicCommand("t", SettingChanges.OfTopic("cleanup=acked")),
         ];
         Assert.All(commands, command =>
         {
-            Assert.Contains("limits of depth", FeatureGate.Refuse(command, earlier)?.Message, StringComparison.Ordinal);
+            Assert.Matches(
+                @"setting (depth\.records|cleanup=acked) needs", FeatureGate.Refuse(command, earlier)?.Message);
             Assert.Null(FeatureGate.Refuse(command, Snapshot with { FeatureLevel = FeatureLevel.QueueControl }));
         });
     }

@@ -55,29 +55,33 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("retention=1", "A topic has the settings cleanup, retention.bytes, retention.time, durability, tombstone.grace, max.record.bytes, depth.records, depth.bytes, depth.age, overflow, deduplication.window, segment.bytes, remote.storage, local.retention.bytes, local.retention.time; found 'retention'.")]
-    [InlineData("cleanup=none", "cleanup must be delete, compact, compact,delete, or acked; found 'none'.")]
+    [InlineData("retention=1", "Unknown topic setting 'retention'. The settings are cleanup, retention.bytes, ")]
+    [InlineData("cleanup=none", "cleanup must be 'delete', 'compact', 'compact,delete' or 'acked'; found 'none'.")]
     [InlineData("cleanup=delete,delete", "found 'delete,delete'.")]
-    [InlineData("retention.bytes=0", "retention.bytes must be -1 (no limit) or bytes")]
+    [InlineData("retention.bytes=0", "retention.bytes must be -1 or a size in bytes")]
     [InlineData("retention.bytes=-2", "found '-2'.")]
     [InlineData("retention.bytes=many", "found 'many'.")]
     [InlineData("retention.bytes=99999999999TiB", "found '99999999999TiB'.")]
-    [InlineData("retention.time=0", "retention.time must be -1 (for ever) or a time")]
+    [InlineData("retention.time=0", "retention.time must be -1 or a duration of at least 1ms")]
     [InlineData("retention.time=10", "found '10'.")]
     [InlineData("retention.time=-1h", "found '-1h'.")]
-    [InlineData("durability=ram", "durability must be disk or memory; found 'ram'.")]
-    [InlineData("tombstone.grace=-1", "tombstone.grace must be a time")]
-    [InlineData("max.record.bytes=0", "max.record.bytes must be -1 (no limit) or bytes")]
+    [InlineData("durability=ram", "durability must be 'disk' or 'memory'; found 'ram'.")]
+    [InlineData("tombstone.grace=-1", "tombstone.grace must be a duration")]
+    [InlineData("max.record.bytes=0", "max.record.bytes must be -1 or a size in bytes")]
     [InlineData("max.record.bytes=-5", "found '-5'.")]
-    [InlineData("deduplication.window=169h", "deduplication.window must be 0 to 7d; found 608400000 ms")]
-    [InlineData("deduplication.window=long", "deduplication.window must be a time, such as 7d")]
-    [InlineData("max.record.bytes=4GiB", "max.record.bytes must be -1 or 1 to 2147483647; found 4294967296")]
-    [InlineData("cleanup=compact durability=memory", "cleanup=compact does not go with durability=memory")]
-    [InlineData("durability=memory cleanup=compact,delete", "cleanup=compact does not go with durability=memory")]
+    [InlineData("deduplication.window=169h", "a duration from 0 to 7d, such as 30s or 2h; found '169h'")]
+    [InlineData("deduplication.window=long", "deduplication.window must be a duration from 0 to 7d")]
+    [InlineData("max.record.bytes=4GiB", "from 1 to 2147483647, such as 1000 or 64MiB; found '4GiB'")]
+    [InlineData("cleanup=compact durability=memory", "cleanup=compact cannot be combined with durability=memory")]
+    [InlineData(
+        "durability=memory cleanup=compact,delete",
+        "cleanup=compact cannot be combined with durability=memory")]
     [InlineData("cleanup=acked,compact", "found 'acked,compact'.")]
-    [InlineData("overflow=drop-oldest depth.records=1 cleanup=compact,delete", "do not go with cleanup=compact")]
-    [InlineData("cleanup=compact depth.records=1", "do not go with cleanup=compact")]
-    [InlineData("durability=disk durability=memory", "named once; found 'durability' more often.")]
+    [InlineData(
+        "overflow=drop-oldest depth.records=1 cleanup=compact,delete",
+        "cannot be combined with cleanup=compact")]
+    [InlineData("cleanup=compact depth.records=1", "cannot be combined with cleanup=compact")]
+    [InlineData("durability=disk durability=memory", "Invalid topic setting: durability is given more than once.")]
     public void Parse_OfWhatMayNotBeSet_SaysWhatWasExpectedAndFound(string given, string expected)
     {
         var error = Assert.Throws<BrokerException>(() => TopicConfigText.Parse(Settings(given)));
@@ -162,8 +166,8 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("cleanup=delete", "a topic that is compacted stays so: expected cleanup compact or compact,delete; found Delete")]
-    [InlineData("durability=memory", "durability is decided when a topic is created; found a change from Disk to Memory")]
+    [InlineData("cleanup=delete", "compaction cannot be turned off, so cleanup must be 'compact' or 'compact,delete'")]
+    [InlineData("durability=memory", "durability cannot be changed below feature level 3")]
     public void Apply_OfAnAlterationThatATopicCannotTake_IsRefusedInWords(string change, string expected)
     {
         var state = State();
@@ -175,9 +179,8 @@ public sealed class TopicConfigTests
         Assert.Equal(config, state.Snapshot.Topics["t"].Config);
         Assert.Equal(
             ErrorCode.UnknownTopic, Apply(state, Alter("retention.time=1d") with { Name = "u" }).Error);
-        Assert.Equal(
-            ErrorCode.InvalidArgument,
-            Apply(state, new AlterTopicCommand("t", new TopicConfigChange { RetentionBytes = 0 })).Error);
+        var outOfRange = new TopicConfigChange().With(TopicDescriptors.RetentionBytes, 0);
+        Assert.Equal(ErrorCode.InvalidArgument, Apply(state, new AlterTopicCommand("t", outOfRange)).Error);
     }
 
     [Fact]
@@ -210,22 +213,23 @@ public sealed class TopicConfigTests
         var output = new System.Buffers.ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
         TopicConfigCodec.Write(ref writer, TopicConfig.Default);
-        TopicConfigCodec.Write(ref writer, new TopicConfigChange { RetentionBytes = 5 });
+        TopicConfigCodec.Write(ref writer, SettingChanges.OfTopic("retention.bytes=5"));
         writer.Flush();
         Assert.Equal("9501ffff00ce05265c00" + "95c005c0c0c0", Convert.ToHexStringLower(output.WrittenSpan));
         var reader = new WireReader(output.WrittenMemory);
         Assert.Equal(TopicConfig.Default, TopicConfigCodec.Read(ref reader));
-        Assert.Equal(new TopicConfigChange { RetentionBytes = 5 }, TopicConfigCodec.ReadChange(ref reader));
+        Assert.Equal(SettingChanges.OfTopic("retention.bytes=5"), TopicConfigCodec.ReadChange(ref reader));
         Assert.True(reader.Ok && reader.End);
     }
 
     [Fact]
-    public void RequireWithin_OfMoreThanTheBrokerTakes_SaysSo()
+    public void RequireSupported_OfMoreThanTheBrokerTakes_SaysSo()
     {
-        TopicConfigText.RequireWithin(null, 1000);
-        TopicConfigText.RequireWithin(-1, 1000);
-        TopicConfigText.RequireWithin(1000, 1000);
-        var error = Assert.Throws<BrokerException>(() => TopicConfigText.RequireWithin(1001, 1000));
+        static void Require(long bytes) => TopicConfigText.RequireSupported(
+            new() { MaxRecordBytes = bytes }, new() { Limits = { RecordBytesMax = 1000 } });
+        Require(-1);
+        Require(1000);
+        var error = Assert.Throws<BrokerException>(() => Require(1001));
         Assert.Equal(ErrorCode.InvalidArgument, error.Code);
         Assert.Contains("max.record.bytes must be at most 1000 bytes", error.Message, StringComparison.Ordinal);
     }
@@ -276,8 +280,8 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("cleanup=compact", "durability=memory", "cleanup=compact does not go with durability=memory")]
-    [InlineData("durability=memory", "cleanup=compact", "cleanup=compact does not go with durability=memory")]
+    [InlineData("cleanup=compact", "durability=memory", "cleanup=compact cannot be combined with durability=memory")]
+    [InlineData("durability=memory", "cleanup=compact", "cleanup=compact cannot be combined with durability=memory")]
     [InlineData("durability=memory", "cleanup=compact durability=disk", null)]
     public void Apply_OfAWideAlteration_NeverGivesWhatCannotBe(string before, string change, string? expected)
     {

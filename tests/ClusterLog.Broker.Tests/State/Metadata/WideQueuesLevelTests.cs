@@ -54,7 +54,7 @@ public sealed class WideQueuesLevelTests
     public void DropOldest_OfATopic_IsNeitherProposedNorAppliedBelowTheLevel()
     {
         var config = TopicConfigText.Parse([new("depth.records", "5"), new("overflow", "drop-oldest")]);
-        var change = new TopicConfigChange { Depth = new DepthLimitsChange { Records = 5, Overflow = Overflow.DropOldest } };
+        var change = SettingChanges.OfTopic("depth.records=5", "overflow=drop-oldest");
         MetadataCommand[] commands = [Topic("bills") with { Config = config }, new AlterTopicCommand("orders", change)];
         Assert.All(commands, command => Assert.Equal(ErrorCode.FeatureLevelTooLow, FeatureGate.Refuse(command, _state.Snapshot)?.Error));
         Assert.All(commands, command => Assert.Equal(ErrorCode.InvalidArgument, Apply(command).Error));
@@ -87,7 +87,8 @@ public sealed class WideQueuesLevelTests
         Assert.True(Restored.Topics["orders"].Config.WasAcked);
         Assert.Equal(ErrorCode.InvalidArgument, Alter("orders", CleanupPolicy.Compact | CleanupPolicy.Delete));
 
-        ErrorCode Alter(string name, CleanupPolicy cleanup) => Apply(new AlterTopicCommand(name, new TopicConfigChange { Cleanup = cleanup })).Error;
+        ErrorCode Alter(string name, CleanupPolicy cleanup) =>
+            Apply(new AlterTopicCommand(name, new TopicConfigChange().With(TopicDescriptors.Cleanup, cleanup))).Error;
     }
 
     private static CreateTopicCommand Topic(string name) => new(name, 1, 1, 0, [[1]]);

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.State.Watching;
@@ -103,7 +104,7 @@ public sealed class ChangeStampsTests
     public void Since_OnlyWhatClientsDoNotSeeHasChanged_IsEmpty()
     {
         var since = _stamps.Now;
-        _metadata.Apply(new AlterTopicCommand("orders", new TopicConfigChange { RetentionMs = 5 }));
+        _metadata.Apply(new AlterTopicCommand("orders", SettingChanges.OfTopic("retention.time=5ms")));
         _metadata.Apply(new AllocateProducerIdsCommand(10));
         _metadata.Apply(new SetBrokerStateCommand(3, BrokerState.Draining));
         Look();

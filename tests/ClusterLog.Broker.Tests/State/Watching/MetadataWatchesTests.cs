@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Testing;
 
@@ -72,7 +73,7 @@ public sealed class MetadataWatchesTests : IAsyncDisposable
 
         // What clients do not see of a topic is looked at, and wakes nobody either.
         var all = Wait(null);
-        _metadata.Apply(new AlterTopicCommand("orders", new TopicConfigChange { RetentionMs = 5 }));
+        _metadata.Apply(new AlterTopicCommand("orders", SettingChanges.OfTopic("retention.time=5ms")));
         _watches.OnSnapshot(_metadata.Snapshot);
         Assert.Equal(1, _time.TimerCount);
         _time.Advance(MetadataWatches.GatherTime);

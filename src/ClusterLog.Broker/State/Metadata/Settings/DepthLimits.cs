@@ -24,9 +24,6 @@ internal sealed record DepthLimits
     /// <summary>What happens at a limit; default reject.</summary>
     public Overflow Overflow { get; init; }
 
-    /// <summary>Whether it says anything, so that only brokers of <see cref="Foundation.Features.FeatureLevel.QueueControl"/> know it.</summary>
-    public bool IsSet => this != None;
-
     /// <summary>Whether there is any limit.</summary>
     public bool IsLimited => Records != Unlimited || Bytes != Unlimited || AgeMs != Unlimited;
 
@@ -35,14 +32,4 @@ internal sealed record DepthLimits
 
     /// <summary>Whether the oldest records are given up for it.</summary>
     public bool Sheds => IsLimited && Overflow == Overflow.DropOldest;
-
-    /// <summary>What is wrong with it, in words; null when it can be used. Part of the replicated state machine.</summary>
-    public string? Refuse() => this switch
-    {
-        { Records: < 0 } => $"depth.records must be at least 1, or none; found {Records}",
-        { Bytes: < 0 } => $"depth.bytes must be at least 1, or none; found {Bytes}",
-        { AgeMs: < 0 } => $"depth.age must be at least 1 ms, or none; found {AgeMs} ms",
-        { Overflow: > Overflow.DropOldest } => $"overflow must be reject, hold or drop-oldest; found number {(int)Overflow}",
-        _ => null,
-    };
 }

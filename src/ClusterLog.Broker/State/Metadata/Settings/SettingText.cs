@@ -9,6 +9,9 @@ internal static class SettingText
     /// <summary>Stands for the default of each setting.</summary>
     public const string Default = "default";
 
+    /// <summary>Stands for no limit or no value.</summary>
+    public const string None = "none";
+
     private static readonly (string Unit, long Size)[] Bytes =
         [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
 
@@ -28,6 +31,10 @@ internal static class SettingText
         milliseconds = time.Ticks / TimeSpan.TicksPerMillisecond;
         return isTime;
     }
+
+    /// <summary>The standard text for a value that is not allowed.</summary>
+    public static string MustBe(string name, string expected, string found) =>
+        $"{name} must be {expected}; found '{PrintableText.Shorten(found)}'";
 
     private static string Format(long value, (string Unit, long Size)[] units)
     {

@@ -1,5 +1,4 @@
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -20,6 +19,9 @@ internal sealed record SubscriptionSettings
 
     // 2^26 times the shortest pause is beyond the longest, and as many times the longest is far from an overflow.
     private const int DoublingsMax = 26;
+
+    /// <summary>The values of settings that are not stored.</summary>
+    public static SubscriptionSettings Default { get; } = new();
 
     /// <summary>
     /// Milliseconds that a record stays with who received it, unless they ask for another time; 0 to 12 h, default 30 s.
@@ -92,30 +94,8 @@ internal sealed record SubscriptionSettings
     /// </summary>
     public bool IsSorted => IsByKey || RoutingKeys.Length > 0 || Filter.Length > 0;
 
-    /// <summary>Whether it has settings that only brokers of <see cref="Foundation.Features.FeatureLevel.Deliveries"/> know.</summary>
-    public bool IsWide => IsSorted || IsWeighted || IsParking;
-
     /// <summary>What is wrong with it, in words; null when it can be used. Part of the replicated state machine.</summary>
-    public string? Refuse() => this switch
-    {
-        { LeaseMs: < 0 or > DurationMsMax } => $"lease must be 0 to 12h; found {LeaseMs} ms",
-        { FailuresMax: < 0 or > FailuresMaxMax } => $"failures.max must be 0 to {FailuresMaxMax}; found {FailuresMax}",
-        { BackoffMs: < 0 or > DurationMsMax } => $"backoff must be 0 to 12h; found {BackoffMs} ms",
-        { BackoffMaxMs: > DurationMsMax } => $"backoff.max must be at most 12h; found {BackoffMaxMs} ms",
-        _ when BackoffMaxMs < BackoffMs =>
-            $"backoff.max must be at least backoff, which is {BackoffMs} ms; found {BackoffMaxMs} ms",
-        { JitterMs: < Proportional or > DurationMsMax } =>
-            $"backoff.jitter must be proportional or 0 to 12h; found {JitterMs} ms",
-        { DeadLetterTopic: "", FailuresMax: not 0 } =>
-            $"dead.letter.topic must be named unless failures.max is 0; found none with failures.max {FailuresMax}",
-        { DeadLetterTopic: not "" } when !TopicName.IsValid(DeadLetterTopic) || InternalTopics.IsReserved(DeadLetterTopic) =>
-            $"dead.letter.topic must be a name that a client's topic may have; found '{DeadLetterTopic}'",
-        { InFlightMax: < 0 } => $"in.flight.max must be at least 0; found {InFlightMax}",
-        { IsParking: true, IsByKey: false } => "dead.keys must be skip unless order is key; found park",
-        { IsParking: true, DeadLetterTopic: "" } => "dead.keys must be skip without a dead.letter.topic; found park",
-        { Policy.DeadLettersDiscards: true, DeadLetterTopic: "" } => "discards must be drop without a dead.letter.topic; found dead-letter",
-        _ => Depth.Refuse() ?? RecordFilter.Refuse(RoutingKeys, Filter),
-    };
+    public string? Refuse() => SubscriptionDescriptors.Table.Refuse(this) ?? RefuseCombination();
 
     /// <summary>The milliseconds before a record comes again that has failed so often.</summary>
     /// <param name="failures">How often; 1 or more.</param>
@@ -127,4 +107,18 @@ internal sealed record SubscriptionSettings
             ? (long)(pause * (0.5 + random))
             : Math.Min(BackoffMaxMs, pause + (long)((JitterMs + 1) * random));
     }
+
+    private string? RefuseCombination() => this switch
+    {
+        _ when BackoffMaxMs < BackoffMs => SettingText.MustBe(
+            SubscriptionSetting.BackoffMax,
+            $"at least backoff, which is {SettingText.FormatTime(BackoffMs)}",
+            SettingText.FormatTime(BackoffMaxMs)),
+        { DeadLetterTopic: "", FailuresMax: not 0 } =>
+            $"failures.max={FailuresMax} needs a dead.letter.topic; set one, or set failures.max=0 to retry forever",
+        { IsParking: true, IsByKey: false } => "dead.keys=park needs order=key",
+        { IsParking: true, DeadLetterTopic: "" } => "dead.keys=park needs a dead.letter.topic",
+        { Policy.DeadLettersDiscards: true, DeadLetterTopic: "" } => "discards=dead-letter needs a dead.letter.topic",
+        _ => null,
+    };
 }

@@ -1,69 +1,18 @@
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>Which of a subscription's settings are to be others; null where one stays. Immutable.</summary>
-internal sealed record SubscriptionSettingsChange
+/// <summary>A change of a subscription's settings.</summary>
+internal sealed record SubscriptionSettingsChange() : SettingsChange<SubscriptionSettings>(SubscriptionSettings.Default)
 {
-    public long? LeaseMs { get; init; }
+    /// <summary>The new dead-letter topic; empty if it is removed or does not change.</summary>
+    public string DeadLetterTopic => Values.DeadLetterTopic;
 
-    public int? FailuresMax { get; init; }
-
-    public long? BackoffMs { get; init; }
-
-    public long? BackoffMaxMs { get; init; }
-
-    public long? JitterMs { get; init; }
-
-    public string? DeadLetterTopic { get; init; }
-
-    public int? InFlightMax { get; init; }
-
-    public bool? IsByKey { get; init; }
-
-    public bool? IsWeighted { get; init; }
-
-    public string? RoutingKeys { get; init; }
-
-    public string? Filter { get; init; }
-
-    public bool? IsParking { get; init; }
-
-    public DepthLimitsChange? Depth { get; init; }
-
-    public QueuePolicy Policy { get; init; } = QueuePolicy.None;
-
-    /// <summary>Whether it names settings that only brokers of <see cref="Foundation.Features.FeatureLevel.Deliveries"/> know.</summary>
-    public bool IsWide => (IsByKey ?? IsWeighted ?? IsParking) is not null || (RoutingKeys ?? Filter) is not null;
-
-    /// <summary>The settings with this change. Whether they can be used is <see cref="SubscriptionSettings.Refuse"/>'s to say.</summary>
-    public SubscriptionSettings ApplyTo(SubscriptionSettings settings) => settings with
-    {
-        LeaseMs = LeaseMs ?? settings.LeaseMs,
-        FailuresMax = FailuresMax ?? settings.FailuresMax,
-        BackoffMs = BackoffMs ?? settings.BackoffMs,
-        BackoffMaxMs = BackoffMaxMs ?? settings.BackoffMaxMs,
-        JitterMs = JitterMs ?? settings.JitterMs,
-        DeadLetterTopic = DeadLetterTopic ?? settings.DeadLetterTopic,
-        InFlightMax = InFlightMax ?? settings.InFlightMax,
-        IsByKey = IsByKey ?? settings.IsByKey,
-        IsWeighted = IsWeighted ?? settings.IsWeighted,
-        RoutingKeys = RoutingKeys ?? settings.RoutingKeys,
-        Filter = Filter ?? settings.Filter,
-        IsParking = IsParking ?? settings.IsParking,
-        Depth = Depth?.ApplyTo(settings.Depth) ?? settings.Depth,
-        Policy = Policy.ApplyTo(settings.Policy),
-    };
-
-    /// <summary>
-    /// Why a subscription that has these settings cannot be changed so, in words; null when it can. Part of the replicated state
-    /// machine.
-    /// </summary>
-    /// <remarks>A dead letter that is on its way while its topic changes could come to be in both.</remarks>
+    /// <summary>Why a subscription cannot take this change, or null. Part of the replicated state machine.</summary>
+    /// <remarks>A dead letter that is in flight while its topic changes could end up in both topics.</remarks>
     public string? RefuseOver(SubscriptionSettings settings, bool mayChangeDeadLetters = false)
     {
         var after = ApplyTo(settings);
         return mayChangeDeadLetters || after.DeadLetterTopic == settings.DeadLetterTopic
-            ? after.Refuse()
-            : "dead.letter.topic is decided when a subscription is created; "
-                + $"found a change to '{after.DeadLetterTopic}'";
+            ? SubscriptionDescriptors.Table.RefuseChange(settings, after) ?? after.Refuse()
+            : "dead.letter.topic cannot be changed on a subscription to a pattern, or before all brokers are upgraded";
     }
 }

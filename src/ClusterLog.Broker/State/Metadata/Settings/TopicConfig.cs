@@ -80,16 +80,13 @@ internal sealed record TopicConfig
     public bool HasRetention =>
         Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
 
-    /// <summary>Whether it has settings that only brokers of <see cref="Foundation.Features.FeatureLevel.QueueControl"/> know.</summary>
-    public bool IsOfQueueControl => DeletesAcked || Depth.IsSet || DeduplicationMs != DeduplicationMsDefault;
-
     /// <summary>
     /// Why no new topic is to have it, in words; null where one may. Asked before anything is replicated: topics that were
     /// created by an earlier version have it nevertheless.
     /// </summary>
     public string? RefuseNew() => Cleanup.Has(CleanupPolicy.Compact) && Durability == Durability.Memory
-        ? "cleanup=compact does not go with durability=memory: a record that is superseded goes for good, and what is "
-            + "committed in memory only, in whose favour it went, may be lost"
+        ? "cleanup=compact cannot be combined with durability=memory, because a power loss could lose a key's latest "
+            + "record after compaction has deleted the earlier ones"
         : null;
 
     /// <summary>
@@ -101,32 +98,21 @@ internal sealed record TopicConfig
     /// later one, and a dead letter for one that is there already.
     /// </remarks>
     public string? RefuseQueues() =>
-        Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact deletes records that are superseded, whether they are done or not"
-        : Durability == Durability.Memory ? "with durability=memory it could be forgotten what is done"
+        Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact could delete unacknowledged records"
+        : Durability == Durability.Memory ? "durability=memory could lose acknowledgements"
         : null;
 
     /// <summary>What is wrong with it, in words; null when it can be used. Part of the replicated state machine.</summary>
-    public string? Refuse() => this switch
+    public string? Refuse() => TopicDescriptors.Table.Refuse(this) ?? RefuseCombination();
+
+    private string? RefuseCombination() => this switch
     {
-        { Cleanup: CleanupPolicy.None or > (CleanupPolicy.Delete | CleanupPolicy.Acked) or < 0 or CleanupPolicy.Acked } =>
-            $"cleanup must be delete, compact or both, or acked; found number {(int)Cleanup}",
-        { RetentionBytes: 0 or < Unlimited } =>
-            $"retention.bytes must be -1 or at least 1; found {RetentionBytes}",
-        { RetentionMs: 0 or < Unlimited } =>
-            $"retention.time must be -1 or at least 1 ms; found {RetentionMs} ms",
-        { Durability: not (Durability.Disk or Durability.Memory) } =>
-            $"durability must be disk or memory; found number {(int)Durability}",
-        { MaxRecordBytes: 0 or < Unlimited or > int.MaxValue } =>
-            $"max.record.bytes must be -1 or 1 to {int.MaxValue}; found {MaxRecordBytes}",
-        { DeduplicationMs: < 0 or > DeduplicationMsMax } =>
-            $"deduplication.window must be 0 to 7d; found {DeduplicationMs} ms",
-        { TombstoneGraceMs: < 0 } => $"tombstone.grace must be at least 0; found {TombstoneGraceMs} ms",
         { Depth.IsLimited: true } when Cleanup.Has(CleanupPolicy.Compact) =>
-            "depth.records, depth.bytes and depth.age do not go with cleanup=compact, which decides by keys what stays",
+            "depth.records, depth.bytes and depth.age cannot be combined with cleanup=compact",
         { RemoteStorage: false } when (LocalRetentionBytes, LocalRetentionMs) != (Unlimited, Unlimited) =>
             "local.retention.bytes and local.retention.time need remote.storage=true",
         { RemoteStorage: true, Durability: Durability.Memory } => "remote.storage cannot be combined with durability=memory",
         { RemoteStorage: true } when Cleanup.Has(CleanupPolicy.Compact) => "remote.storage cannot be combined with cleanup=compact",
-        _ => Depth.Refuse(),
+        _ => null,
     };
 }

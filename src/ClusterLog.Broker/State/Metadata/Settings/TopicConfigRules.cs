@@ -43,12 +43,13 @@ internal static class TopicConfigRules
     /// <summary>Why a topic cannot have these settings yet, in words. Earlier versions have put them into the log, and refused them there.</summary>
     public static string? RefuseBelowLevel(MetadataSnapshot before, TopicConfig config) =>
         config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
-            ? $"overflow must be reject or hold below feature level {FeatureLevel.WideQueues}; found drop-oldest"
+            ? $"overflow=drop-oldest needs feature level {FeatureLevel.WideQueues}"
             : null;
 
     // A freed record would supersede a survivor of its key on just those replicas that have not taken it out.
     private static string? RefuseCompactionOfFreed(TopicConfig config) => config.WasAcked && config.Cleanup.HasFlag(CleanupPolicy.Compact)
-        ? "a topic that has had cleanup=acked cannot be compacted, since its replicas may differ in which records that are done they still hold"
+        ? "a topic that has had cleanup=acked cannot be compacted, because its replicas may have deleted different "
+            + "acknowledged records"
         : null;
 
     public static MetadataSnapshot WithConfig(MetadataSnapshot before, TopicInfo topic, TopicConfig config)

@@ -1,8 +1,9 @@
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>Values in changes of settings: nil where the setting stays.</summary>
+namespace ClusterLog.Kafka.Tests.OldSettings;
+
 internal static class OptionalField
 {
     public static void Write(ref WireWriter writer, long? value)

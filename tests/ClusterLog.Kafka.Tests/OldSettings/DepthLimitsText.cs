@@ -2,9 +2,10 @@ using System.Globalization;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>Limits of depth as clients write and read them, by the same names for topics and subscriptions. Pure.</summary>
+namespace ClusterLog.Kafka.Tests.OldSettings;
+
 internal static class DepthLimitsText
 {
     private const string None = "none";
@@ -12,7 +13,6 @@ internal static class DepthLimitsText
     private const string Hold = "hold";
     private const string DropOldest = "drop-oldest";
 
-    /// <summary>All limits, in the largest units that divide their values.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Format(DepthLimits limits) =>
     [
         new(SubscriptionSetting.DepthRecords, OrNone(limits.Records, static records => records.ToString(CultureInfo.InvariantCulture))),
@@ -26,12 +26,6 @@ internal static class DepthLimitsText
         }),
     ];
 
-    /// <summary>Reads one of them into a change.</summary>
-    /// <param name="change">Those that were read before; null for none.</param>
-    /// <param name="name">Of which setting.</param>
-    /// <param name="value">What it is to be.</param>
-    /// <param name="refused">Makes the error for a value that is not allowed, from what was expected.</param>
-    /// <returns>Null where the name is that of another setting.</returns>
     public static DepthLimitsChange? With(DepthLimitsChange? change, string name, string value, Func<string, Exception> refused)
     {
         change ??= new DepthLimitsChange();

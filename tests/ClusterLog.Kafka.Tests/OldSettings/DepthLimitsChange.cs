@@ -1,6 +1,7 @@
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>Which limits of depth are to be others; null where one stays. Immutable.</summary>
+namespace ClusterLog.Kafka.Tests.OldSettings;
+
 internal sealed record DepthLimitsChange
 {
     public long? Records { get; init; }
@@ -11,7 +12,6 @@ internal sealed record DepthLimitsChange
 
     public Overflow? Overflow { get; init; }
 
-    /// <summary>The limits with this change. Whether they can be used is <see cref="DepthLimits.Refuse"/>'s to say.</summary>
     public DepthLimits ApplyTo(DepthLimits limits) => limits with
     {
         Records = Records ?? limits.Records,

@@ -1,16 +1,10 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>
-/// Limits of depth within the settings of topics and subscriptions. Fields are appended at the end; a reader skips those that it does
-/// not know.
-/// <code>
-/// limits  [records, bytes, ageMs, overflow]
-/// change  the same, with nil for what stays
-/// </code>
-/// </summary>
+namespace ClusterLog.Kafka.Tests.OldSettings;
+
 internal static class DepthLimitsCodec
 {
     private const int FieldCount = 4;

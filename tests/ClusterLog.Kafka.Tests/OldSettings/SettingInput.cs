@@ -1,14 +1,11 @@
 using ClusterLog.Protocol;
 
-namespace ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Metadata;
 
-/// <summary>
-/// Rewrites a topic or subscription setting as a user typed it into its canonical name and value. This happens before a
-/// command is proposed, so the metadata log holds only canonical forms.
-/// </summary>
+namespace ClusterLog.Kafka.Tests.OldSettings;
+
 internal static class SettingInput
 {
-    /// <summary>Normalizes case and whitespace, and translates Kafka's topic setting names.</summary>
     public static (string Name, string Value) ForTopic(KeyValuePair<string, string> setting) => Normalize(setting) switch
     {
         ("cleanup.policy", ['[', .. var list, ']']) => (TopicSetting.Cleanup, list),
@@ -28,7 +25,6 @@ internal static class SettingInput
         var other => other,
     };
 
-    /// <summary>Normalizes case and whitespace, and translates Kafka's share group setting names.</summary>
     public static (string Name, string Value) ForSubscription(KeyValuePair<string, string> setting) => Normalize(setting) switch
     {
         ("share.record.lock.duration.ms" or "group.share.record.lock.duration.ms", var value) =>

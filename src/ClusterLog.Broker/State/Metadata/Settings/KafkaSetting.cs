@@ -1,0 +1,33 @@
+using ClusterLog.Broker.Foundation.Options;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>
+/// A setting as Kafka knows it. Every API accepts this name. Kafka clients see numbers without a unit.
+/// </summary>
+/// <param name="Name">Kafka's name. If it ends in ".ms", a number without a unit is in milliseconds.</param>
+internal sealed record KafkaSetting(string Name)
+{
+    /// <summary>Java's Long.MAX_VALUE, a common way to write "forever".</summary>
+    public const string Forever = "9223372036854775807";
+
+    /// <summary>A second name that Kafka has for the setting.</summary>
+    public string? Synonym { get; init; }
+
+    /// <summary>The position in a DescribeConfigs response. Settings without one follow in table order.</summary>
+    public int Position { get; init; } = int.MaxValue;
+
+    /// <summary>Rewrites values that only Kafka has.</summary>
+    public Func<string, string> Normalize { get; init; } = static text => text;
+
+    /// <summary>The number that Kafka clients see instead of <see cref="TopicConfig.Unlimited"/>.</summary>
+    public Func<LimitOptions, long> Unlimited { get; init; } = static _ => TopicConfig.Unlimited;
+
+    /// <summary>Translates a value given under Kafka's name into our own syntax.</summary>
+    public string Translate(string text)
+    {
+        text = Normalize(text);
+        var isNumber = text.Length > 0 && text.All(char.IsAsciiDigit);
+        return isNumber && Name.EndsWith(".ms", StringComparison.Ordinal) ? text + "ms" : text;
+    }
+}

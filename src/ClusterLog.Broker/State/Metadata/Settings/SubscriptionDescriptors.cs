@@ -1,0 +1,195 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Filters;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>The subscription settings. Their Kafka names are those of share groups.</summary>
+internal static class SubscriptionDescriptors
+{
+    private static readonly NumberType Delay = NumberType.Duration(max: SubscriptionSettings.DurationMsMax);
+
+    public static readonly Setting<SubscriptionSettings, long> Lease = new(
+        SubscriptionSetting.Lease,
+        Delay,
+        settings => settings.LeaseMs,
+        (settings, value) => settings with { LeaseMs = value })
+    {
+        Kafka = new("share.record.lock.duration.ms") { Synonym = "group.share.record.lock.duration.ms" },
+    };
+
+    public static readonly Setting<SubscriptionSettings, long> FailuresMax = new(
+        SubscriptionSetting.FailuresMax,
+        NumberType.Count(max: SubscriptionSettings.FailuresMaxMax),
+        settings => settings.FailuresMax,
+        (settings, value) => settings with { FailuresMax = (int)value })
+    {
+        Kafka = new("share.delivery.count.limit") { Synonym = "group.share.delivery.count.limit" },
+    };
+
+    public static readonly Setting<SubscriptionSettings, long> Backoff = new(
+        SubscriptionSetting.Backoff,
+        Delay,
+        settings => settings.BackoffMs,
+        (settings, value) => settings with { BackoffMs = value });
+
+    public static readonly Setting<SubscriptionSettings, long> BackoffMax = new(
+        SubscriptionSetting.BackoffMax,
+        Delay,
+        settings => settings.BackoffMaxMs,
+        (settings, value) => settings with { BackoffMaxMs = value });
+
+    public static readonly Setting<SubscriptionSettings, long> BackoffJitter = new(
+        SubscriptionSetting.BackoffJitter,
+        Delay.Or("proportional", SubscriptionSettings.Proportional),
+        settings => settings.JitterMs,
+        (settings, value) => settings with { JitterMs = value });
+
+    public static readonly Setting<SubscriptionSettings, string> DeadLetterTopic = new(
+        SubscriptionSetting.DeadLetterTopic,
+        new TextType(RefuseDeadLetterTopic),
+        settings => settings.DeadLetterTopic,
+        (settings, value) => settings with { DeadLetterTopic = value });
+
+    public static readonly Setting<SubscriptionSettings, long> InFlightMax = new(
+        SubscriptionSetting.InFlightMax,
+        NumberType.Count(),
+        settings => settings.InFlightMax,
+        (settings, value) => settings with { InFlightMax = (int)value })
+    {
+        Kafka = new("share.partition.max.record.locks") { Synonym = "group.share.partition.max.record.locks" },
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> Order = new(
+        SubscriptionSetting.Order,
+        Either("none", "key"),
+        settings => settings.IsByKey,
+        (settings, value) => settings with { IsByKey = value })
+    {
+        Level = FeatureLevel.Deliveries,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> Priority = new(
+        SubscriptionSetting.Priority,
+        Either("strict", "weighted"),
+        settings => settings.IsWeighted,
+        (settings, value) => settings with { IsWeighted = value })
+    {
+        Level = FeatureLevel.Deliveries,
+    };
+
+    public static readonly Setting<SubscriptionSettings, string> RoutingKeys = new(
+        SubscriptionSetting.RoutingKeys,
+        new TextType(patterns => RecordFilter.Refuse(patterns, "")) { RefuseInput = RefuseForeignWildcard },
+        settings => settings.RoutingKeys,
+        (settings, value) => settings with { RoutingKeys = value })
+    {
+        Level = FeatureLevel.Deliveries,
+    };
+
+    public static readonly Setting<SubscriptionSettings, string> Filter = new(
+        SubscriptionSetting.Filter,
+        new TextType(filter => RecordFilter.Refuse("", filter)) { Normalize = ForeignSyntax.ToSqlOperators },
+        settings => settings.Filter,
+        (settings, value) => settings with { Filter = value })
+    {
+        Level = FeatureLevel.Deliveries,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> DeadKeys = new(
+        SubscriptionSetting.DeadKeys,
+        Either("skip", "park"),
+        settings => settings.IsParking,
+        (settings, value) => settings with { IsParking = value })
+    {
+        Level = FeatureLevel.Deliveries,
+    };
+
+    public static readonly SettingDescriptor<SubscriptionSettings>[] Depth = DepthDescriptors.For<SubscriptionSettings>(
+        settings => settings.Depth, (settings, value) => settings with { Depth = value }, FeatureLevel.QueueControl);
+
+    public static readonly Setting<SubscriptionSettings, long> Ttl = new(
+        SubscriptionSetting.Ttl,
+        NumberType.Duration(min: 1).OrNone(),
+        settings => settings.Policy.TtlMs ?? 0,
+        (settings, value) => settings with { Policy = settings.Policy with { TtlMs = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> Discards = new(
+        SubscriptionSetting.Discards,
+        Either("drop", "dead-letter"),
+        settings => settings.Policy.DeadLettersDiscards ?? false,
+        (settings, value) => settings with { Policy = settings.Policy with { DeadLettersDiscards = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> Requeue = new(
+        SubscriptionSetting.Requeue,
+        Either("time", "offset"),
+        settings => settings.Policy.RequeuesByOffset ?? false,
+        (settings, value) => settings with { Policy = settings.Policy with { RequeuesByOffset = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> CrashIsolation = new(
+        SubscriptionSetting.CrashIsolation,
+        Either("true", "false"),
+        settings => settings.Policy.SkipsIsolation ?? false,
+        (settings, value) => settings with { Policy = settings.Policy with { SkipsIsolation = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    public static readonly Setting<SubscriptionSettings, long> IdleTimeout = new(
+        SubscriptionSetting.IdleTimeout,
+        NumberType.Duration(min: 1).OrNone(),
+        settings => settings.Policy.IdleMs ?? 0,
+        (settings, value) => settings with { Policy = settings.Policy with { IdleMs = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> AutoDelete = new(
+        SubscriptionSetting.AutoDelete,
+        Either("false", "true"),
+        settings => settings.Policy.AutoDeletes ?? false,
+        (settings, value) => settings with { Policy = settings.Policy with { AutoDeletes = OrNull(value) } })
+    {
+        Level = FeatureLevel.Gateways,
+    };
+
+    /// <summary>The stored layout. A new setting is a new group at the end.</summary>
+    public static readonly SettingTable<SubscriptionSettings> Table = new(
+        "subscription",
+        SubscriptionSettings.Default,
+        new(Lease, FailuresMax, Backoff, BackoffMax, BackoffJitter, DeadLetterTopic, InFlightMax),
+        new(Order, Priority, RoutingKeys, Filter, DeadKeys),
+        new(Depth) { IsNested = true },
+        new(Ttl, Discards, Requeue, CrashIsolation, IdleTimeout, AutoDelete)
+        {
+            IsNested = true,
+            HasNilForDefault = true,
+        });
+
+    private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
+        new((whenFalse, false), (whenTrue, true));
+
+    private static T? OrNull<T>(T value)
+        where T : struct => value.Equals(default(T)) ? null : value;
+
+    private static string? RefuseDeadLetterTopic(string name) =>
+        TopicName.IsValid(name) && !InternalTopics.IsReserved(name)
+            ? null
+            : SettingText.MustBe(SubscriptionSetting.DeadLetterTopic, "a valid topic name that is not reserved", name);
+
+    private static string? RefuseForeignWildcard(string patterns) =>
+        ForeignSyntax.FindWildcard(patterns) is { } wildcard
+            ? $"'{wildcard}' is not a wildcard in routing.keys. Use * for one word, # for any number of words "
+                + $"and commas between patterns, as in orders.#; found '{PrintableText.Shorten(patterns)}'"
+            : null;
+}

@@ -1,0 +1,187 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>The topic settings. CONTRIBUTING.md says how to add one.</summary>
+internal static class TopicDescriptors
+{
+    // Kafka's local retention of -2 means the same as the total retention, which applies in any case.
+    private const long SameAsTotal = -2;
+
+    private static readonly ChoiceType<bool> Flag = new(("true", true), ("false", false));
+
+    public static readonly Setting<TopicConfig, CleanupPolicy> Cleanup = new(
+        TopicSetting.Cleanup,
+        new ChoiceType<CleanupPolicy>(
+            ("delete", CleanupPolicy.Delete),
+            ("compact", CleanupPolicy.Compact),
+            ("compact,delete", CleanupPolicy.Compact | CleanupPolicy.Delete),
+            ("acked", CleanupPolicy.Acked | CleanupPolicy.Delete))
+        {
+            Normalize = text =>
+                string.Join(',', text.Split(',', StringSplitOptions.TrimEntries).Order(StringComparer.Ordinal)),
+        },
+        config => config.Cleanup,
+        (config, value) => config with { Cleanup = value })
+    {
+        Kafka = new("cleanup.policy")
+        {
+            Position = 1,
+            Normalize = text => text is ['[', .. var list, ']'] ? list : text,
+        },
+        LevelOfValue = value => value.Has(CleanupPolicy.Acked) ? FeatureLevel.QueueControl : FeatureLevel.First,
+
+        // Replicas added while the topic is not compacted could hold records that others have removed.
+        ChangeRule = (before, after) => before.Has(CleanupPolicy.Compact) && !after.Has(CleanupPolicy.Compact)
+            ? "compaction cannot be turned off, so cleanup must be 'compact' or 'compact,delete'"
+            : null,
+    };
+
+    public static readonly Setting<TopicConfig, long> RetentionBytes = new(
+        TopicSetting.RetentionBytes,
+        NumberType.Size().OrUnlimited(),
+        config => config.RetentionBytes,
+        (config, value) => config with { RetentionBytes = value })
+    {
+        Kafka = new("retention.bytes") { Position = 3 },
+    };
+
+    public static readonly Setting<TopicConfig, long> RetentionTime = new(
+        TopicSetting.RetentionTime,
+        NumberType.Duration(min: 1).OrUnlimited(),
+        config => config.RetentionMs,
+        (config, value) => config with { RetentionMs = value })
+    {
+        Kafka = new("retention.ms") { Position = 2, Normalize = text => text == KafkaSetting.Forever ? "-1" : text },
+    };
+
+    public static readonly Setting<TopicConfig, Durability> Durability = new(
+        TopicSetting.Durability,
+        new ChoiceType<Durability>(("disk", Metadata.Durability.Disk), ("memory", Metadata.Durability.Memory)),
+        config => config.Durability,
+        (config, value) => config with { Durability = value });
+
+    public static readonly Setting<TopicConfig, long> TombstoneGrace = new(
+        TopicSetting.TombstoneGrace,
+        NumberType.Duration(),
+        config => config.TombstoneGraceMs,
+        (config, value) => config with { TombstoneGraceMs = value })
+    {
+        Kafka = new("delete.retention.ms") { Position = 5 },
+    };
+
+    public static readonly Setting<TopicConfig, long> MaxRecordBytes = new(
+        TopicSetting.MaxRecordBytes,
+        NumberType.Size(max: int.MaxValue).OrUnlimited(),
+        config => config.MaxRecordBytes,
+        (config, value) => config with { MaxRecordBytes = value })
+    {
+        Level = FeatureLevel.Settings,
+        Kafka = new("max.message.bytes") { Position = 6, Unlimited = limits => limits.RecordBytesMax },
+        BrokerRule = (value, options) => value > options.Limits.RecordBytesMax
+            ? $"max.record.bytes must be at most {options.Limits.RecordBytesMax} bytes, "
+                + $"the broker's Limits.RecordBytesMax; found {value}"
+            : null,
+    };
+
+    public static readonly SettingDescriptor<TopicConfig>[] Depth = DepthDescriptors.For<TopicConfig>(
+        config => config.Depth, (config, value) => config with { Depth = value }, FeatureLevel.WideQueues);
+
+    public static readonly Setting<TopicConfig, long> DeduplicationWindow = new(
+        TopicSetting.DeduplicationWindow,
+        NumberType.Duration(max: TopicConfig.DeduplicationMsMax),
+        config => config.DeduplicationMs,
+        (config, value) => config with { DeduplicationMs = value })
+    {
+        Level = FeatureLevel.QueueControl,
+    };
+
+    public static readonly Setting<TopicConfig, bool> WasAcked = new(
+        "was.acked", Flag, config => config.WasAcked, (config, value) => config with { WasAcked = value })
+    {
+        IsReadOnly = true,
+        IsListed = _ => false,
+    };
+
+    public static readonly Setting<TopicConfig, long> SegmentBytes = new(
+        TopicSetting.SegmentBytes,
+        NumberType.Size().OrUnlimited(),
+        config => config.SegmentBytes,
+        (config, value) => config with { SegmentBytes = value })
+    {
+        Level = FeatureLevel.Kafka,
+        Kafka = new("segment.bytes") { Position = 4 },
+        IsListed = config => config.SegmentBytes != TopicConfig.Unlimited,
+    };
+
+    public static readonly Setting<TopicConfig, bool> RemoteStorage = new(
+        TopicSetting.RemoteStorage,
+        Flag,
+        config => config.RemoteStorage,
+        (config, value) => config with { RemoteStorage = value })
+    {
+        Level = FeatureLevel.ObjectStorage,
+        Kafka = new("remote.storage.enable") { Position = 7 },
+        IsListed = config => config.RemoteStorage,
+        ChangeRule = (before, after) => before && !after
+            ? "remote.storage cannot be turned off, because some records may exist only in the object store"
+            : null,
+        BrokerRule = (value, options) => value && options.TieredStorage.Location.Length == 0
+            ? "remote.storage=true needs an object store: set TieredStorage.Location on every broker"
+            : null,
+    };
+
+    public static readonly Setting<TopicConfig, long> LocalRetentionBytes = new(
+        TopicSetting.LocalRetentionBytes,
+        NumberType.Size().OrUnlimited(),
+        config => config.LocalRetentionBytes,
+        (config, value) => config with { LocalRetentionBytes = value })
+    {
+        Level = FeatureLevel.ObjectStorage,
+        Kafka = new("local.retention.bytes")
+        {
+            Position = 9,
+            Normalize = text => text == "-2" ? "-1" : text,
+            Unlimited = _ => SameAsTotal,
+        },
+        IsListed = config => config.RemoteStorage,
+    };
+
+    public static readonly Setting<TopicConfig, long> LocalRetentionTime = new(
+        TopicSetting.LocalRetentionTime,
+        NumberType.Duration(min: 1).OrUnlimited(),
+        config => config.LocalRetentionMs,
+        (config, value) => config with { LocalRetentionMs = value })
+    {
+        Level = FeatureLevel.ObjectStorage,
+        Kafka = new("local.retention.ms")
+        {
+            Position = 8,
+            Normalize = text => text is "-2" or KafkaSetting.Forever ? "-1" : text,
+            Unlimited = _ => SameAsTotal,
+        },
+        IsListed = config => config.RemoteStorage,
+    };
+
+    public static readonly Setting<TopicConfig, bool> Restoring = new(
+        "restoring", Flag, config => config.IsRestoring, (config, value) => config with { IsRestoring = value })
+    {
+        Level = FeatureLevel.ObjectStorage,
+        IsReadOnly = true,
+        IsListed = config => config.IsRestoring,
+    };
+
+    /// <summary>The stored layout. A new setting is a new group at the end.</summary>
+    public static readonly SettingTable<TopicConfig> Table = new(
+        "topic",
+        TopicConfig.Default,
+        new(Cleanup, RetentionBytes, RetentionTime, Durability, TombstoneGrace),
+        new(MaxRecordBytes),
+        new(Depth) { IsNested = true, IsNilIfUnchanged = true },
+        new(DeduplicationWindow),
+        new(WasAcked),
+        new(SegmentBytes),
+        new(RemoteStorage, LocalRetentionBytes, LocalRetentionTime),
+        new(Restoring));
+}
