@@ -133,6 +133,8 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
                 return error;
             case ClusterLogException error:
                 return AwsException.From(error);
+            case BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } error:
+                return new("InvalidParameterValue", "The request body arrived too slowly.", error.StatusCode);
             case BadHttpRequestException error:
                 return new("InvalidParameterValue", error.Message, error.StatusCode);
             case OperationCanceledException or ObjectDisposedException or IOException:

@@ -1,12 +1,13 @@
 namespace ClusterLog.Protocol;
 
 /// <summary>
-/// Why a broker did not do what it was asked for. The numbers are on the wire and keep their meaning for ever; a client
-/// treats a number that it does not know as not transient. <see cref="ErrorCodes"/> tells which are transient.
-/// Each summary (the cause) and remark (the remedy) is copied to docs/reference/errors.md.
+/// The reason why a request failed. The numbers are part of the wire protocol and never change. Use
+/// <see cref="ErrorCodes"/> to find out whether an error is transient; an unknown number is not.
 /// </summary>
 public enum ErrorCode : short
 {
+    // Each summary (the cause) and remark (the remedy) is copied to docs/reference/errors.md.
+
     /// <summary>No error.</summary>
     None = 0,
 

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -49,7 +50,17 @@ internal sealed class TopicRegexCache
         }
         catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
         {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"The topic regex is invalid. {exception.Message}") { Reason = GroupError.InvalidRegex };
+            var problem = exception switch
+            {
+                RegexParseException syntax => $"it has a syntax error at character {syntax.Offset}",
+                ArgumentException => $"it has more than {LengthMax} characters",
+                _ => "it is too complex, or uses lookarounds, backreferences, atomic groups or conditionals",
+            };
+            throw new BrokerException(
+                ErrorCode.InvalidArgument, $"The topic regex '{PrintableText.Shorten(pattern)}' is invalid: {problem}.")
+            {
+                Reason = GroupError.InvalidRegex,
+            };
         }
     }
 }

@@ -132,7 +132,7 @@ internal sealed class BatchAppender
         if (!_parked.TryPark(Replica, work))
         {
             var leader = Replica.Leader;
-            work.Redirect($"{Address} is led by broker {leader} in term {Replica.Term}.", leader, Replica.Term);
+            work.Redirect($"The leader of {Address} is broker {leader} (term {Replica.Term}).", leader, Replica.Term);
         }
     }
 
@@ -146,11 +146,15 @@ internal sealed class BatchAppender
 
         if (work.MessageIds is not null && !MessageIds.IsWhole)
         {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"The leader of {Address} still reads which message ids there are.");
+            work.Fail(
+                ErrorCode.LeaderNotAvailable,
+                $"The leader of {Address} is still loading the message ids for deduplication.");
         }
         else if (work.MessageIds is not null && !MessageIds.HasRoom)
         {
-            work.Fail(ErrorCode.TooManyRequests, "This broker remembers as many message ids as it may (Limits.MessageIdsMax).");
+            work.Fail(
+                ErrorCode.TooManyRequests,
+                "This broker has reached its limit of message ids for deduplication (Limits.MessageIdsMax).");
         }
 
         return !work.IsAnswered;

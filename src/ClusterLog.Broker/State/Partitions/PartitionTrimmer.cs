@@ -47,13 +47,14 @@ internal sealed class PartitionTrimmer(Partition partition)
         {
             work.Fail(
                 Replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
-                $"{Address} is led by broker {Replica.Leader} in term {Replica.Term}.");
+                $"The leader of {Address} is broker {Replica.Leader} (term {Replica.Term}).");
         }
         else if (work.StartOffset > partition.HighWatermark)
         {
             work.Fail(
                 ErrorCode.OffsetOutOfRange,
-                $"{Address} holds offsets {partition.FirstOffset} to {partition.HighWatermark - 1}; asked to begin at {work.StartOffset}.");
+                $"{Address} holds offsets {partition.FirstOffset} to {partition.HighWatermark - 1}; cannot trim it to "
+                + $"offset {work.StartOffset}.");
         }
         else if (work.StartOffset <= StartOffset)
         {

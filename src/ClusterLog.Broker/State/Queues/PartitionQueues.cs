@@ -149,7 +149,8 @@ internal sealed partial class PartitionQueues
     {
         if (IsServing && Replica.Services.Clock.Trust == ClockTrust.None)
         {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"{work.Address} waits for the brokers to compare clocks.");
+            work.Fail(
+                ErrorCode.LeaderNotAvailable, $"{work.Address} is waiting for the brokers to compare their clocks.");
         }
         else if (IsServing && Replica.Services.Clock.DeadlineRefusal is { } refusal && work.SetsDeadline)
         {
