@@ -2,7 +2,6 @@ using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Tiering;
@@ -123,6 +122,6 @@ public sealed class KeyRotationTests
     {
         public Task<ReadOnlyMemory<byte>> RequestAsync(
             ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
-            Task.FromResult(key is { } id ? CommandFields.Encode(MasterKeySurvey.Kind, id) : default);
+            Task.FromResult(key is { } id ? PeerMessage.EncodeNumbers(MasterKeySurvey.Kind, id) : default);
     }
 }
