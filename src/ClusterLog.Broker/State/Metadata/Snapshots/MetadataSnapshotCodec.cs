@@ -145,8 +145,8 @@ internal static partial class MetadataSnapshotCodec
 
     /// <summary>The cluster has come to a level with which this version cannot go on.</summary>
     public static FeatureLevelException NotSpoken(int level) => new(
-        $"The cluster is at feature level {level}, and does not go back; this version speaks {FeatureLevel.Spoken}: a "
-        + $"version that speaks level {level} is needed");
+        $"The cluster is at feature level {level}, but this version supports only {FeatureLevel.Spoken}. "
+        + $"The level cannot be lowered; run a version that supports level {level}");
 
     private static int FieldCountOf(MetadataSnapshot snapshot) =>
         CatalogCodec.HasState(snapshot) ? FieldCountWithCatalog
