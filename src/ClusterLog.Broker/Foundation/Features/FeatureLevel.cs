@@ -38,8 +38,8 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        runs); offsets without records (partition command 64, and its state); checked targets of catalog entries;
 ///        routing tickets; redrive jobs
 /// </code>
-/// A new level is a new line here, and a new number below: in <see cref="Spoken"/>, and in <see cref="State.Metadata.FeatureGate.Needed"/> for each
-/// command that it brings.
+/// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
+/// name it in their <c>[Command]</c> attribute.
 /// </summary>
 internal static class FeatureLevel
 {
