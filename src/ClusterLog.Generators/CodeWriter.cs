@@ -40,7 +40,8 @@ internal sealed class CodeWriter
         return code;
     }
 
-    public void Line(string text = "") => _text.Append(' ', text.Length == 0 ? 0 : 4 * _depth).Append(text).Append('\n');
+    public void Line(string text = "") =>
+        _text.Append(' ', text.Length == 0 ? 0 : 4 * _depth).Append(text).Append('\n');
 
     /// <summary>Writes a declaration or statement and opens its block.</summary>
     public void Open(string header)

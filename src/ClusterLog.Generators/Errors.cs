@@ -22,7 +22,9 @@ internal static class Errors
         "Mark property '{0}' [WireOptional] to append it to the format, or [WireIgnore] to leave it out");
 
     public static readonly DiagnosticDescriptor RequiredAfterOptional = Create(
-        "CLG005", "Required field after an optional one", "Field '{0}' follows an optional field, so it must be optional");
+        "CLG005",
+        "Required field after an optional one",
+        "Field '{0}' follows an optional field, so it must be optional");
 
     public static readonly DiagnosticDescriptor UnsupportedDefault = Create(
         "CLG006",

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace ClusterLog.Generators.Apis;
 
-/// <summary>Generates the codec of each <c>[WireRequest]</c>, and <c>ApiKey</c> and the registry from them all.</summary>
+/// <summary>Generates the codec of each <c>[WireRequest]</c>, and from them <c>ApiKey</c> and the registry.</summary>
 [Generator]
 internal sealed class ApiGenerator : IIncrementalGenerator
 {

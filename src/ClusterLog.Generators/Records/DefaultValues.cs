@@ -33,7 +33,8 @@ internal static class DefaultValues
             return Constant(constant.Value);
         }
 
-        return model.GetSymbolInfo(initializer).Symbol is { IsStatic: true } shared and (IFieldSymbol or IPropertySymbol)
+        var shared = model.GetSymbolInfo(initializer).Symbol;
+        return shared is { IsStatic: true } and (IFieldSymbol or IPropertySymbol)
             ? $"{shared.ContainingType.FullName()}.{shared.Name}"
             : throw new DeclarationException(Errors.UnsupportedDefault, member, member.Name);
 
@@ -48,8 +49,8 @@ internal static class DefaultValues
     /// <summary>A test that a value, written as {0}, differs from the default.</summary>
     public static string IsSet(ITypeSymbol type, string defaultValue) => type switch
     {
-        _ when type.WithoutNull() is not null =>
-            defaultValue == $"default({type.FullName()})" ? "{0} is not null" : $"{{0}} != {defaultValue}",
+        _ when defaultValue != "[]" && defaultValue != $"default({type.FullName()})" => $"{{0}} != {defaultValue}",
+        _ when type.WithoutNull() is not null => "{0} is not null",
         { Name: "ImmutableArray" } => "!{0}.IsDefaultOrEmpty",
         { Name: "IReadOnlyList" } => "{0}.Count > 0",
         { Name: "ReadOnlyMemory" or "ReadOnlySequence" } or IArrayTypeSymbol => "{0}.Length > 0",

@@ -70,7 +70,8 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
     {
         "bool" => new("bool", "reader.ReadBoolean()", "writer.Write({0})"),
         "double" => new("f64", "reader.ReadDouble()", "writer.Write({0})"),
-        "string" => new("str", Use<bool>("Interned") ? "reader.ReadName()" : "reader.ReadString()", "writer.Write({0})"),
+        "string" when Use<bool>("Interned") => new("str", "reader.ReadName()", "writer.Write({0})"),
+        "string" => new("str", "reader.ReadString()", "writer.Write({0})"),
         "System.Guid" => new("id", "WireId.Read(ref reader)", "WireId.Write(ref writer, {0})"),
         "byte[]" => new("bin", "reader.ReadBinary().ToArray()", "writer.WriteBinary({0})"),
         "System.ReadOnlyMemory<byte>" => new("bin", "reader.ReadBinary().ToArray()", "writer.WriteBinary({0}.Span)"),
@@ -88,13 +89,15 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         { IsTupleType: true } => new TupleType([.. type.TupleElements.Select(item => (item.Name, Of(item.Type)))], ""),
         { Name: "KeyValuePair", Arity: 2 } => new TupleType(
             [("Key", Of(type.TypeArguments[0])), ("Value", Of(type.TypeArguments[1]))], $"new {type.FullName()}"),
-        _ when type.FindAttribute("WireRecord") is not null =>
-            new CallType(type.Name, $"{type.FullName()}.Read(ref reader)", $"{type.FullName()}.Write(ref writer, {{0}})")
-            {
-                Definition = type,
-            },
+        _ when type.FindAttribute("WireRecord") is not null => Nested(type),
         _ => Id(type),
     };
+
+    private static CallType Nested(INamedTypeSymbol type) =>
+        new(type.Name, $"{type.FullName()}.Read(ref reader)", $"{type.FullName()}.Write(ref writer, {{0}})")
+        {
+            Definition = type,
+        };
 
     private CallType? Integer(ITypeSymbol type)
     {
@@ -142,7 +145,8 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         }
 
         var parameter = constructor.Parameters[0];
-        var field = new Field(RecordParser.FindProperty(type, parameter.Name)!, parameter.Name, Of(parameter.Type), null);
+        var wrapped = RecordParser.FindProperty(type, parameter.Name)!;
+        var field = new Field(wrapped, parameter.Name, Of(parameter.Type), null);
         var settable = type.GetMembers().OfType<IPropertySymbol>().Where(static p => p.SetMethod is not null);
         return settable.All(property => property.Name == field.Name) ? new(new(type, [field], false, false)) : null;
     }
@@ -185,7 +189,8 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         return options.Named<T>(option);
     }
 
-    private DeclarationException Unsupported(ITypeSymbol type) => new(Errors.UnsupportedType, member, member.Name, type);
+    private DeclarationException Unsupported(ITypeSymbol type) =>
+        new(Errors.UnsupportedType, member, member.Name, type);
 
     private DeclarationException InvalidOption(string option, string reason) =>
         new(Errors.InvalidOption, member, member.Name, option, reason);

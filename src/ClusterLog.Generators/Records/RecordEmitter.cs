@@ -13,9 +13,8 @@ internal static class RecordEmitter
             guards += string.Concat(fields
                 .Where(static field => field.Optional!.NullOmitsRest)
                 .Select(field => $"{value}.{field.Name} is not null && "));
-            var isSet = fields[0].Optional!.When is { } when
-                ? $"{value}.{when}"
-                : string.Join(" || ", fields.Select(field => field.Optional!.IsSet.Replace("{0}", $"{value}.{field.Name}")));
+            var tests = fields.Select(field => field.Optional!.IsSet.Replace("{0}", $"{value}.{field.Name}"));
+            var isSet = fields[0].Optional!.When is { } when ? $"{value}.{when}" : string.Join(" || ", tests);
             count = $"{guards}({isSet}) ? {end} : {count}";
         }
 
@@ -85,7 +84,7 @@ internal static class RecordEmitter
             code.Line($"{field.Property.Type.FullName()} {Field.Variable(field.Name)} = {read};");
     }
 
-    /// <summary>The runs of optional fields that are present together, each with the array length that includes it.</summary>
+    /// <summary>The groups of optional fields, each with the array length that includes it.</summary>
     private static List<(List<Field> Fields, int End)> OptionalGroups(RecordModel record)
     {
         var groups = new List<(List<Field> Fields, int End)>();

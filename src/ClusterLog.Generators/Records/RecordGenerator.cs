@@ -25,7 +25,9 @@ internal sealed class RecordGenerator : IIncrementalGenerator
                 var type = (INamedTypeSymbol)target.TargetSymbol;
                 var compilation = target.SemanticModel.Compilation;
                 return GeneratedFile.For(
-                    type, "Codec", () => Emit(begin(type, target.Attributes[0]), RecordParser.Parse(type, compilation)));
+                    type,
+                    "Codec",
+                    () => Emit(begin(type, target.Attributes[0]), RecordParser.Parse(type, compilation)));
             });
         context.RegisterSourceOutput(files, static (output, file) => file.AddTo(output));
     }
@@ -36,7 +38,8 @@ internal sealed class RecordGenerator : IIncrementalGenerator
         var access = record.Symbol.DeclaredAccessibility == Accessibility.Public ? "internal" : "public";
         code.Line($"{access} static int RequiredFieldCount => {record.RequiredCount};");
         code.Line();
-        code.Line($"{access} static {name} Read(ref WireReader reader) => ReadFields(ref reader, reader.ReadArrayHeader());");
+        code.Line($"{access} static {name} Read(ref WireReader reader) =>");
+        code.Line("    ReadFields(ref reader, reader.ReadArrayHeader());");
         code.Line();
         code.Open($"{access} static {name} ReadFields(ref WireReader reader, int count)");
         RecordEmitter.Read(code, record);
@@ -55,6 +58,6 @@ internal sealed class RecordGenerator : IIncrementalGenerator
     }
 
     // A public record keeps its codec internal, so it cannot implement the interface.
-    private static CodeWriter BeginRecord(INamedTypeSymbol type) =>
-        CodeWriter.ForType(type, type.DeclaredAccessibility == Accessibility.Public ? null : $"IWireFields<{type.Name}>");
+    private static CodeWriter BeginRecord(INamedTypeSymbol type) => CodeWriter.ForType(
+        type, type.DeclaredAccessibility == Accessibility.Public ? null : $"IWireFields<{type.Name}>");
 }

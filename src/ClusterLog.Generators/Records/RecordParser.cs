@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace ClusterLog.Generators.Records;
 
-/// <summary>Reads a record's fields from its declaration: the constructor's parameters, then marked properties.</summary>
+/// <summary>Finds a record's fields: the constructor's parameters, then marked properties.</summary>
 internal static class RecordParser
 {
     // The values of NullField.
@@ -51,7 +51,8 @@ internal static class RecordParser
         var properties = type.GetMembers().OfType<IPropertySymbol>()
             .Where(static property => property is { IsStatic: false, SetMethod: not null })
             .Where(property => parameters.All(parameter => parameter.Name.CamelCase() != property.Name.CamelCase()));
-        return parameters.Concat<ISymbol>(properties).Where(static member => member.FindAttribute("WireIgnore") is null);
+        return parameters.Concat<ISymbol>(properties)
+            .Where(static member => member.FindAttribute("WireIgnore") is null);
     }
 
     private static List<Field> ParseFields(INamedTypeSymbol type, List<ISymbol> members, Compilation compilation)
@@ -66,7 +67,8 @@ internal static class RecordParser
                 throw new DeclarationException(Errors.RequiredAfterOptional, member, member.Name);
             }
 
-            if (field.Optional is { WithPrevious: true } && (previous?.Optional is null || field.Optional.When is not null))
+            if (field.Optional is { WithPrevious: true }
+                && (previous?.Optional is null || field.Optional.When is not null))
             {
                 const string Reason = "it needs an optional field before it, and only a group's first field has When";
                 throw new DeclarationException(Errors.InvalidOption, member, member.Name, "WithPrevious", Reason);
@@ -84,7 +86,8 @@ internal static class RecordParser
         return fields;
     }
 
-    private static Field ParseField(IPropertySymbol property, ISymbol member, List<Field> earlier, Compilation compilation)
+    private static Field ParseField(
+        IPropertySymbol property, ISymbol member, List<Field> earlier, Compilation compilation)
     {
         var optional = member.FindAttribute("WireOptional");
         var parser = new FieldTypeParser(member, optional ?? member.FindAttribute("WireField"), compilation);
@@ -106,6 +109,12 @@ internal static class RecordParser
         }
 
         var defaultValue = DefaultValues.Of(member, type, compilation);
+        if (type.WithoutNull() is not null && defaultValue != $"default({type.FullName()})")
+        {
+            const string Reason = "a nullable field is null when it is absent";
+            throw new DeclarationException(Errors.InvalidOption, member, member.Name, "a default value", Reason);
+        }
+
         return field with
         {
             Optional = new(

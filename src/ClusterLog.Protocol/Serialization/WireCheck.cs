@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace ClusterLog.Protocol.Serialization;
 
-/// <summary>Checks of a value that was just read. Each returns the value, and fails the reader if it is invalid.</summary>
+/// <summary>Checks of a value that was just read. Each returns it, and fails the reader if it is invalid.</summary>
 internal static class WireCheck
 {
     public static T InRange<T>(ref WireReader reader, T value, T min, T max, string field)

@@ -17,6 +17,7 @@ public class DeclarationErrorTests
     [InlineData("partial record A([WireField(Inline = true)] int X);", "CLG008 at X: Field 'X' cannot use Inline")]
     [InlineData("partial record A([WireOptional(WithPrevious = true)] int X);", "cannot use WithPrevious")]
     [InlineData("partial record A([WireOptional(IfNull = NullField.WriteNil)] int X);", "cannot use IfNull")]
+    [InlineData("partial record A([WireOptional] int? X = 5);", "cannot use a default value")]
     [InlineData(
         "partial record A([WireCodec(typeof(A))] int X, int Y) { static int Read(ref WireReader r, int y) => y; }",
         "its parameter 'y' is not an earlier field")]

@@ -29,7 +29,8 @@ public class DeliveryBlockTests
         var batch = builder.Build().ToArray();
         Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Deliveries")), Convert.ToHexString(batch));
         var compacted = CompactedBatch.TryCompact(batch, record => record.Offset != 1)!;
-        Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.Deliveries.Compacted")), Convert.ToHexString(compacted));
+        Assert.Equal(
+            Convert.ToHexString(GoldenFrames.Of("Batch.Deliveries.Compacted")), Convert.ToHexString(compacted));
         Assert.Equal(Golden, Read(GoldenFrames.Of("Batch.Deliveries")));
         Assert.Equal([Golden[0], Golden[2]], Read(GoldenFrames.Of("Batch.Deliveries.Compacted")));
     }

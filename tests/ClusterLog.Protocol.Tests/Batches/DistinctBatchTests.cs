@@ -8,7 +8,8 @@ public class DistinctBatchTests
     [Fact]
     public void TryMake_OfTheGoldenBatch_GivesTheGoldenBytes()
     {
-        Assert.True(DistinctBatch.TryMake(GoldenFrames.Of("Batch.MessageIds"), record => record != 1, out var distinct).IsValid);
+        Assert.True(
+            DistinctBatch.TryMake(GoldenFrames.Of("Batch.MessageIds"), record => record != 1, out var distinct).IsValid);
         Assert.Equal(Convert.ToHexString(GoldenFrames.Of("Batch.MessageIds.Distinct")), Convert.ToHexString(distinct));
     }
 
