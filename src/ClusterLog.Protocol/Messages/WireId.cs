@@ -22,15 +22,6 @@ internal static class WireId
         return new Guid(bytes, bigEndian: true);
     }
 
-    /// <summary>Writes the id unless it is empty.</summary>
-    public static void WriteAppended(ref WireWriter writer, Guid id)
-    {
-        if (id != Guid.Empty)
-        {
-            Write(ref writer, id);
-        }
-    }
-
     public static void Write(ref WireWriter writer, Guid id)
     {
         Span<byte> bytes = stackalloc byte[SizeBytes];

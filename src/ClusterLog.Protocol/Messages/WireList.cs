@@ -57,10 +57,6 @@ internal static class WireList
         return ImmutableCollectionsMarshal.AsImmutableArray(entries);
     }
 
-    /// <summary>Reads a list of integers of 32 bits.</summary>
-    public static IReadOnlyList<int> ReadInts(ref WireReader reader) =>
-        Read(ref reader, static (ref WireReader entry) => entry.ReadInt32());
-
     /// <summary>Reads a list of integers of 64 bits.</summary>
     public static IReadOnlyList<long> ReadLongs(ref WireReader reader) =>
         Read(ref reader, static (ref WireReader entry) => entry.ReadInt64());
@@ -76,16 +72,6 @@ internal static class WireList
         foreach (var entry in entries)
         {
             write(ref writer, entry);
-        }
-    }
-
-    /// <summary>Writes a list of integers.</summary>
-    public static void WriteInts(ref WireWriter writer, IReadOnlyList<int> values)
-    {
-        writer.WriteArrayHeader(values.Count);
-        for (var i = 0; i < values.Count; i++)
-        {
-            writer.Write(values[i]);
         }
     }
 
