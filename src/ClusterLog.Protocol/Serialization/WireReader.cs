@@ -116,17 +116,13 @@ internal ref struct WireReader
     /// <summary>Reads a pair count. It never exceeds half the remaining bytes.</summary>
     public int ReadMapHeader() => ReadCount(MessagePackType.Map, "a map");
 
-    /// <summary>Offers an empty list for the next array of its type, so that decoding need not allocate one.</summary>
+    /// <summary>Offers an empty list for the next list that is read, so that decoding need not allocate one.</summary>
     public void OfferSpareList<T>(List<T> list) => _spareList = list;
 
-    /// <summary>The list from <see cref="OfferSpareList"/>, once; otherwise null.</summary>
+    /// <summary>Ends the offer of <see cref="OfferSpareList"/>, and returns its list if the type matches.</summary>
     public List<T>? TakeSpareList<T>()
     {
-        if (_spareList is not List<T> list)
-        {
-            return null;
-        }
-
+        var list = _spareList as List<T>;
         _spareList = null;
         return list;
     }
