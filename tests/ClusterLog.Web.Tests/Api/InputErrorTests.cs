@@ -78,6 +78,8 @@ public sealed class InputErrorTests(SecureCluster secure)
         });
 
         Assert.True(failures.IsEmpty, string.Join('\n', failures));
+        (await caller.SendAsync("POST topics/x/records", "{'records':[{'value':1,'priority':40}]}"))
+            .Has("detail", "priority must be less than or equal to 31; found 40.");
     }
 
     /// <summary>Requests that are well-formed, except for one input.</summary>

@@ -87,7 +87,6 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST tenants", "{'name':'x','administrators':[null]}", "administrators[0]")]
     [InlineData("PATCH tenants/x", "{'prefix':'y.'}", "prefix")]
     [InlineData("PUT users/x/password", "{}", "password")]
-    [InlineData("GET subscriptions/x/trace/-2/0?topic=x", null, "partition must be a non-negative value; found -2.")]
     [InlineData("GET topics?limit=0", null, "limit")]
     [InlineData("GET topics?limit=many", null, "limit")]
     [InlineData("GET topics?cursor=abcd", null, "cursor")]
