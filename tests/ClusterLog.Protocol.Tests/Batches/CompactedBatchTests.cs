@@ -126,10 +126,10 @@ public class CompactedBatchTests
     }
 
     [Theory]
-    [InlineData(RecordBatchHeader.RecordCountAt, -1, "0 to as many records")]
-    [InlineData(RecordBatchHeader.RecordCountAt, 4, "0 to as many records")]
-    [InlineData(RecordBatchHeader.LastOffsetDeltaAt, -1, "0 to as many records")]
-    [InlineData(RecordBatchHeader.LastOffsetDeltaAt, int.MaxValue, "0 to as many records")]
+    [InlineData(RecordBatchHeader.RecordCountAt, -1, "0 to 3 records; found -1")]
+    [InlineData(RecordBatchHeader.RecordCountAt, 4, "0 to 3 records; found 4")]
+    [InlineData(RecordBatchHeader.LastOffsetDeltaAt, -1, "offsets must have 0 to")]
+    [InlineData(RecordBatchHeader.LastOffsetDeltaAt, int.MaxValue, "offsets must have 0 to")]
     [InlineData(CompactedBatch.OriginalLengthAt, 72, "more than 72 bytes")]
     public void ValidateStored_OfASealedBatchThatBreaksARule_SaysWhich(int at, int value, string message)
     {

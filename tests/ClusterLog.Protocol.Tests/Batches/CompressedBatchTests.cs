@@ -90,13 +90,13 @@ public class CompressedBatchTests
     }
 
     [Theory]
-    [InlineData(RecordBatchHeader.PlainBytesAt, 0, "1 to 33554432 bytes once they are decompressed, found 0")]
+    [InlineData(RecordBatchHeader.PlainBytesAt, 0, "1 to 33554432 bytes; found 0")]
     [InlineData(RecordBatchHeader.PlainBytesAt, -1, "found -1")]
     [InlineData(RecordBatchHeader.PlainBytesAt, ProtocolLimits.DecompressedBytesMax + 1, "found 33554433")]
-    [InlineData(RecordBatchHeader.PlainBytesAt, 14, "3 records have at least 15 bytes, found 14")]
-    [InlineData(RecordBatchHeader.AttributesAt, 6, "compression 6 is not known")]
-    [InlineData(RecordBatchHeader.AttributesAt, 7, "compression 7 is not known")]
-    [InlineData(RecordBatchHeader.AttributesAt, 0, "with compression 0 the header gives the records 0 to 0 bytes")]
+    [InlineData(RecordBatchHeader.PlainBytesAt, 14, "3 records need at least 15 bytes; found 14")]
+    [InlineData(RecordBatchHeader.AttributesAt, 6, "compression 6 is unknown")]
+    [InlineData(RecordBatchHeader.AttributesAt, 7, "compression 7 is unknown")]
+    [InlineData(RecordBatchHeader.AttributesAt, 0, "0, the uncompressed size in the header must be 0 to 0 bytes")]
     public void TryOpen_OfASizeThatCannotBe_RefusesItBeforeItTakesMemory(int at, int value, string message)
     {
         var batch = Sealed(GoldenFrames.Of("Batch.Brotli"), at, value);
@@ -116,7 +116,7 @@ public class CompressedBatchTests
     {
         var validation = RecordBatchReader.TryOpen(Sealed(GoldenFrames.Of("Batch.Brotli"), at, value), out _);
         Assert.Equal(ErrorCode.InvalidBatch, validation.Error);
-        Assert.Contains("the records are no ", validation.Message, StringComparison.Ordinal);
+        Assert.Contains("the records do not decompress with ", validation.Message, StringComparison.Ordinal);
     }
 
     [Fact]

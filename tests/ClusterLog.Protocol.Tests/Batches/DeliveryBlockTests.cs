@@ -141,7 +141,9 @@ public class DeliveryBlockTests
         Refuses("a time of 0 to 253402300799999 ms, found -1", (ref writer) => writer.WriteRaw([0x93, 0xC0, 0xFF, 0xC0]));
         Refuses("the end of the block, found 1 more bytes", (ref writer) => writer.WriteRaw([0x93, 0xC0, 0xC0, 0xC0, 0xC0]));
         Refuses("found the end of the input", (ref writer) => writer.WriteRaw([]));
-        Refuses("a client may not say that records were left out", (ref writer) => writer.WriteRaw([0x95, 0xC0, 0xC0, 0xC0, 0xC0, 4]));
+        Refuses(
+            "a client may not set the produced record count",
+            (ref writer) => writer.WriteRaw([0x95, 0xC0, 0xC0, 0xC0, 0xC0, 4]));
         Refuses("a message id of at most 255 bytes, found one of 256", (ref writer) =>
         {
             writer.WriteRaw([0x94, 0xC0, 0xC0, 0xC0]);
@@ -178,7 +180,7 @@ public class DeliveryBlockTests
         Assert.Equal(batch.Length, HeaderOf(batch).RecordsAt);
         var validation = RecordBatchValidator.Validate(batch);
         Assert.Equal(ErrorCode.InvalidBatch, validation.Error);
-        Assert.Contains($"a delivery block of {(uint)blockBytes} bytes", validation.Message, StringComparison.Ordinal);
+        Assert.Contains($"its length is {(uint)blockBytes} bytes", validation.Message, StringComparison.Ordinal);
     }
 
     [Fact]

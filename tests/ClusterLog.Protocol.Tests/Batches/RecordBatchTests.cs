@@ -122,7 +122,7 @@ public class RecordBatchTests
         Assert.True(RecordBatchReader.TryOpen(longer, out var reader).IsValid);
         Assert.True(reader.TryRead(out _));
         Assert.False(reader.TryRead(out _));
-        Assert.Contains("1 bytes after its 1 records", reader.Error, StringComparison.Ordinal);
+        Assert.Contains("1 unexpected bytes after its 1 records", reader.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -231,8 +231,7 @@ internal sealed partial class MetadataService
                 return true;
             },
             timeout,
-            $"{whatIsDone}, but this broker did not apply the change within the remaining "
-            + $"{timeout.TotalMilliseconds:F0} ms.",
+            $"{whatIsDone}, but this broker did not apply it within the remaining {timeout.TotalMilliseconds:F0} ms.",
             cancellationToken);
 
     private async Task<T> WaitAsync<T>(

@@ -146,9 +146,7 @@ internal sealed class BatchAppender
 
         if (work.MessageIds is not null && !MessageIds.IsWhole)
         {
-            work.Fail(
-                ErrorCode.LeaderNotAvailable,
-                $"The leader of {Address} is still loading the message ids for deduplication.");
+            work.Fail(ErrorCode.LeaderNotAvailable, $"The leader of {Address} is still loading the message ids.");
         }
         else if (work.MessageIds is not null && !MessageIds.HasRoom)
         {

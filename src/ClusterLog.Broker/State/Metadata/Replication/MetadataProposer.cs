@@ -15,6 +15,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// </summary>
 internal sealed class MetadataProposer
 {
+    private const string Uncertain = "The change may or may not have been applied";
+
     private readonly MetadataOptions _options;
     private readonly IMetadataGroup _group;
     private readonly IPeerRequests _peers;
@@ -67,16 +69,14 @@ internal sealed class MetadataProposer
         }
 
         var outcomeUnknown = false;
-        var last = MetadataAttempt.Failed(
-            ErrorCode.MetadataNotAvailable, "the timeout expired before the first attempt", outcomeUnknown: false);
+        var last = MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, "the timeout expired", outcomeUnknown: false);
         for (var left = timeout; left > TimeSpan.Zero; left = timeout - _time.GetElapsedTime(started))
         {
             last = await TryAsync(command, left, cancellationToken);
             if (last.Result is { } result)
             {
                 return outcomeUnknown && result.Error == ErrorCode.TopicRecreated
-                    ? throw new BrokerException(
-                        ErrorCode.RequestTimedOut, $"The change may or may not have been applied. {result.Message}")
+                    ? throw new BrokerException(ErrorCode.RequestTimedOut, $"{Uncertain}. {result.Message}")
                     : (result, outcomeUnknown);
             }
 
@@ -94,8 +94,7 @@ internal sealed class MetadataProposer
         }
 
         throw outcomeUnknown
-            ? new BrokerException(
-                ErrorCode.RequestTimedOut, $"The change may or may not have been applied: {last.Reason}")
+            ? new BrokerException(ErrorCode.RequestTimedOut, $"{Uncertain}: {last.Reason}")
             : new BrokerException(last.Code, last.Reason, (int)_options.RetryDelay.TotalMilliseconds);
     }
 
