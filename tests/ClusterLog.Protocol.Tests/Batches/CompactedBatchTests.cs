@@ -130,7 +130,7 @@ public class CompactedBatchTests
     [InlineData(RecordBatchHeader.RecordCountAt, 4, "0 to 3 records; found 4")]
     [InlineData(RecordBatchHeader.LastOffsetDeltaAt, -1, "offsets must have 0 to")]
     [InlineData(RecordBatchHeader.LastOffsetDeltaAt, int.MaxValue, "offsets must have 0 to")]
-    [InlineData(CompactedBatch.OriginalLengthAt, 72, "more than 72 bytes")]
+    [InlineData(CompactedBatch.OriginalLengthAt, 72, "must exceed 72 bytes")]
     public void ValidateStored_OfASealedBatchThatBreaksARule_SaysWhich(int at, int value, string message)
     {
         byte[] batch = [.. GoldenFrames.Of("Batch.Compacted")];
