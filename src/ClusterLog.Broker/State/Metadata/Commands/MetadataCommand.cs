@@ -83,7 +83,9 @@ internal sealed record JoinBrokerCommand(BrokerInfo Broker, long ReplacedDirecto
         return new(broker, replaced);
     }
 
+#pragma warning disable CA1822 // The generated codec calls it on an instance.
     public int CountFields() => FieldCount;
+#pragma warning restore CA1822
 
     public void WriteFields(ref WireWriter writer)
     {
