@@ -96,9 +96,18 @@ public sealed class QueueTests(SecureCluster secure)
         await _admin.OkAsync("PUT topics/pinned/partitions/0/move", "{'brokers':[1]}");
         await _admin.OkAsync("PUT topics/pinned/partitions/1/move", "{'brokers':[2]}");
         await WebCluster.UntilAsync(async () => (await _admin.OkAsync("GET topics/pinned"))["partitions/leader"] == "1,2");
-        await _admin.OkAsync("POST subscriptions", "{'name':'pinned','topic':'pinned'}");
-        await _admin.OkAsync("POST topics/pinned/records", "{'records':[{'value':'a','partition':0},{'value':'a','partition':1}]}");
-        (await ReceiveAsync("subscriptions/pinned", ",'limit':9")).Has("items/record/value", "a");
+        await _admin.OkAsync("POST subscriptions", "{'name':'pinned','topic':'pinned','settings':{'lease':'10m'}}");
+
+        // If the first leader is slow to answer, the second is asked too, so such a round is repeated.
+        const string OneEach = "{'records':[{'value':'a','partition':0},{'value':'a','partition':1}]}";
+        Reply? received = null;
+        await WebCluster.UntilAsync(async () =>
+        {
+            await _admin.OkAsync("POST topics/pinned/records", OneEach);
+            received = await ReceiveAsync("subscriptions/pinned", ",'limit':9");
+            return received["items/record/value"] != "a,a";
+        });
+        received!.Has("items/record/value", "a");
     }
 
     [Fact]
