@@ -3,12 +3,12 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Client.Testing.Tests;
 
 /// <summary>A subscription to a pattern of topics, with real brokers.</summary>
+[Trait("Category", "Sweep")]
 public sealed class PatternSubscriptionsTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Work_OnTopicsThatComeAndGo_DoesEachRecordAndRedrivesWhereItCameFrom()
     {
         await using var cluster = await TestCluster.StartAsync(

@@ -4,6 +4,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Client.Testing.Tests;
 
 /// <summary>Redrive jobs, and the rule that a letter is removed only with a delivery that can still happen.</summary>
+[Trait("Category", "Sweep")]
 public sealed class RedriveJobTests : IAsyncLifetime
 {
     private const int TimeoutMs = 180_000;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Server.Tests;
 
+[Trait("Category", "Sweep")]
 public sealed class RestartingBrokerTests : IAsyncDisposable
 {
     private readonly string _data = Directory.CreateTempSubdirectory("clusterlog-restart-").FullName;
@@ -26,7 +27,6 @@ public sealed class RestartingBrokerTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Metadata_DamagedWhileTheBrokerRuns_ComesBackAsAnotherReplicaWithoutAnyone()
     {
         await StartAsync();

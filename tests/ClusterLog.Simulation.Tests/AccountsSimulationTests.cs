@@ -3,6 +3,7 @@ using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Tests;
 
+[Trait("Category", "Sweep")]
 public class AccountsSimulationTests
 {
     [Fact]

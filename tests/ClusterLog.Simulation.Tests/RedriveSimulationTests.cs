@@ -2,6 +2,7 @@ using ClusterLog.Simulation.Workload;
 
 namespace ClusterLog.Simulation.Tests;
 
+[Trait("Category", "Sweep")]
 public sealed class RedriveSimulationTests
 {
     [Theory]

@@ -7,6 +7,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>Topics of real brokers whose settings change while they are in use.</summary>
+[Trait("Category", "Sweep")]
 public sealed class AlteredTopicTests
 {
     private const string Topic = "t";

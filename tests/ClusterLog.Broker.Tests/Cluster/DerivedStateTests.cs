@@ -6,6 +6,7 @@ using ClusterLog.Client;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>A broker gives the same answers after its derived files are damaged or its size settings change.</summary>
+[Trait("Category", "Sweep")]
 public sealed class DerivedStateTests
 {
     private const int Keys = 16_000;

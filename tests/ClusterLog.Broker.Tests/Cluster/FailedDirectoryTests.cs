@@ -10,6 +10,7 @@ using ClusterLog.Storage.Disk;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>Three brokers of two disks each, of which one fails: what is on the other is served all the while.</summary>
+[Trait("Category", "Sweep")]
 public sealed class FailedDirectoryTests
 {
     private const int Partitions = 6;
@@ -110,7 +111,6 @@ public sealed class FailedDirectoryTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Directory_WithTheMetadataIsReplacedAndComesBackAlone_TakesPartAsAnotherAfterARestart()
     {
         await using var cluster = await StartAsync();

@@ -9,6 +9,7 @@ namespace ClusterLog.Broker.Tests.Cluster;
 /// Partitions of five real brokers move while one producer and one consumer go on: nothing is lost, doubled or out of order,
 /// and every move comes to its end.
 /// </summary>
+[Trait("Category", "Sweep")]
 public sealed class MovingPartitionsTests
 {
     private const string Topic = "t";
@@ -35,7 +36,6 @@ public sealed class MovingPartitionsTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Move_ToThreeOthersWhileTheirLeaderStops_EndsThereWithEveryRecord()
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
@@ -122,7 +122,6 @@ public sealed class MovingPartitionsTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Broker_ThatIsGone_HasItsReplicasRebuiltOnOthers()
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, options =>

@@ -6,6 +6,7 @@ using ClusterLog.Storage.Foundation;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>Groups with nothing to do stop their clocks, and start them again when it matters.</summary>
+[Trait("Category", "Sweep")]
 public sealed class QuietGroupsTests
 {
     private const int Partitions = 30;
@@ -37,7 +38,6 @@ public sealed class QuietGroupsTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Produce_ToAQuietGroup_IsCommittedAndLetsItFallQuietAgain()
     {
         await using var cluster = await StartQuietAsync();
@@ -61,7 +61,6 @@ public sealed class QuietGroupsTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Follower_DownAndBack_HoldsWhatWasWrittenWithoutIt()
     {
         await using var cluster = await StartQuietAsync();

@@ -5,6 +5,7 @@ using ClusterLog.Client;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>What brokers find on their disks when they come back, and how they get going again.</summary>
+[Trait("Category", "Sweep")]
 public sealed class RestartTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -5,6 +5,7 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 
+[Trait("Category", "Sweep")]
 public sealed class ReturningBrokerTests
 {
     private const string Token = "a token of the tests";

@@ -11,7 +11,6 @@ namespace ClusterLog.Broker.Tests.Cluster;
 public sealed partial class TieredStorageTests
 {
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Objects_AfterAConversionAndARotation_AreRewrittenAndReported()
     {
         await StartAsync(static options => options.TieredStorage.RewriteBytesPerSecond = 0);
@@ -72,7 +71,6 @@ public sealed partial class TieredStorageTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Cluster_GivenNewKeysAndEmptyDisks_KeepsNoEarlierCopy()
     {
         await StartAsync(options => options.Encryption.KeyFile = options.BrokerId == 1 ? NewKeyFile() : "", brokers: 3);

@@ -13,7 +13,6 @@ public sealed partial class TieredStorageTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Sweep")]
     public async Task Import_WithALongLocalRetention_WaitsForTheStoreAndKeepsNothingOnDisk(bool keepsAges)
     {
         await StartMountedAsync(brokers: 1);

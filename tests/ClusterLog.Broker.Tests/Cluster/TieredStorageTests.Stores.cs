@@ -19,7 +19,6 @@ public sealed partial class TieredStorageTests
     private string ClusterFolder => Directory.GetDirectories(Path.Combine(Store, "tiered")).Single();
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Upload_UnmountedDuringAPutAndAtTheNextStart_KeepsTheRecordsUntilTheStoreReturns()
     {
         await StartMountedAsync(brokers: 1);
@@ -90,7 +89,6 @@ public sealed partial class TieredStorageTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Category", "Sweep")]
     public async Task LocalRetention_OfAnEmptiedStoreOrAReplacedObject_UploadsTheRecordsAgain(bool isEmptied)
     {
         await StartMountedAsync(brokers: 1);

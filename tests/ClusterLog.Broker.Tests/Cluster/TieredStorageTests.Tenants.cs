@@ -8,7 +8,6 @@ namespace ClusterLog.Broker.Tests.Cluster;
 public sealed partial class TieredStorageTests
 {
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Upload_AtATenantsLimit_FreesSpaceAndKeepsTheRecords()
     {
         const int RecordBytes = 10_000;

@@ -10,6 +10,7 @@ using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 
+[Trait("Category", "Sweep")]
 public sealed partial class TieredStorageTests : IAsyncDisposable
 {
     private const int Records = 100;
@@ -139,7 +140,7 @@ public sealed partial class TieredStorageTests : IAsyncDisposable
     {
         await StartAsync();
         await AssertRefusedAsync("need remote.storage=true", () => AlterAsync("local.retention.time=1h"));
-        await AssertRefusedAsync("true or false", () => AlterAsync("remote.storage=maybe"));
+        await AssertRefusedAsync("'true' or 'false'", () => AlterAsync("remote.storage=maybe"));
         await AlterAsync("remote.storage=TRUE local.retention.bytes=-2 local.retention.ms=-2");
         await AssertRefusedAsync("with cleanup=compact", () => AlterAsync("cleanup=compact"));
         await AssertRefusedAsync("with durability=memory", () => AlterAsync("durability=memory"));

@@ -7,6 +7,7 @@ namespace ClusterLog.Broker.Tests.Native;
 /// earlier tests left running would be counted too.
 /// </summary>
 [Collection(AloneCollection.Name)]
+[Trait("Category", "Sweep")]
 public sealed class OwnProcessTests
 {
     /// <summary>A category that <c>dotnet test</c> leaves to this class.</summary>

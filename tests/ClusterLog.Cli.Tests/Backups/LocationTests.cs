@@ -9,6 +9,7 @@ using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Cli.Tests.Backups;
 
+[Trait("Category", "Sweep")]
 public sealed class LocationTests : BackupTestBase
 {
     [Fact]
@@ -132,7 +133,6 @@ public sealed class LocationTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Prune_WithAKey_DeletesAnUnencryptedBackupOfRelease020()
     {
         await ProduceAsync(Record("a"));
@@ -147,7 +147,6 @@ public sealed class LocationTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Prune_BackupOfRelease020UnderAnotherKey_IsKeptWithAWarningAndDeletedAsUnknown()
     {
         var (leaked, key) = (await CreateKeyAsync("leaked"), await CreateKeyAsync("new"));

@@ -5,12 +5,12 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Tests.Backups;
 
+[Trait("Category", "Sweep")]
 public sealed class RestoreTests : BackupTestBase
 {
     [Theory]
     [InlineData("t")]
     [InlineData("t.#")]
-    [Trait("Category", "Sweep")]
     public async Task Restore_IntoANewCluster_KeepsQueuesGroupsAndAccounts(string subscribed)
     {
         await Client.Admin.Security.CreateUserAsync("ann", password: null, ["ops"], Token);

@@ -5,6 +5,7 @@ using static ClusterLog.Client.Testing.Tests.Spooling.SpoolFixture;
 
 namespace ClusterLog.Client.Testing.Tests.Spooling;
 
+[Trait("Category", "Sweep")]
 public sealed class SpoolForwardingTests : IAsyncLifetime
 {
     private readonly SpoolFixture _fixture = new();

@@ -8,6 +8,7 @@ namespace ClusterLog.Conventions.Tests.Documents;
 /// The snippets of the queue guides do their work with a real broker. Several of them work until they are interrupted: each of these gets a
 /// task, and is interrupted when its subscription has nothing left.
 /// </summary>
+[Trait("Category", "Sweep")]
 public partial class QueuesPageTests
 {
     // The record that the page traces.

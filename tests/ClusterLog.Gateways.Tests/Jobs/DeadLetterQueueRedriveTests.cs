@@ -8,6 +8,7 @@ using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 namespace ClusterLog.Gateways.Tests.Jobs;
 
 /// <summary>Redrives of letters that wait in a queue with consumers and move tasks of its own.</summary>
+[Trait("Category", "Sweep")]
 public class DeadLetterQueueRedriveTests(SecureCluster secure)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

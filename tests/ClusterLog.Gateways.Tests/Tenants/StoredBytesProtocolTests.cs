@@ -11,6 +11,7 @@ using RabbitMQ.Client.Exceptions;
 
 namespace ClusterLog.Gateways.Tests.Tenants;
 
+[Trait("Category", "Sweep")]
 public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(secure)
 {
     private const int BodyBytes = 50_000;
@@ -20,7 +21,6 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
     private string Beside => $"{Neighbour}-q";
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Send_AtTheLimit_FailsInEachProtocol_UntilWorkersDrainTheQueue()
     {
         var drivers = ContractUser.Protocols.Keys.ToDictionary(static name => name, User.Open);
@@ -54,7 +54,6 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Usage_OfMessagesAcknowledgedBehindAnOlderOne_IsFreed()
     {
         const int Messages = 5;
@@ -120,7 +119,6 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task AmqpPublish_ToAnExchange_IsNackedUnlessTheFullQueueIsAnotherTenants()
     {
         await CreateQueuesAsync();
@@ -162,7 +160,6 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Push_AtTheLimit_DeliversAndAcknowledges()
     {
         await using var endpoint = await PushEndpoint.StartAsync();
@@ -180,7 +177,6 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Reply_AtTheLimit_FailsTheAttemptAndTheRequestTimesOut()
     {
         await CreateQueuesAsync();

@@ -17,6 +17,7 @@ using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 namespace ClusterLog.Gateways.Tests.Tls;
 
 /// <summary>The broker trusts its own intermediate and the company's root, and maps SPIFFE ids to users.</summary>
+[Trait("Category", "Sweep")]
 public sealed class CertificateLoginTests : IDisposable
 {
     private readonly TestPki _pki = new();
@@ -77,7 +78,6 @@ public sealed class CertificateLoginTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Certificate_FromAnotherIntermediate_EndsWithAnyAdminRightsAndIsAuditedWithTheReason()
     {
         const string Reason = "an intermediate CA that is not in Tls.CaFile";

@@ -5,6 +5,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Tests.Controllers.Balancing;
 
 /// <summary>Where leaders are after brokers have come and gone.</summary>
+[Trait("Category", "Sweep")]
 public sealed class LeaderBalancingTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -11,6 +11,7 @@ using static ClusterLog.Broker.Tests.Controllers.Recovery.Disaster;
 
 namespace ClusterLog.Broker.Tests.Controllers.Recovery;
 
+[Trait("Category", "Sweep")]
 public sealed class LostMajorityTests
 {
     private const int TimeoutMs = 90_000;
@@ -43,7 +44,6 @@ public sealed class LostMajorityTests
     }
 
     [Fact(Timeout = TimeoutMs)]
-    [Trait("Category", "Sweep")]
     public async Task Recover_TwoOfFiveWithUnequalLogs_ReconcilesOffsetsTransactionsAndDeadLetters()
     {
         await using var cluster = await StartClusterAsync(5);
@@ -127,7 +127,6 @@ public sealed class LostMajorityTests
     }
 
     [Fact(Timeout = TimeoutMs)]
-    [Trait("Category", "Sweep")]
     public async Task Recover_InterruptedOnEncryptedDirectories_RefusesToStartAndResumes()
     {
         await using var cluster = await StartClusterAsync(2, static options =>

@@ -10,6 +10,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Broker.Tests.Foundation.Telemetry;
 
 /// <summary>What real brokers tell of topics, partitions and groups when they are scraped.</summary>
+[Trait("Category", "Sweep")]
 public sealed partial class ScrapeTests
 {
     private const int Partitions = 4;
@@ -95,7 +96,6 @@ public sealed partial class ScrapeTests
     }
 
     [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Scrape_WithoutAMajority_NamesThePartitionsAndNoOthers()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

@@ -37,7 +37,7 @@ public sealed class BrokerStateTests
     public void Apply_RemoveBrokerWithReplicas_IsRefusedWithTheirList()
     {
         Register(1, 2);
-        AssertRefused(ErrorCode.MetadataNotAvailable, new RemoveBrokerCommand(2), "has no id");
+        AssertRefused(ErrorCode.MetadataNotAvailable, new RemoveBrokerCommand(2), "until the cluster has an id");
         Assert.True(Apply(new NameClusterCommand(5, [1])).IsOk);
         Apply(new CreateTopicCommand("a", 12, 1, 1, [.. Enumerable.Repeat<ImmutableArray<int>>([2], 12)]));
         AssertRefused(ErrorCode.BrokerNotEmpty, new RemoveBrokerCommand(2), "12 replicas: a/0, a/1, ");
@@ -116,7 +116,7 @@ public sealed class BrokerStateTests
         AssertRefused(ErrorCode.InvalidArgument, new SetMetadataVotersCommand([1], []), "[]");
         Assert.True(Apply(new SetMetadataVotersCommand([1], [1, 2])).IsOk);
         Assert.True(Apply(new SetMetadataVotersCommand([1], [1, 2])).IsOk);
-        AssertRefused(ErrorCode.BrokerNotEmpty, new RemoveBrokerCommand(2), "votes");
+        AssertRefused(ErrorCode.BrokerNotEmpty, new RemoveBrokerCommand(2), "is a voter of the metadata log");
         Assert.Equal([1, 2], _state.Snapshot.MetadataVoters);
         var copy = MetadataSnapshotCodec.Decode(MetadataSnapshotCodec.Encode(_state.Snapshot));
         Assert.Equal(_state.Snapshot.MetadataVoters, copy.MetadataVoters);

@@ -11,6 +11,7 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.Tests.Replication.Shards;
 
 /// <summary>A disk that fills up: writes are refused for the time being, reads go on, and room again is enough.</summary>
+[Trait("Category", "Sweep")]
 public sealed class FullDiskTests
 {
     private static readonly string Filling = new('x', 30 << 10);

@@ -11,6 +11,7 @@ using static ClusterLog.Broker.Tests.Services.Authentication.LoginCluster;
 
 namespace ClusterLog.Broker.Tests.Services.Authentication;
 
+[Trait("Category", "Sweep")]
 public sealed class TokenTests : IAsyncDisposable
 {
     private readonly LoginCluster _login = new();

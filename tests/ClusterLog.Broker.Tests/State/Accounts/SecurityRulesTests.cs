@@ -112,7 +112,7 @@ public class SecurityRulesTests
         Assert.EndsWith("Change = SetPassword }", command.ToString(), StringComparison.Ordinal);
         Assert.Equal(FeatureLevel.Security, FeatureGate.Needed(command).Level);
         command = new(1, new(SecurityAction.CreateAccessKey, "ann") { KeyId = "id", KeySecret = "secret" });
-        Assert.EndsWith("Change = CreateAccessKey id }", command.ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("Change = CreateAccessKey }", command.ToString(), StringComparison.Ordinal);
         Assert.Equal(FeatureLevel.Gateways, FeatureGate.Needed(command).Level);
     }
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.MessageIds;
 
+[Trait("Category", "Sweep")]
 public sealed class MessageIdArchiveTests : IDisposable
 {
     private const long WindowMs = 1_000;

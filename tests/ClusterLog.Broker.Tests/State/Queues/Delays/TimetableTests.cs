@@ -86,7 +86,8 @@ public sealed class TimetableTests : IDisposable
             _file.WriteAt(200 * RecordBytes, [0xff]);
         }
 
-        Assert.Contains("checksum", Assert.Throws<IOException>(() => Exchange([], RunRecords)).Message, StringComparison.Ordinal);
+        var error = Assert.Throws<IOException>(() => Exchange([], RunRecords));
+        Assert.Contains("Checksum mismatch", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

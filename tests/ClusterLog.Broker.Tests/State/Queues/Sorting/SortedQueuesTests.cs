@@ -11,6 +11,7 @@ using RecordHeader = ClusterLog.Protocol.Batches.RecordHeader;
 namespace ClusterLog.Broker.Tests.State.Queues.Sorting;
 
 /// <summary>Workers of subscriptions whose records do not go by their offsets alone, over real connections.</summary>
+[Trait("Category", "Sweep")]
 public sealed class SortedQueuesTests(DefaultBroker broker) : IClassFixture<DefaultBroker>
 {
     /// <summary>A wait that no test sits out.</summary>
