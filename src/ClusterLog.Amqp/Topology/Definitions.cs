@@ -43,8 +43,28 @@ internal static class Definitions
                 .First(static pair => !JsonElement.DeepEquals(pair.First.Value, pair.Second.Value));
             var kept = JsonSerializer.SerializeToElement(hideNames(current), Json).GetProperty(given.Name);
             throw AmqpException.Precondition(
-                $"inequivalent arg '{given.Name}' for {what}: received {given.Value.GetRawText()} "
-                + $"but current is {kept.GetRawText()}");
+                $"inequivalent arg '{ArgumentName(given.Name)}' for {what}: "
+                + $"received {ArgumentValue(given.Name, given.Value)} "
+                + $"but current is {ArgumentValue(given.Name, kept)}");
         }
     }
+
+    /// <summary>The name that AMQP clients know a stored field by.</summary>
+    private static string ArgumentName(string field) => field switch
+    {
+        "type" or "durable" or "exclusive" or "internal" => field,
+        "autoDelete" => "auto_delete",
+        "alternateExchange" => "alternate-exchange",
+        "rejectsPublish" => "x-overflow",
+        "replicas" => "x-quorum-initial-group-size",
+        _ => $"x-{JsonNamingPolicy.KebabCaseLower.ConvertName(field)}",
+    };
+
+    private static string ArgumentValue(string field, JsonElement value) => (field, value.GetRawText()) switch
+    {
+        (_, "null") or ("replicas" or "maxPriority", "0") => "none",
+        ("rejectsPublish", _) => value.GetBoolean() ? "'reject-publish'" : "'drop-head'",
+        ("messageTtl", _) when value.GetInt64() == QueueDefinition.ZeroTtlMs => $"'0' or '{value}'",
+        (_, var json) => $"'{(value.ValueKind == JsonValueKind.String ? value.GetString() : json)}'",
+    };
 }

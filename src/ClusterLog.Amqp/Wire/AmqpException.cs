@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
@@ -6,7 +7,7 @@ using ClusterLog.Protocol.Text;
 namespace ClusterLog.Amqp.Wire;
 
 /// <summary>An error that closes a channel or the connection.</summary>
-internal sealed class AmqpException(ReplyCode code, string message) : Exception(message)
+internal sealed partial class AmqpException(ReplyCode code, string message) : Exception(message)
 {
     public ReplyCode Code => code;
 
@@ -30,5 +31,9 @@ internal sealed class AmqpException(ReplyCode code, string message) : Exception(
             ErrorCode.ShuttingDown or ErrorCode.AuthenticationRequired or ErrorCode.AuthenticationFailed => ReplyCode.ConnectionForced,
             _ => error.IsTransient ? ReplyCode.ResourceError : ReplyCode.PreconditionFailed,
         },
-        error.Message);
+        NativeRequestSuffix().Replace(error.Message, ""));
+
+    /// <summary>The native request and address that end a broker's error. An AMQP client used neither.</summary>
+    [GeneratedRegex(@" \(\w+, broker [^()]+\)\.$")]
+    private static partial Regex NativeRequestSuffix();
 }

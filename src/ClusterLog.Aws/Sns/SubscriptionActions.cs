@@ -171,9 +171,9 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
             // The broker checks this too, but clients know SNS's wording.
             var problem = Arn.Resource(endpoint, "sqs") is not { } queue
                 || !SnsValue.IsName(call.WithoutTenantDots(queue, QueueNames.Of(queue)), 80)
-                ? "SQS endpoint ARN"
+                ? "SQS endpoint ARN: Endpoint must be a queue's ARN, such as arn:aws:sqs:REGION:ACCOUNT:NAME"
                 : topic.IsFifo || !Queue.IsFifoName(queue) ? null
-                : "Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
+                : "Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
             if (problem is not null)
             {
                 throw AwsException.Invalid($"Invalid parameter: {problem}");

@@ -18,7 +18,9 @@ internal sealed record Topic(CatalogEntry Entry, Definition Definition)
 
     public static CatalogKey KeyOf(string name) => SnsTopicDefinition.KeyOf(name);
 
-    public static string NameIn(Parameters arn) => Arn.Resource(arn.Required, "sns") ?? throw AwsException.Invalid($"Invalid parameter: {arn.Name}");
+    public static string NameIn(Parameters arn) => Arn.Resource(arn.Required, "sns")
+        ?? throw AwsException.Invalid(
+            $"Invalid parameter: {arn.Name} must be a topic's ARN, such as arn:aws:sns:REGION:ACCOUNT:NAME");
 
     public static Topic? Find(AwsCall call, string name, AclOperation right = AclOperation.Describe)
     {

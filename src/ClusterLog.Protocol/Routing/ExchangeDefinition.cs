@@ -90,7 +90,7 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     {
         Require(
             Type is "direct" or "fanout" or "topic" or "headers",
-            $"unknown exchange type '{PrintableText.Shorten(Type)}'");
+            $"unknown exchange type '{PrintableText.Shorten(Type)}'; the types are direct, fanout, topic and headers");
         Require(Name.Length > 0 && AmqpValues.IsShort(Name), "the name of an exchange must have 1 to 255 bytes");
         Require(VirtualHost.Length > 0 && AmqpValues.IsShort(VirtualHost), "a virtual host must have 1 to 255 bytes");
         Require(!Name.StartsWith("amq.", StringComparison.Ordinal), "the prefix 'amq.' is reserved");

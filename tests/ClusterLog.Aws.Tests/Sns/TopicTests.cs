@@ -186,6 +186,18 @@ public sealed class TopicTests(AwsCluster aws)
         Assert.Equal("ServiceUnavailable", await CodeAsync(sns.PublishAsync(topic, "x", Token)));
     }
 
+    [Fact]
+    public async Task Subscribe_UnsuitableEndpoint_SaysWhy()
+    {
+        var topic = await CreateAsync("unsuitable-endpoint");
+
+        var malformed = await Assert.ThrowsAsync<InvalidParameterException>(() => SubscribeAsync(topic, "queue"));
+        var fifo = await Assert.ThrowsAsync<InvalidParameterException>(() => SubscribeAsync(topic, ArnOf("q.fifo")));
+
+        Assert.Contains("Endpoint must be a queue's ARN", malformed.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Invalid parameter: Endpoint Reason: FIFO", fifo.Message, StringComparison.Ordinal);
+    }
+
     private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");
 
     private async Task<string> CreateAsync(string name, params (string, string)[] attributes) =>

@@ -67,8 +67,17 @@ internal sealed class RouteRules
     private static bool IsAboutRoutes(CatalogChange change) => change.Action != CatalogAction.Check
         && (RouteDefinition.IsKind(change.Entry.Key.Kind) || change.Entry.Key.Kind == ExchangeDefinition.BoundKind);
 
-    private static BrokerException Invalid(CatalogKey key, string problem) =>
-        new(ErrorCode.InvalidArgument, $"The catalog entry {key} is invalid: {problem}.");
+    private static BrokerException Invalid(CatalogKey key, string problem)
+    {
+        var what = key.Kind switch
+        {
+            ExchangeDefinition.Kind => $"exchange '{PrintableText.Shorten(key.Resource)}'",
+            BindingDefinition.Kind => $"binding of exchange '{PrintableText.Shorten(key.Resource)}'",
+            SnsTopicDefinition.Kind => "SNS topic",
+            _ => "SNS subscription",
+        };
+        return new(ErrorCode.InvalidArgument, $"Invalid {what}: {problem}.");
+    }
 
     // Whoever planned the update on a state in which it existed plans again.
     private static BrokerException Missing(string what, string resource) =>
@@ -214,7 +223,7 @@ internal sealed class RouteRules
         if (_before.Catalog.Find(entry.Key) is null
             && SnsSubscriptionDefinition.From(_after, entry.Key.Resource).Count() > PerTopicMax)
         {
-            throw Invalid(entry.Key, $"an SNS topic can have {PerTopicMax} subscriptions");
+            throw Invalid(entry.Key, $"an SNS topic can have at most {PerTopicMax} subscriptions");
         }
     }
 
