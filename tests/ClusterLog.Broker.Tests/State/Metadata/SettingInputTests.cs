@@ -32,6 +32,13 @@ public sealed class SettingInputTests
         AssertRejected(expected, () => TopicConfigText.ParseChange(Split(given)));
 
     [Theory]
+    [InlineData("retention.ms=abc", ": retention.ms must be")]
+    [InlineData("cleanup.policy=x", ": cleanup.policy must be")]
+    [InlineData("retention.ms=1;retention.ms=2", ": retention.ms is given more than once")]
+    public void Topic_BadValueUnderKafkasName_IsRejectedUnderThatName(string given, string expected) =>
+        AssertRejected(expected, () => TopicConfigText.ParseChange(Split(given)));
+
+    [Theory]
     [InlineData("order=KEY", "order=key")]
     [InlineData("lease=1h30m", "lease=90m")]
     [InlineData("share.record.lock.duration.ms=15000", "lease=15s")]

@@ -31,9 +31,9 @@ internal sealed class Setting<TOwner, T>(
 
     public override TOwner Copy(TOwner from, TOwner to) => Set(to, get(from));
 
-    public override string? Parse(string text, ref TOwner owner)
+    public override string? Parse(string givenName, string text, ref TOwner owner)
     {
-        var problem = type.Parse(Name, text, out var value);
+        var problem = type.Parse(givenName, text, out var value);
         owner = problem is null ? Set(owner, value) : owner;
         return problem;
     }

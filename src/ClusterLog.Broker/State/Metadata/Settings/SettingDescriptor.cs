@@ -32,9 +32,9 @@ internal abstract class SettingDescriptor<TOwner>(string name)
 
     public abstract TOwner Copy(TOwner from, TOwner to);
 
-    /// <summary>Sets the value from text.</summary>
+    /// <summary>Sets the value from text. An error uses the name that the user gave, which may be Kafka's.</summary>
     /// <returns>What is wrong with the text, or null.</returns>
-    public abstract string? Parse(string text, ref TOwner owner);
+    public abstract string? Parse(string givenName, string text, ref TOwner owner);
 
     public abstract string Format(TOwner owner);
 

@@ -42,14 +42,15 @@ internal sealed class SettingTable<TOwner>
         {
             var setting = Find(name) ?? throw Unknown(name);
             var text = NormalizeValue(setting, name, value);
-            ThrowIfInvalid(named.Add(setting) ? null : $"{setting.Name} is given more than once");
+            var givenName = NormalizeName(name);
+            ThrowIfInvalid(named.Add(setting) ? null : $"{givenName} is given more than once");
             if (text == SettingText.Default)
             {
                 values = setting.Copy(defaults, values);
             }
             else
             {
-                ThrowIfInvalid(setting.Parse(text, ref values));
+                ThrowIfInvalid(setting.Parse(givenName, text, ref values));
             }
         }
 

@@ -35,6 +35,7 @@ internal static class TopicDescriptors
         // Replicas added while the topic is not compacted could hold records that others have removed.
         ChangeRule = (before, after) => before.Has(CleanupPolicy.Compact) && !after.Has(CleanupPolicy.Compact)
             ? "compaction cannot be turned off, so cleanup must be 'compact' or 'compact,delete'"
+                + " (Kafka clients call it cleanup.policy)"
             : null,
     };
 
@@ -81,7 +82,7 @@ internal static class TopicDescriptors
         Kafka = new("max.message.bytes") { Position = 6, Unlimited = limits => limits.RecordBytesMax },
         BrokerRule = (value, options) => value > options.Limits.RecordBytesMax
             ? $"max.record.bytes must be at most {options.Limits.RecordBytesMax} bytes, "
-                + $"the broker's Limits.RecordBytesMax; found {value}"
+                + $"the broker's Limits.RecordBytesMax; found {value} (Kafka clients call it max.message.bytes)"
             : null,
     };
 
