@@ -25,7 +25,7 @@ public sealed class UserTextTests : IDisposable
             "the setting filter is 60000 bytes long; the limit is 4096 bytes",
             client.Admin.AlterSubscriptionAsync("s", filter, cancellation));
         await AssertRejectedAsync(
-            "ccc...' is 5000 bytes long; no text may exceed 4096 bytes", longNamed.Admin.ListTopicsAsync(cancellation));
+            "ccc...' is 5000 bytes long; the limit is 4096 bytes", longNamed.Admin.ListTopicsAsync(cancellation));
 
         await server.WaitForOutputAsync(" is one", cancellation);
         Assert.Contains(server.Output, line => line.Contains(@" is one\u001b[2J\ntwo", StringComparison.Ordinal));

@@ -20,8 +20,8 @@ internal static class RequestFailures
         { Type: MessagePackType.Array or MessagePackType.Map } => $"a list has {value.Length} entries; the limit is {value.Limit}.",
         { Key.Length: > 0 } => $"the setting {value.Key} is {value.Length} bytes long; the limit is {value.Limit} bytes.",
         { Type: MessagePackType.String } =>
-            $"the text '{value.Start}...' is {value.Length} bytes long; no text may exceed {value.Limit} bytes, "
-            + $"and no topic, group or subscription name {ProtocolLimits.TopicNameLengthMax}.",
+            $"the text '{value.Start}...' is {value.Length} bytes long; the limit is {value.Limit} bytes "
+            + $"({ProtocolLimits.TopicNameLengthMax} for the name of a topic, group or subscription).",
         _ => $"a value is {value.Length} bytes long; the limit is {value.Limit} bytes.",
     });
 }

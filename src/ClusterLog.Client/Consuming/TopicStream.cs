@@ -3,6 +3,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Consuming;
 
@@ -60,8 +61,7 @@ internal sealed class TopicStream(ClusterAccess access, ConsumeOptions options) 
             {
                 throw new ClusterLogException(
                     ErrorCode.UnknownPartition,
-                    $"Topic '{options.Topic}' has no partition {partition}; "
-                    + $"its partitions are 0 to {topic.Partitions.Count - 1}.");
+                    PartitionText.NotFound(options.Topic, partition, topic.Partitions.Count));
             }
         }
 

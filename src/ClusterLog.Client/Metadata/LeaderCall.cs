@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Metadata;
 
@@ -25,8 +26,7 @@ internal static class LeaderCall
         {
             throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"Topic '{partition.Topic}' has no partition {partition.Partition}; "
-                + $"its partitions are 0 to {count - 1}.");
+                PartitionText.NotFound(partition.Topic, partition.Partition, count));
         }
     }
 

@@ -232,8 +232,15 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     private static IEnumerable<BrokerAddress> Rotate(BrokerAddress[] addresses, int turn) =>
         addresses.Select((_, i) => addresses[(int)((i + (uint)turn) % addresses.Length)]);
 
-    private static ClusterLogException UnknownTopic(string name, ErrorCode code) =>
-        new(code, $"Topic '{PrintableText.Shorten(name)}' cannot be used: {ErrorCodes.Describe(code)}.");
+    private static ClusterLogException UnknownTopic(string name, ErrorCode code) => new(code, code switch
+    {
+        ErrorCode.UnknownTopic => $"Topic '{PrintableText.Shorten(name)}' does not exist.",
+        ErrorCode.AccessDenied when name == "__audit" =>
+            "Access is denied: reading the audit log needs Read on topic '__audit' and Describe on the cluster.",
+        ErrorCode.AccessDenied =>
+            $"Access is denied: the user needs at least Describe on topic '{PrintableText.Shorten(name)}'.",
+        _ => $"Topic '{PrintableText.Shorten(name)}' cannot be used: {ErrorCodes.Describe(code)}.",
+    });
 
     // Brokers that are connected come first: a host that is down may take the whole connect timeout to show it.
     private int Rank(BrokerAddress address) => IsSilent(address) ? 2 : _connections.IsConnected(address) ? 0 : 1;

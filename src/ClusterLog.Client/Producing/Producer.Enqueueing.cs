@@ -72,8 +72,8 @@ public sealed partial class Producer
         {
             throw new ClusterLogException(
                 ErrorCode.RecordTooLarge,
-                $"A record for topic '{PrintableText.Shorten(record.Topic)}' needs up to {bytesMax} bytes; "
-                + $"the limit is {Options.RecordBytesMax}.");
+                $"A record for topic '{PrintableText.Shorten(record.Topic)}' is too large: about {bytesMax} bytes "
+                + $"with its key, headers and overhead. The limit is {Options.RecordBytesMax} bytes.");
         }
 
         var topic = _waiting.Contains(record.Topic, WaitingRecords.Unassigned) ? null : FindTopic(record.Topic);

@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Producing;
 
@@ -67,7 +68,7 @@ internal sealed class TopicProducer
             ? (senders[partition].Accumulator, partition, chosen is null)
             : throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"Topic '{Name}' has no partition {partition}; its partitions are 0 to {senders.Length - 1}.");
+                PartitionText.NotFound(Name, partition, senders.Length));
     }
 
     /// <summary>The current binding, which changes when the topic is created again.</summary>

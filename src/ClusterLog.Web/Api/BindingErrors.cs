@@ -40,10 +40,13 @@ internal static class BindingErrors
             : ("query", (string?)request.Query[parameter.Name]);
         var type = parameter.ParameterInfo.ParameterType;
         type = Nullable.GetUnderlyingType(type) ?? type;
-        return text is null || IsConvertible(text, type)
-            ? null
-            : $"The {place} parameter '{parameter.Name}' must be {Require.Describe(type)}; "
-                + $"found '{PrintableText.Shorten(text)}'.";
+        if (text is null || IsConvertible(text, type))
+        {
+            return null;
+        }
+
+        var problem = Require.IsOverflow(text, type) ? "is out of range" : $"must be {Require.Describe(type)}";
+        return $"The {place} parameter '{parameter.Name}' {problem}; found '{PrintableText.Shorten(text)}'.";
     }
 
     private static bool IsConvertible(string text, Type type)

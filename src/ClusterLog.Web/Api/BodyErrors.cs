@@ -40,6 +40,10 @@ internal sealed class BodyErrors(JsonSerializerOptions options)
                 .Select((item, i) => CheckItem(item, contract.ElementType!, $"{path}[{i}]"))
                 .FirstOrDefault(static error => error is not null),
             (JsonTypeInfoKind.None, not JsonValueKind.Null) when IsReadable(value, contract) => null,
+            (_, JsonValueKind.Number) when expected is null && Require.IsOverflow(value.GetRawText(), contract.Type) =>
+                $"{Subject(path)} is out of range.",
+            (_, JsonValueKind.String) when contract.Type == typeof(string) =>
+                $"{Subject(path)} has invalid UTF-8 or an unpaired surrogate.",
             _ => $"{Subject(path)} must be {expected ?? Expected(contract)}.",
         };
     }

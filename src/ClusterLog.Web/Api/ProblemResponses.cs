@@ -34,7 +34,9 @@ internal sealed class ProblemResponses(RequestDelegate next, ILogger<ProblemResp
             {
                 await WriteAsync(context, Problem.Of(status, status switch
                 {
-                    StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed => "No route has this method and path. See /openapi/v1.json.",
+                    StatusCodes.Status404NotFound => "No route has this path. See /openapi/v1.json.",
+                    StatusCodes.Status405MethodNotAllowed =>
+                        $"This path does not allow the method. It allows: {context.Response.Headers.Allow}.",
                     _ => "The body must be JSON, sent with Content-Type: application/json.",
                 }));
             }

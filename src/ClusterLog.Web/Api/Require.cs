@@ -39,13 +39,17 @@ internal static class Require
         _ when type.IsEnum => $"one of {string.Join(", ", NamesOf(type))}",
         _ when type == typeof(ScalarText) => "a string, a number, true or false",
         _ when type == typeof(byte[]) => "a Base64 string",
-        TypeCode.String => "a string of valid Unicode",
+        TypeCode.String => "a string",
         TypeCode.Boolean => "true or false",
-        TypeCode.Int32 => "a whole number of at most 32 bits",
-        TypeCode.Int64 => "a whole number of at most 64 bits",
+        TypeCode.Int32 or TypeCode.Int64 => "a whole number",
         TypeCode.Double => "a number",
         _ => "as /openapi/v1.json describes it",
     };
+
+    /// <summary>Whether text that could not be read as this type is a whole number with too many digits.</summary>
+    public static bool IsOverflow(string text, Type type) => (type == typeof(int) || type == typeof(long))
+        && text.AsSpan(text.StartsWith('-') ? 1 : 0) is { IsEmpty: false } digits
+        && !digits.ContainsAnyExceptInRange('0', '9');
 
     public static Dictionary<string, string> Settings(Dictionary<string, ScalarText>? settings) =>
         settings?.ToDictionary(static pair => pair.Key, static pair => pair.Value.Text) ?? [];

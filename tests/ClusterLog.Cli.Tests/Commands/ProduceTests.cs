@@ -137,7 +137,9 @@ public sealed class ProduceTests
         using var runner = NewRunner("x\n");
         Assert.Equal(ExitCode.Failed, await runner.RunAsync("produce", "T", "--partition", "3"));
         Assert.Contains(
-            "error: UnknownPartition: Topic 'T' has partitions 0 to 0", runner.Error, StringComparison.Ordinal);
+            "error: UnknownPartition: Topic 'T' has no partition 3; its only partition is 0.",
+            runner.Error,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,6 +59,11 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST topics", "{'name':", "Invalid JSON")]
     [InlineData("POST topics", "null", "The body must be a JSON object.")]
     [InlineData("POST topics", "{'name':null}", "name must be a string")]
+    [InlineData("POST topics", "{'name':3}", "name must be a string.")]
+    [InlineData("POST topics", @"{'name':'\ud800'}", "name has invalid UTF-8 or an unpaired surrogate.")]
+    [InlineData("POST topics", "{'name':'x','partitions':1.5}", "partitions must be a whole number.")]
+    [InlineData("POST topics", "{'name':'x','partitions':99999999999}", "partitions is out of range.")]
+    [InlineData("GET topics?limit=99999999999", null, "'limit' is out of range")]
     [InlineData("POST topics", "{}", "name is required.")]
     [InlineData("POST topics", "{'name':'x',}", "Invalid JSON body at line 1, byte 13.")]
     [InlineData("POST topics", @"{'\ud800':1}", "unpaired surrogate")]
@@ -80,7 +85,7 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST subscriptions/x/nack", "{'receipts':[],'action':'release,reject'}", "one of")]
     [InlineData("POST subscriptions/x/receive", "{'waitMs':-1}", "waitMs")]
     [InlineData("POST acls", "{'acls':[{'principal':'User:x','resourceType':'topic','resourceName':'x','operation':'read,write'}]}", "one of")]
-    [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "exchange type")]
+    [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "the types are direct, fanout, topic and headers")]
     [InlineData("POST bindings", "{'source':'amq.headers','destination':'x','arguments':{'a':[1]}}", "must be a string")]
     [InlineData("POST sns/topics", "{'name':'a b'}", "name")]
     [InlineData("POST tenants", "{'name':'x','limits':{'partitions':-1}}", "negative")]
@@ -103,6 +108,10 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("GET nothing", 404, "NotFound")]
     [InlineData("PUT topics", 405, "MethodNotAllowed")]
     public async Task Request_NoRoute_GetsProblemDetails(string request, int status, string code) => (await secure.Admin.SendAsync(request)).IsProblem(status, code);
+
+    [Fact]
+    public async Task Request_WrongMethod_NamesTheAllowedOnes() =>
+        Assert.EndsWith("It allows: GET, POST.", (await secure.Admin.SendAsync("PUT topics"))["detail"]);
 
     private static string? BodyOf(string operationId) => operationId switch
     {

@@ -42,7 +42,10 @@ internal sealed class TopicPreviewService(ClientServices services)
     {
         if (Find(request, name, AclOperation.Alter).Partitions.Length is var present && partitions <= present)
         {
-            throw new BrokerException(ErrorCode.InvalidPartitionCount, $"Topic '{name}' already has {present} partitions.");
+            throw new BrokerException(
+                ErrorCode.InvalidPartitionCount,
+                $"Topic '{name}' already has {HumanFormat.Count(present, "partition")}"
+                + (partitions < present ? ", and partitions cannot be removed." : "."));
         }
 
         var add = new AddPartitionsCommand(name, partitions, []);

@@ -21,9 +21,6 @@ internal static class PartitionLookup
                     ErrorCode.TopicIdMismatch,
                     $"Topic \"{topic}\" has id {info.Id} on this broker, but the request has id {topicId}.")
             : info is not null
-            ? (
-                ErrorCode.UnknownPartition,
-                $"Topic \"{topic}\" has partitions 0 to {info.Partitions.Length - 1}; partition {partition} does not "
-                + "exist.")
+            ? (ErrorCode.UnknownPartition, PartitionText.NotFound(topic, partition, info.Partitions.Length))
             : (ErrorCode.UnknownTopic, $"Topic \"{PrintableText.Shorten(topic)}\" does not exist.");
 }

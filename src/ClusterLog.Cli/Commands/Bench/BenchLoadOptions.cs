@@ -15,8 +15,7 @@ internal sealed class BenchLoadOptions
     private readonly Option<TimeSpan?> _duration = Options.Duration("--duration", "Stop after this time");
     private readonly Option<TimeSpan?> _warmUp = WarmUpOption();
 
-    private readonly Option<int?> _partitions = Options.Integer(
-        "--partitions", "Partition count, if the topic is created", 1, 100_000);
+    private readonly Option<int?> _partitions = Options.Partitions("Partition count, if the topic is created");
 
     private readonly Option<int?> _replicas = Options.Integer(
         "--replicas", "Replica count, if the topic is created", 1, 100);

@@ -25,6 +25,17 @@ internal static class Options
             return value >= min && value <= max;
         });
 
+    /// <summary>The partitions of a new topic. Only the broker knows the real maximum.</summary>
+    public static Option<int?> Partitions(string description)
+    {
+        const string Expected = "a whole number from 1 to the broker's Topics.PartitionsPerTopicMax";
+        return Create<int?>("--partitions", "N", description, Expected, (string text, out int? value) =>
+        {
+            value = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+            return value is >= 1 and <= 100_000;
+        });
+    }
+
     /// <summary>A whole number that may pass two billion.</summary>
     public static Option<long?> Long(string name, string description, long min) =>
         Create<long?>(

@@ -57,8 +57,7 @@ internal sealed class ProduceRun
         {
             throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
-                $"Topic '{topic.Name}' has partitions 0 to {topic.Partitions.Count - 1}; "
-                + $"there is no partition {partition}.");
+                PartitionText.NotFound(topic.Name, partition, topic.Partitions.Count));
         }
 
         return topic.Partitions.Count;

@@ -14,8 +14,7 @@ internal static class TopicCreateCommand
     public static Command Create(CliHost host)
     {
         var topic = TopicArgument.New();
-        var partitions = Options.Integer(
-            "--partitions", "Number of partitions. Default: the broker's setting", 1, 100_000);
+        var partitions = Options.Partitions("Number of partitions. Default: the broker's setting");
         var replicas = Options.Integer(
             "--replicas", "Number of replicas of each partition. Default: the broker's setting", 1, 100);
         var config = TopicConfigOption.New();

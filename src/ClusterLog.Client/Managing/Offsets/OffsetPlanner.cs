@@ -2,6 +2,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Managing;
 
@@ -164,7 +165,7 @@ internal sealed class OffsetPlanner
             {
                 throw new ClusterLogException(
                     ErrorCode.UnknownPartition,
-                    $"Topic '{topic}' has no partition {number}; its partitions are 0 to {count - 1}.");
+                    PartitionText.NotFound(topic, number, count));
             }
         }
 

@@ -58,6 +58,7 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
         var topic = await FindTopicAsync(cancellationToken).ConfigureAwait(false);
         if (!await _lookup.HasRedriveAsync(subscription, topic, cancellationToken).ConfigureAwait(false))
         {
+            await RequireTopicAsync(topic, cancellationToken).ConfigureAwait(false);
             var all = new Consuming.TopicStream(access, new ConsumeOptions { Topic = topic, UntilEnd = true });
             await foreach (var letter in all.ReadAsync(cancellationToken).ConfigureAwait(false))
             {
@@ -157,6 +158,19 @@ internal sealed class DeadLetterQueue(ClusterAccess access, string subscription)
 
     /// <summary>Several subscriptions may have one topic for their letters.</summary>
     private bool IsOurs(ConsumedRecord letter) => letter.GetHeader(LetterHeaders.Subscription) == subscription;
+
+    private async Task RequireTopicAsync(string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await access.Metadata.GetTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownTopic)
+        {
+            throw new ClusterLogException(
+                error.Code, $"The dead-letter topic '{topic}' of subscription '{subscription}' does not exist.", error);
+        }
+    }
 
     private async Task<string> FindTopicAsync(CancellationToken cancellationToken)
     {

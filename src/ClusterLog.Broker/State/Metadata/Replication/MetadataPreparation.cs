@@ -210,9 +210,10 @@ internal static class MetadataPreparation
         var partitionsMax = Math.Min(options.PartitionsPerTopicMax, MetadataLimits.PartitionsPerTopicMax);
         if (partitions < 1 || partitions > partitionsMax)
         {
-            return (
-                ErrorCode.InvalidPartitionCount,
-                $"Topic '{name}' cannot have {partitions} partitions: expected 1 to {partitionsMax}.");
+            var reason = partitions < 1 ? "it needs at least 1"
+                : partitionsMax == MetadataLimits.PartitionsPerTopicMax ? $"no topic can have more than {partitionsMax}"
+                : $"the maximum is {partitionsMax} (the broker setting Topics.PartitionsPerTopicMax)";
+            return (ErrorCode.InvalidPartitionCount, $"Topic '{name}' cannot have {partitions} partitions: {reason}.");
         }
 
         var replicasMax = Math.Min(brokers, MetadataLimits.ReplicasMax);

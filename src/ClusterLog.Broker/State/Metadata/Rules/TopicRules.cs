@@ -57,11 +57,14 @@ internal static class TopicRules
         var present = topic.Partitions.Length;
         if (command.PartitionCount < present || command.PartitionCount > MetadataLimits.PartitionsPerTopicMax)
         {
+            var reason = command.PartitionCount < present
+                ? $"it has {present}, and partitions cannot be removed"
+                : $"no topic can have more than {MetadataLimits.PartitionsPerTopicMax}";
             return Refuse(
                 before,
                 ErrorCode.InvalidPartitionCount,
-                $"Topic '{command.Name}' has {present} partitions and cannot get {command.PartitionCount}: expected {present} "
-                + $"to {MetadataLimits.PartitionsPerTopicMax}.");
+                $"Topic '{command.Name}' cannot have {HumanFormat.Count(command.PartitionCount, "partition")}: "
+                + $"{reason}.");
         }
 
         if (command.PartitionCount == present)
@@ -75,8 +78,8 @@ internal static class TopicRules
             : Refuse(
                 before,
                 ErrorCode.AssignmentChanged,
-                $"Topic '{command.Name}' or the brokers changed while {command.Placement.Length} partitions were being "
-                + $"added; it now has {present} partitions. Retry the request.");
+                $"Topic '{command.Name}' or the brokers changed while partitions were being added; "
+                + $"it now has {HumanFormat.Count(present, "partition")}. Retry the request.");
     }
 
     public static Applied SetReplicaCount(MetadataSnapshot before, SetReplicaCountCommand command)
