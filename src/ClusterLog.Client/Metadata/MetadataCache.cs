@@ -4,7 +4,6 @@ using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
-using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Metadata;
@@ -178,7 +177,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
                 }
 
                 unknownAnswers += topic is null ? 0 : 1;
-                error = UnknownTopic(name, topic?.Error ?? ErrorCode.UnknownTopic);
+                error = TopicErrors.Of(name, topic?.Error ?? ErrorCode.UnknownTopic);
             }
             catch (ClusterLogException refreshError) when (refreshError.IsTransient)
             {
@@ -231,16 +230,6 @@ internal sealed partial class MetadataCache : IAsyncDisposable
 
     private static IEnumerable<BrokerAddress> Rotate(BrokerAddress[] addresses, int turn) =>
         addresses.Select((_, i) => addresses[(int)((i + (uint)turn) % addresses.Length)]);
-
-    private static ClusterLogException UnknownTopic(string name, ErrorCode code) => new(code, code switch
-    {
-        ErrorCode.UnknownTopic => $"Topic '{PrintableText.Shorten(name)}' does not exist.",
-        ErrorCode.AccessDenied when name == "__audit" =>
-            "Access is denied: reading the audit log needs Read on topic '__audit' and Describe on the cluster.",
-        ErrorCode.AccessDenied =>
-            $"Access is denied: the user needs at least Describe on topic '{PrintableText.Shorten(name)}'.",
-        _ => $"Topic '{PrintableText.Shorten(name)}' cannot be used: {ErrorCodes.Describe(code)}.",
-    });
 
     // Brokers that are connected come first: a host that is down may take the whole connect timeout to show it.
     private int Rank(BrokerAddress address) => IsSilent(address) ? 2 : _connections.IsConnected(address) ? 0 : 1;
