@@ -3,9 +3,7 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Protocol.Messages;
 
 /// <summary>Finds offsets by time, or the ends of partitions, at their leader.</summary>
-/// <param name="Partitions">
-/// -1: the high watermark; -2: the log start; otherwise the first record at or after this time.
-/// </param>
+/// <param name="Partitions">Each with the time or the end to look up.</param>
 [WireRequest<ListOffsetsResponse>(7)]
 internal sealed partial record ListOffsetsRequest(IReadOnlyList<ListOffsetsPartition> Partitions);
 
