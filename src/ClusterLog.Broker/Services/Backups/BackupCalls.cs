@@ -52,7 +52,10 @@ internal static class BackupCalls
         }
         catch (BrokerException error) when (error.Code == ErrorCode.NotLeader)
         {
-            throw new BrokerException(error.Code, $"{partition}: {error.Message}") { Leader = services.Leaders.LeaderOf(partition.Group) };
+            var known = services.Leaders.LeaderOf(partition.Group);
+            var replicas = string.Join(", ", partition.Replicas.Select(static replica => $"broker {replica.Value}"));
+            var message = $"{LeaderText.Describe($"{partition}", known.Leader, known.Term)} Replicas: {replicas}.";
+            throw new BrokerException(error.Code, message) { Leader = known };
         }
     }
 

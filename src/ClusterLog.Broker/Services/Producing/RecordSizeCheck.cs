@@ -54,7 +54,7 @@ internal static class RecordSizeCheck
             {
                 // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
                 return $"{partition}: a record has at most {max} bytes (the topic's max.record.bytes), but record {i} "
-                    + $"of {reader.Header.RecordCount} has {reader.Encoded.Length}. The batch was not stored.";
+                    + $"of {reader.Header.RecordCount} has {reader.Encoded.Length}.";
             }
         }
 

@@ -54,7 +54,7 @@ internal abstract class GroupWork(PartitionInfo coordinator) : Proposal, IShardW
     public void Redirect(ReplicaId leader, Term term)
     {
         Leader = (leader, term);
-        Fail(ErrorCode.NotLeader, $"The leader of {Coordinator} is broker {leader} (term {term}).");
+        Fail(ErrorCode.NotLeader, LeaderText.Describe($"{Coordinator}", leader, term));
     }
 }
 

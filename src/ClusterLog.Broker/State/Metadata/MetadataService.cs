@@ -206,8 +206,8 @@ internal sealed partial class MetadataService
 
         if (!_group.IsLeader)
         {
-            return MetadataForward.EncodeResponse(new MetadataResult(
-                ErrorCode.NotLeader, $"The controller is now broker {_group.Leader}.", LogIndex.Zero));
+            var why = _group.Leader.IsNone ? "No controller is known." : $"Broker {_group.Leader.Value} is controller.";
+            return MetadataForward.EncodeResponse(new MetadataResult(ErrorCode.NotLeader, why, LogIndex.Zero));
         }
 
         var attempt = await _proposer.TryLocallyAsync(command, _options.AttemptTimeout, cancellationToken);

@@ -132,7 +132,7 @@ internal sealed class BatchAppender
         if (!_parked.TryPark(Replica, work))
         {
             var leader = Replica.Leader;
-            work.Redirect($"The leader of {Address} is broker {leader} (term {Replica.Term}).", leader, Replica.Term);
+            work.Redirect(LeaderText.Describe($"{Address}", leader, Replica.Term), leader, Replica.Term);
         }
     }
 

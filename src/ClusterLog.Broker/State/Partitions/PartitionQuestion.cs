@@ -44,7 +44,7 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         {
             return PartitionRead.Failed(
                 replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
-                $"The leader of {address} is broker {replica.Leader} (term {replica.Term}).");
+                LeaderText.Describe($"{address}", replica.Leader, replica.Term));
         }
 
         var (first, end) = (IsForWork ? partition.FirstWorkOffset : partition.FirstOffset, partition.HighWatermark);

@@ -47,7 +47,7 @@ internal sealed class PartitionTrimmer(Partition partition)
         {
             work.Fail(
                 Replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,
-                $"The leader of {Address} is broker {Replica.Leader} (term {Replica.Term}).");
+                LeaderText.Describe($"{Address}", Replica.Leader, Replica.Term));
         }
         else if (work.StartOffset > partition.HighWatermark)
         {

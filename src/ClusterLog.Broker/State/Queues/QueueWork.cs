@@ -48,7 +48,7 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     public void Redirect(ReplicaId leader, Term term)
     {
         Leader = (leader, term);
-        Fail(ErrorCode.NotLeader, $"The leader of {Address} is broker {leader} (term {term}).");
+        Fail(ErrorCode.NotLeader, LeaderText.Describe($"{Address}", leader, term));
     }
 
     /// <summary>

@@ -66,7 +66,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
                 var why = topic.CreationId == Id ? "this restore has already finished"
                     : topic.Config.IsRestoring ? "it belongs to an unfinished restore of another backup"
                     : IsWhole ? "a whole backup needs a cluster without topics"
-                    : "restore it under another name";
+                    : "restore it under another name with --as";
                 throw new BrokerException(ErrorCode.TopicAlreadyExists, $"Topic '{topic.Name}' exists: {why}.");
             }
         }

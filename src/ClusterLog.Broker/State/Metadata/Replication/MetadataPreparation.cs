@@ -116,7 +116,8 @@ internal static class MetadataPreparation
         {
             return (null, new MetadataResult(
                 ErrorCode.MetadataNotAvailable,
-                $"Topic '{create.Name}' needs {replicas} brokers: only {brokers.Length} are registered and not being drained.",
+                $"Topic '{create.Name}' needs {replicas} brokers: only {brokers.Length} are registered and not being "
+                + "drained. Add or undrain a broker, or use fewer replicas.",
                 snapshot.Version));
         }
 
