@@ -237,6 +237,18 @@ public sealed class AdminGroupTests : IAsyncDisposable
         Assert.Equal([10L, 10, 10], OffsetsOf("g"));
     }
 
+    [Fact]
+    public async Task ResetGroup_EmptyPartition_NamesItsOnlyOffset()
+    {
+        await ProduceAsync();
+        _partitions[0].LogStart = 10;
+        Commit("g", "t", 0, 10);
+        var options = new ResetGroupOptions { Topic = "t", Partitions = [0], To = StartPosition.AtOffset(0) };
+        var error = await Assert.ThrowsAsync<ClusterLogException>(
+            () => _client.Admin.ResetGroupAsync("g", options, Cancel));
+        Assert.Equal("t/0 is empty, so its only valid offset is 10, not 0.", error.Message);
+    }
+
     [Theory]
     [InlineData("g", "t", null, 11, ErrorCode.OffsetOutOfRange, "t/0 has offsets 2 to 10, not 11; t/1 has")]
     [InlineData("g", "t", 0, 1, ErrorCode.OffsetOutOfRange, "t/0 has offsets 2 to 10, not 1.")]

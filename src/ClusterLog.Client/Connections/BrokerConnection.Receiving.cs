@@ -2,6 +2,7 @@ using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Connections;
 
@@ -108,7 +109,8 @@ internal sealed partial class BrokerConnection
 
         if (late is not null)
         {
-            Close(Lost($"{late.Api} timed out after {late.Timeout}", new TimeoutException()));
+            var why = $"{late.Api} timed out after {HumanFormat.ExactDuration(late.Timeout)}";
+            Close(Lost(why, new TimeoutException()));
         }
     }
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.Logging;
 
@@ -69,7 +70,8 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unreachable(address, $"it did not answer within {options.ConnectTimeout}", new TimeoutException());
+            var limit = HumanFormat.ExactDuration(options.ConnectTimeout);
+            throw Unreachable(address, $"it did not answer within {limit}", new TimeoutException());
         }
         catch (TlsException error) when (error.IsPermanent)
         {
@@ -148,7 +150,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     }
 
     private static ClusterLogException Unreachable(BrokerAddress address, string why, Exception? inner) =>
-        new(ErrorCode.LeaderNotAvailable, $"Broker {address} cannot be reached: {why}.", inner);
+        new(ErrorCode.LeaderNotAvailable, $"Broker {address} cannot be reached: {why}.", inner) { IsUnanswered = true };
 
     private async Task OpenAsync(ClientLogin login, CancellationToken cancellationToken)
     {
@@ -219,5 +221,8 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private ClusterLogException Lost(string why, Exception? inner) => new(
         ErrorCode.RequestTimedOut,
         $"The connection to broker {Address} was lost before the response arrived: {why.TrimEnd('.')}.",
-        inner);
+        inner)
+    {
+        IsUnanswered = true,
+    };
 }

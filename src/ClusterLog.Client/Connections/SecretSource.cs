@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Connections;
 
@@ -82,7 +83,14 @@ internal sealed class SecretSource(Credentials credentials, TokenProviderCalls p
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or AuthenticationException)
         {
             // The file may be missing or empty for a moment while it is replaced.
-            return _last ?? throw new AuthenticationException(error.Message.TrimEnd('.'), error);
+            var file = $"the {(credentials.HasToken ? "token" : "password")} file '{PrintableText.Shorten(path)}'";
+            var problem = error switch
+            {
+                AuthenticationException => error.Message,
+                FileNotFoundException or DirectoryNotFoundException => $"{file} does not exist",
+                _ => $"{file} cannot be read: {PrintableText.Shorten(error.Message)}",
+            };
+            return _last ?? throw new AuthenticationException(problem.TrimEnd('.'), error);
         }
     }
 }

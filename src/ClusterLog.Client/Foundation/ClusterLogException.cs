@@ -54,6 +54,20 @@ public class ClusterLogException : Exception
     /// <summary>Where the broker said that the request belongs; null without such a hint.</summary>
     internal LeaderHint? Leader { get; init; }
 
+    /// <summary>Whether all it says is that no answer arrived, as when the bootstrap addresses are wrong.</summary>
+    internal bool IsUnanswered { get; init; }
+
+    /// <summary>Adds what a broker answered earlier, if this error has no answer of its own.</summary>
+    internal ClusterLogException WithAnswer(string? answer) => answer is null || !IsUnanswered
+        ? this
+        : new ClusterLogException(Code, $"{Message} Last answer: {answer}", InnerException)
+        {
+            IsTransient = IsTransient,
+            IsOutcomeUnknown = IsOutcomeUnknown,
+            RetryAfter = RetryAfter,
+            Leader = Leader,
+        };
+
     /// <summary>This error of another attempt at the same thing: its outcome is unknown if that of the attempt before was.</summary>
     internal ClusterLogException After(ClusterLogException? before) => IsOutcomeUnknown || before is not { IsOutcomeUnknown: true }
         ? this
@@ -61,6 +75,7 @@ public class ClusterLogException : Exception
         {
             IsTransient = IsTransient,
             IsOutcomeUnknown = true,
+            IsUnanswered = IsUnanswered,
             RetryAfter = RetryAfter,
             Leader = Leader,
         };

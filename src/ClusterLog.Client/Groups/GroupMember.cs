@@ -2,6 +2,7 @@ using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Groups;
 
@@ -167,7 +168,8 @@ internal sealed class GroupMember : IAsyncDisposable
     private string EndUnheard(ClusterLogException? last)
     {
         _formerId = _memberId;
-        return $"The group coordinator did not respond within {_options.SessionTimeout}. {last?.Message}";
+        var limit = HumanFormat.ExactDuration(_options.SessionTimeout);
+        return $"The group coordinator did not respond within {limit}. {last?.Message}";
     }
 
     private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Groups;
 
@@ -16,7 +17,9 @@ internal sealed class HandlerTimeout(
     {
         GroupsLog.TimedOut(access.Logger, options.Group, partition, offset, options.ProcessingTimeout);
         ClientMeter.CountTimeout(options.Group);
-        return new TimeoutException($"Processing offset {offset} of {partition} exceeded the ProcessingTimeout of {options.ProcessingTimeout}.");
+        return new TimeoutException(
+            $"Processing offset {offset} of {partition} exceeded the ProcessingTimeout of "
+            + $"{HumanFormat.ExactDuration(options.ProcessingTimeout.GetValueOrDefault())}.");
     }
 
     /// <exception cref="TimeoutException">The time is up. The handler's result is ignored: it may have returned because it was cancelled.</exception>

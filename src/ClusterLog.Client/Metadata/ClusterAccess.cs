@@ -3,6 +3,7 @@ using ClusterLog.Client.Connections;
 using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -11,6 +12,9 @@ namespace ClusterLog.Client.Metadata;
 /// <summary>What producers, consumers and admin calls of one client share: connections, metadata, pauses. Thread safe.</summary>
 internal sealed class ClusterAccess : IAsyncDisposable
 {
+    /// <summary>The key under which a cancelled attempt carries the last error message that a broker sent.</summary>
+    private const string LastAnswerKey = "ClusterLog.LastAnswer";
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _closing = [];
 
@@ -76,6 +80,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
         where TResponse : IWireFields<TResponse>
     {
         ClusterLogException? last = null;
+        string? answer = null;
         foreach (var broker in Metadata.GetCandidates())
         {
             try
@@ -91,10 +96,16 @@ internal sealed class ClusterAccess : IAsyncDisposable
             catch (ClusterLogException error) when (error.IsTransient && !error.IsOutcomeUnknown)
             {
                 last = error;
+                answer = error.IsUnanswered ? answer : error.Message;
+            }
+            catch (OperationCanceledException cancelled) when (answer is not null)
+            {
+                cancelled.Data[LastAnswerKey] = answer;
+                throw;
             }
         }
 
-        throw last!;
+        throw last!.WithAnswer(answer);
     }
 
     /// <summary>
@@ -106,6 +117,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
         using var timeout = new CancellationTokenSource(Options.RequestTimeout, Time);
         using var any = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken, Stopping);
         ClusterLogException? last = null;
+        string? answer = null;
         var start = Time.GetTimestamp();
         for (var failures = 1; ; failures++)
         {
@@ -120,6 +132,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
                     error.IsTransient && Time.GetElapsedTime(start) < Connections.Patience)
                 {
                     last = error.After(last);
+                    answer = error.IsUnanswered ? answer : error.Message;
                 }
                 catch (ClusterLogException error) when (last is { IsOutcomeUnknown: true })
                 {
@@ -132,10 +145,19 @@ internal sealed class ClusterAccess : IAsyncDisposable
             catch (OperationCanceledException cancelled) when (!cancellationToken.IsCancellationRequested)
             {
                 ThrowIfDisposed();
-                var unanswered = new ClusterLogException(ErrorCode.RequestTimedOut, $"No broker answered within {Options.RequestTimeout}.");
+                answer = cancelled.Data[LastAnswerKey] as string ?? answer;
+                var limit = HumanFormat.ExactDuration(Options.RequestTimeout);
+                var what = answer is null ? "No broker answered" : "The request did not succeed";
+                var unanswered = new ClusterLogException(ErrorCode.RequestTimedOut, $"{what} within {limit}.")
+                {
+                    IsUnanswered = true,
+                };
 
                 // An earlier refusal says nothing about the attempt that was cut short, which may still take effect.
-                throw last?.After(isInFlight ? unanswered : null) ?? cancelled.InnerException as ClusterLogException ?? unanswered;
+                var failure = last?.After(isInFlight ? unanswered : null)
+                    ?? cancelled.InnerException as ClusterLogException
+                    ?? unanswered;
+                throw failure.WithAnswer(answer);
             }
         }
     }

@@ -27,7 +27,11 @@ internal static class LeaderErrors
     /// <summary>Adds a broker and its role to a transient error. Returns any other error unchanged.</summary>
     public static ClusterLogException At(this ClusterLogException error, string role, PartitionLeader? leader) => leader is null || !error.IsTransient
         ? error
-        : new(error.Code, $"{role} is broker {leader.BrokerId} at {leader.Address}. {error.Message}", error.InnerException)
+        : new(
+            error.Code,
+            $"{role} {(error.Code == ErrorCode.NotLeader ? "was" : "is")} broker {leader.BrokerId} "
+            + $"at {leader.Address}. {error.Message}",
+            error.InnerException)
         {
             IsTransient = true,
             IsOutcomeUnknown = error.IsOutcomeUnknown,

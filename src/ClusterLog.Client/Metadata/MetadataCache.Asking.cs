@@ -219,5 +219,8 @@ internal sealed partial class MetadataCache
         ?? new ClusterLogException(
             ErrorCode.MetadataNotAvailable,
             "Cannot get the cluster's metadata from any broker: "
-            + string.Join(" ", errors.Select(static error => error.Message)));
+            + string.Join(" ", errors.Select(static error => error.Message)))
+        {
+            IsUnanswered = errors.TrueForAll(static error => error.IsUnanswered),
+        };
 }

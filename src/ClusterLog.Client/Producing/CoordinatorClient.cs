@@ -49,7 +49,13 @@ internal sealed class CoordinatorClient(ClusterAccess access, string id)
         {
             // Even NotLeader: a deposed leader's entry may still commit.
             next = error.Leader is { } hint ? new(hint.Host, hint.Port) : error.Code == ErrorCode.TooManyRequests ? broker : null;
-            throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true, IsOutcomeUnknown = true, RetryAfter = error.RetryAfter };
+            throw new ClusterLogException(error.Code, error.Message, error)
+            {
+                IsTransient = true,
+                IsOutcomeUnknown = true,
+                IsUnanswered = error.IsUnanswered,
+                RetryAfter = error.RetryAfter,
+            };
         }
         finally
         {

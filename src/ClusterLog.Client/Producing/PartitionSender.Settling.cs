@@ -1,6 +1,7 @@
 using ClusterLog.Client.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Producing;
 
@@ -214,21 +215,22 @@ internal sealed partial class PartitionSender
 
     private ClusterLogException Expired(ProducerBatch batch)
     {
+        var records = $"{HumanFormat.Count(batch.Count, "record")} for {_partition}";
+        var limit = HumanFormat.ExactDuration(_options.DeliveryTimeout);
         if (batch is { IsSent: false, LastError: { IsOutcomeUnknown: false } full }
             && full.Code is ErrorCode.QueueFull or ErrorCode.QuotaExceeded or ErrorCode.TooManyRequests)
         {
             return new ClusterLogException(
                 full.Code,
-                $"{batch.Count} records for {_partition} were still rejected after {_options.DeliveryTimeout}, "
-                + $"and none is stored: {full.Message}",
+                $"A batch of {records} was still rejected after {limit}, and is not stored: {full.Message}",
                 full);
         }
 
         var wasSent = batch.Attempts > 0;
         var last = batch.LastError ?? _lastError;
-        var message = $"{batch.Count} records for {_partition} were not delivered within {_options.DeliveryTimeout}: "
-            + (wasSent ? "they were sent, and may or may not be stored." : "they were not sent, so none is stored.")
-            + (Leader is { } leader ? $" The leader is broker {leader.BrokerId} at {leader.Address}." : string.Empty)
+        var message = $"A batch of {records} was not delivered within {limit}: "
+            + (wasSent ? "it was sent, and may or may not be stored." : "it was not sent, so it is not stored.")
+            + (Leader is { } leader ? $" Last known leader: broker {leader.BrokerId} at {leader.Address}." : "")
             + (last is null ? string.Empty : $" Last error: {last.Message}");
         return new ClusterLogException(ErrorCode.RequestTimedOut, message, last) { IsOutcomeUnknown = wasSent };
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Requests;
 
@@ -56,7 +57,8 @@ internal sealed class Requester(ClusterAccess access) : IAsyncDisposable
             }
 
             throw new ClusterLogException(
-                ErrorCode.RequestTimedOut, $"The request to '{topic}' got no reply within {options.Timeout}.");
+                ErrorCode.RequestTimedOut,
+                $"The request to '{topic}' got no reply within {HumanFormat.ExactDuration(options.Timeout)}.");
         }
         finally
         {

@@ -53,6 +53,21 @@ internal static class HumanFormat
         };
     }
 
+    /// <summary>A configured duration, in the largest unit that divides it: "10 min", "30 s", "100 ms".</summary>
+    public static string ExactDuration(TimeSpan time)
+    {
+        if (time == TimeSpan.Zero)
+        {
+            return "0 s";
+        }
+
+        var (unit, ticks) = time.Ticks % TimeSpan.TicksPerHour == 0 ? ("h", TimeSpan.TicksPerHour)
+            : time.Ticks % TimeSpan.TicksPerMinute == 0 ? ("min", TimeSpan.TicksPerMinute)
+            : time.Ticks % TimeSpan.TicksPerSecond == 0 ? ("s", TimeSpan.TicksPerSecond)
+            : ("ms", TimeSpan.TicksPerMillisecond);
+        return string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / (decimal)ticks:0.####} {unit}");
+    }
+
     private static string LargeDuration(double small, int perLarge, string largeUnit, string smallUnit)
     {
         var whole = (long)Math.Round(small);

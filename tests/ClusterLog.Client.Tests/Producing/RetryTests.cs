@@ -235,6 +235,7 @@ public sealed class RetryTests : IAsyncDisposable
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => call);
         Assert.Equal((ErrorCode.RequestTimedOut, isSent), (error.Code, error.IsOutcomeUnknown));
         Assert.True(time.GetElapsedTime(start) >= TimeSpan.FromSeconds(28), error.Message);
+        Assert.Matches("^A batch of 1 record for t/0 was not delivered within 30 s: ", error.Message);
         Assert.Equal(1, producer.GetStatistics().RecordsFailed);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Foundation.Options;
 
@@ -21,19 +22,7 @@ internal static class OptionText
     }
 
     /// <summary>In the largest unit that divides it: "10 min", "30 s", "100 ms".</summary>
-    public static string FormatTime(TimeSpan time)
-    {
-        if (time == TimeSpan.Zero)
-        {
-            return "0 s";
-        }
-
-        var (unit, ticks) = time.Ticks % TimeSpan.TicksPerHour == 0 ? ("h", TimeSpan.TicksPerHour)
-            : time.Ticks % TimeSpan.TicksPerMinute == 0 ? ("min", TimeSpan.TicksPerMinute)
-            : time.Ticks % TimeSpan.TicksPerSecond == 0 ? ("s", TimeSpan.TicksPerSecond)
-            : ("ms", TimeSpan.TicksPerMillisecond);
-        return string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / (decimal)ticks:0.####} {unit}");
-    }
+    public static string FormatTime(TimeSpan time) => HumanFormat.ExactDuration(time);
 
     /// <summary>Thousands apart, as documents write them: "10,000".</summary>
     public static string FormatNumber(long number) => number.ToString("N0", CultureInfo.InvariantCulture);

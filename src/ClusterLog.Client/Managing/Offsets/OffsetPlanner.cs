@@ -133,8 +133,9 @@ internal sealed class OffsetPlanner
         if (wrong.Length > 0)
         {
             var named = wrong.Take(NamedMax).Select(one => (one.Partition, Range: ranges[one.Partition], one.Position.Value))
-                .Select(static one =>
-                    $"{one.Partition} has offsets {one.Range.Earliest} to {one.Range.Latest}, not {one.Value}");
+                .Select(static one => one.Range.Earliest == one.Range.Latest
+                    ? $"{one.Partition} is empty, so its only valid offset is {one.Range.Latest}, not {one.Value}"
+                    : $"{one.Partition} has offsets {one.Range.Earliest} to {one.Range.Latest}, not {one.Value}");
             var more = wrong.Length > NamedMax ? $"; and {wrong.Length - NamedMax} more" : string.Empty;
             throw new ClusterLogException(ErrorCode.OffsetOutOfRange, string.Join("; ", named) + more + ".");
         }

@@ -62,7 +62,10 @@ internal sealed class PinnedTopicCall<TRequest, TResponse>(ClusterAccess access,
         catch (ClusterLogException error) when (error.IsOutcomeUnknown)
         {
             // The change itself was not sent, so its outcome is known.
-            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, error.Message, error);
+            throw new ClusterLogException(ErrorCode.MetadataNotAvailable, error.Message, error)
+            {
+                IsUnanswered = error.IsUnanswered,
+            };
         }
     }
 }

@@ -3,6 +3,7 @@ using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client;
 
@@ -212,8 +213,8 @@ public sealed class Worker : IWorker
         {
             throw new ClusterLogException(
                 ErrorCode.RequestTimedOut,
-                $"No broker confirmed the settlement of {records.Count} records of '{Subscription}' within "
-                + $"{_access.Options.RequestTimeout}.",
+                $"No broker confirmed the settlement of {HumanFormat.Count(records.Count, "record")} of "
+                + $"'{Subscription}' within {HumanFormat.ExactDuration(_access.Options.RequestTimeout)}.",
                 error);
         }
 
