@@ -178,18 +178,20 @@ internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) :
     public Task VerifyAsync(BackupManifest manifest, BackupRun run, CancellationToken cancellationToken)
     {
         run.Begin("Verifying", manifest.Segments().Sum(static segment => segment.End - segment.First));
-        return run.ForEachAsync(manifest.Segments(), async (segment, token) =>
+        var segments = manifest.Partitions.SelectMany(
+            static partition => partition.Segments, static (partition, segment) => (partition, segment));
+        return run.ForEachAsync(segments, async (one, token) =>
         {
-            var next = segment.First;
-            await foreach (var entry in (await OpenAsync(segment, token)).ReadAllAsync(token).TakeWhile(entry => entry.BaseOffset <= next))
+            try
             {
-                run.Advance(entry.NextOffset - next, entry.Payload.Length);
-                next = entry.NextOffset;
+                await VerifyAsync(one.segment, run, token);
             }
-
-            if (next != segment.End)
+            catch (InvalidDataException error)
             {
-                throw new InvalidDataException($"Object {segment.Key} is corrupt: its records end at offset {next} instead of {segment.End}.");
+                throw new InvalidDataException(
+                    $"{error.Message} It holds records of {one.partition.Topic}/{one.partition.Partition}. "
+                    + "Use another backup, or take a new one with `clusterlog backup create --full`.",
+                    error);
             }
         }, cancellationToken);
     }
@@ -239,6 +241,23 @@ internal sealed class BackupRepository(IObjectStore store, DataCipher? cipher) :
         {
             // It is corrupt or has another key. Whoever uses it gets that error.
             return null;
+        }
+    }
+
+    private async Task VerifyAsync(BackupSegment segment, BackupRun run, CancellationToken cancellationToken)
+    {
+        var next = segment.First;
+        var reader = await OpenAsync(segment, cancellationToken);
+        await foreach (var entry in reader.ReadAllAsync(cancellationToken).TakeWhile(entry => entry.BaseOffset <= next))
+        {
+            run.Advance(entry.NextOffset - next, entry.Payload.Length);
+            next = entry.NextOffset;
+        }
+
+        if (next != segment.End)
+        {
+            throw new InvalidDataException(
+                $"Object {segment.Key} is corrupt: its records end at offset {next} instead of {segment.End}.");
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class CommandContext
     /// </summary>
     private static readonly TimeSpan FirstContactMax = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan NameLookupMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LookupMax = TimeSpan.FromSeconds(5);
 
     private readonly CliHost _host;
     private readonly ClusterLogClientOptions _clientOptions;
@@ -56,6 +56,22 @@ internal sealed class CommandContext
     public void Warn(string message) =>
         Console.Error.WriteLine($"{(Console.IsErrorTerminal ? "\r" : "")}warning: {PrintableText.Escape(message)}");
 
+    /// <summary>Reads what only a warning needs. Empty if that fails or is slow, so the command succeeds.</summary>
+    public async Task<IReadOnlyList<T>> TryLookUpAsync<T>(
+        Func<CancellationToken, Task<IReadOnlyList<T>>> read, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(LookupMax, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await read(either.Token);
+        }
+        catch (Exception error) when (error is ClusterLogException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>A connection to the cluster, which opens with its first call.</summary>
     public ICluster Connect() => _host.Connect(_clientOptions);
 
@@ -87,7 +103,7 @@ internal sealed class CommandContext
     {
         try
         {
-            using var timeout = new CancellationTokenSource(NameLookupMax, Time);
+            using var timeout = new CancellationTokenSource(LookupMax, Time);
 
             // Without a logger: the log line that waits for these names holds the lock of standard error.
             await using var client = new ClusterLogClient(new ClusterLogClientOptions

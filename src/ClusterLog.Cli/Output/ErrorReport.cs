@@ -10,9 +10,20 @@ namespace ClusterLog.Cli.Output;
 /// <param name="Hint">What to try; null when nothing general can be said.</param>
 internal sealed record ErrorReport(string? Code, string Message, string? Hint)
 {
+    private const string StatusHint = "See `clusterlog cluster status`.";
+
     /// <summary>A report with the hint of the exception's code.</summary>
     public static ErrorReport Of(ClusterLogException exception, string? message = null) =>
         new(exception.Code.ToString(), message ?? exception.Message, HintFor(exception));
+
+    /// <summary>A report for records that a producer gave up on.</summary>
+    public static ErrorReport OfDelivery(ClusterLogException exception, string message)
+    {
+        var report = Of(exception, message);
+        return exception.Code == ErrorCode.RequestTimedOut && report.Hint == StatusHint
+            ? report with { Hint = $"{StatusHint} --delivery-timeout sets how long records are retried." }
+            : report;
+    }
 
     private static string? HintFor(ClusterLogException exception) => exception.Code switch
     {
@@ -28,19 +39,22 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.SubscriptionAlreadyExists => "See `clusterlog subscription describe NAME`.",
         ErrorCode.UnknownTenant => "See `clusterlog tenant list`.",
         ErrorCode.TenantAlreadyExists or ErrorCode.TenantLimitExceeded => "See `clusterlog tenant describe NAME`.",
-        ErrorCode.InvalidReplicaCount => "There cannot be more replicas than brokers: `clusterlog cluster status`.",
+        ErrorCode.InvalidReplicaCount => "Each replica needs its own active broker; see `clusterlog broker list`.",
+        ErrorCode.BrokerNotEmpty =>
+            "Run `clusterlog broker drain ID`. It finishes only if other brokers can take the replicas, "
+            + "so you may need to add one.",
         ErrorCode.OffsetOutOfRange => "See `clusterlog topic describe NAME` for the valid offsets.",
         ErrorCode.RecordTooLarge =>
             "Send smaller records, or raise Limits.RecordBytesMax or max.record.bytes.",
         ErrorCode.FrameTooLarge => "Lower --batch-bytes.",
         ErrorCode.StorageFull => "Free disk space on the broker; writes then resume automatically.",
-        ErrorCode.NotLeader or ErrorCode.StorageFailed => "See `clusterlog cluster status`.",
-        // Also what the client says when it reaches no broker at all.
-        ErrorCode.RequestTimedOut or ErrorCode.LeaderNotAvailable or ErrorCode.MetadataNotAvailable =>
+        _ when exception.IsUnanswered =>
             "Check that the brokers are running and that --bootstrap or CLUSTERLOG_BOOTSTRAP is correct, "
             + "or raise --timeout.",
+        ErrorCode.NotLeader or ErrorCode.StorageFailed or ErrorCode.RequestTimedOut or ErrorCode.LeaderNotAvailable
+            or ErrorCode.MetadataNotAvailable => StatusHint,
         ErrorCode.UnsupportedVersion or ErrorCode.UnknownApi =>
-            "The broker does not support this request; compare its version with `clusterlog --version`.",
+            "Compare the broker's version with `clusterlog --version`.",
         _ when exception.IsTransient => "This error is transient; try again.",
         _ => null,
     };

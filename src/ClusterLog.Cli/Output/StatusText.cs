@@ -13,6 +13,8 @@ namespace ClusterLog.Cli.Output;
 /// </summary>
 internal static class StatusText
 {
+    private const string InSync = "in sync";
+
     /// <summary>The whole report.</summary>
     public static string Write(
         ClusterStatus status, ClusterHealth health, StatusSelection selection, Palette palette, bool showReplicas)
@@ -81,7 +83,6 @@ internal static class StatusText
     private static TextTable Groups(StatusSelection selection, ClusterHealth health, bool showReplicas)
     {
         var table = new TextTable(
-            ">GROUP",
             "PARTITION",
             "LEADER",
             ">TERM",
@@ -117,14 +118,15 @@ internal static class StatusText
             group,
             new Cell(string.Join(',', group.Replicas.Select(replica => replica.BrokerId.ToString()))),
             first,
-            new Cell(group.Replicas.Count == 1 ? "single" : "equal", Tone.Good),
+            new Cell(group.Replicas.Count == 1 ? "single" : InSync, Tone.Good),
             group);
     }
 
     private static void AddEach(TextTable table, GroupStatus group, GroupCondition condition)
     {
         var state = new Cell(
-            State(condition) + (group.LeaderlessFor is { } time ? $" for {HumanFormat.Duration(time)}" : string.Empty),
+            (condition == GroupCondition.Equal ? InSync : State(condition))
+            + (group.LeaderlessFor is { } time ? $" for {HumanFormat.Duration(time)}" : string.Empty),
             condition switch
             {
                 GroupCondition.Equal => Tone.Good,
@@ -134,7 +136,6 @@ internal static class StatusText
         if (group.Replicas.Count == 0)
         {
             table.Add(
-                TopicText.Number(group.GroupId),
                 Name(group),
                 TopicText.Leader(group.Leader?.Value),
                 TopicText.Number(group.Term),
@@ -153,7 +154,9 @@ internal static class StatusText
         for (var i = 0; i < group.Replicas.Count; i++)
         {
             var replica = group.Replicas[i];
-            var role = replica.Role.ToString().ToLowerInvariant();
+            var role = replica.Role == ReplicaRole.PreCandidate
+                ? "candidate"
+                : replica.Role.ToString().ToLowerInvariant();
             var behind = replica.NextOffset.Value < farthest ? Tone.Warning : Tone.Plain;
             var tone = replica.Role == ReplicaRole.Failed ? Tone.Bad : behind;
             AddRow(
@@ -179,7 +182,6 @@ internal static class StatusText
                     "",
                     "",
                     "",
-                    "",
                     new Cell($"{follower.BrokerId} unreachable", Tone.Bad),
                     TopicText.Unknown,
                     TopicText.Unknown,
@@ -196,7 +198,6 @@ internal static class StatusText
     private static void AddRow(
         TextTable table, GroupStatus? group, Cell who, ReplicaStatus replica, Cell state, GroupStatus of) =>
         table.Add(
-            group is null ? "" : TopicText.Number(group.GroupId),
             group is null ? "" : Name(group),
             group is null ? "" : TopicText.Leader(group.Leader?.Value),
             group is null ? "" : TopicText.Number(group.Term),
@@ -224,7 +225,7 @@ internal static class StatusText
             .Append(", under-replicated: ").Append(HumanFormat.Count(totals.UnderReplicated))
             .Append(", failed: ").Append(HumanFormat.Count(totals.Failed))
             .Append(", lost: ").Append(HumanFormat.Count(totals.Lost))
-            .Append(", unanswered: ").Append(HumanFormat.Count(totals.Unanswered))
+            .Append(", unreachable: ").Append(HumanFormat.Count(totals.Unanswered))
             .Append("; maximum follower lag: ").Append(HumanFormat.Count(totals.EntriesBehind))
             .Append(totals.EntriesBehind == 1 ? " entry, " : " entries, ").Append(HumanFormat.Bytes(totals.BytesBehind))
             .Append("\n\n");

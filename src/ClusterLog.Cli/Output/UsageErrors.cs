@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
@@ -21,7 +22,7 @@ internal static class UsageErrors
             return [$"A command is missing: {string.Join(", ", group.Subcommands.Select(one => one.Name))}."];
         }
 
-        return [.. parse.Errors.Select(error => error.Message.ReplaceLineEndings(" ")).Distinct()];
+        return [.. parse.Errors.Select(Describe).Distinct()];
     }
 
     /// <summary>The line that shows the help of a command.</summary>
@@ -56,6 +57,17 @@ internal static class UsageErrors
         var inherited = command.Parents.OfType<Command>().SelectMany(OptionsOf).Where(option => option.Recursive);
         return command.Options.Concat(inherited);
     }
+
+    private static string Describe(ParseError error) => error.SymbolResult switch
+    {
+        ArgumentResult { Tokens.Count: 0, Parent: CommandResult } result when IsMissingValue(error) =>
+            $"{result.Argument.Name} is missing.",
+        OptionResult result when IsMissingValue(error) => $"{result.Option.Name} needs a value.",
+        _ => error.Message.ReplaceLineEndings(" "),
+    };
+
+    private static bool IsMissingValue(ParseError error) =>
+        error.Message.StartsWith("Required argument missing", StringComparison.Ordinal);
 
     /// <summary>Levenshtein's distance, with one row of the table at a time.</summary>
     private static int Distance(string left, string right)

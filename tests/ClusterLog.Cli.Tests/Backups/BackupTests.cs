@@ -152,6 +152,15 @@ public sealed class BackupTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Verify_CorruptSegment_NamesItsPartitionAndWhatToDo()
+    {
+        await ProduceAsync(Record("a"));
+        await BackupAsync("create");
+        await File.WriteAllBytesAsync(Files("*.segment").Single(), [0], Token);
+        await AssertFailsAsync(". It holds records of t/0. Use another backup", "verify");
+    }
+
+    [Fact]
     public async Task Create_WithAKey_WritesNoPlaintextAndNeedsThatKey()
     {
         string[] keys = [Path.Combine(Folder, "right"), Path.Combine(Folder, "wrong")];

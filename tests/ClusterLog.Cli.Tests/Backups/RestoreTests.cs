@@ -122,7 +122,7 @@ public sealed class RestoreTests : BackupTestBase
         await BackupAsync("create");
         await AssertFailsAsync("There is no backup '../x'", "restore", "--id", "../x");
         await AssertFailsAsync("has no topic 'other'", "restore", "--topic", "other");
-        await AssertFailsAsync("restore it under another name", "restore", "--topic", "t");
+        await AssertFailsAsync("restore it under another name with --as", "restore", "--topic", "t");
         await AssertFailsAsync("cannot have 2 replicas", "restore", "--topic", "t", "--as", "u", "--replicas", "2");
         await AssertFailsAsync("InvalidTopicName", "restore", "--topic", "t", "--as", "__u");
         await RunAsync(2, "restore", "--as", "u");

@@ -17,16 +17,16 @@ public sealed class StatusTests
             """
             Cluster test: healthy
 
-            Partitions: 1; leaderless: 0, under-replicated: 0, failed: 0, lost: 0, unanswered: 0; maximum follower lag: 0 entries, 0 B
+            Partitions: 1; leaderless: 0, under-replicated: 0, failed: 0, lost: 0, unreachable: 0; maximum follower lag: 0 entries, 0 B
 
             BROKER  CLIENTS         PEERS           HTTP            RACK  VERSION  UPTIME      STATE
             1       127.0.0.1:9401  127.0.0.1:9501  127.0.0.1:9601  -     0.1.0    2 min 05 s  up
             2       127.0.0.1:9402  127.0.0.1:9502  127.0.0.1:9602  -     0.1.0    2 min 05 s  controller
             3       127.0.0.1:9403  127.0.0.1:9503  127.0.0.1:9603  -     0.1.0    2 min 05 s  up
 
-            GROUP  PARTITION   LEADER  TERM  REPLICA  LAST INDEX  LAST OFFSET  CHECKSUM  LAG  LAG SIZE     SIZE  STATE
-                0  (metadata)  2          4  1,2,3            12            -  00000000    0       0 B      0 B  equal
-                1  orders/0    1          4  1,2,3            12           99  0000abcd    0       0 B  1.20 MB  equal
+            PARTITION   LEADER  TERM  REPLICA  LAST INDEX  LAST OFFSET  CHECKSUM  LAG  LAG SIZE     SIZE  STATE
+            (metadata)  2          4  1,2,3            12            -  00000000    0       0 B      0 B  in sync
+            orders/0    1          4  1,2,3            12           99  0000abcd    0       0 B  1.20 MB  in sync
 
             """.ReplaceLineEndings("\n"),
             output);
@@ -38,7 +38,7 @@ public sealed class StatusTests
         var (exitCode, output) = await RunAsync(
             NewStatus(Group(1, Replica(1), Replica(2) with { NextOffset = new(90), Lag = 3, Checksum = 7 })));
         Assert.Equal(ExitCode.Success, exitCode);
-        Assert.Contains("1  orders/0    1          4  1 follower", output, StringComparison.Ordinal);
+        Assert.Contains("\norders/0    1          4  1 follower", output, StringComparison.Ordinal);
         Assert.Contains("behind", output, StringComparison.Ordinal);
         Assert.Matches(@"2 follower +12 +89  00000007 +3", output);
     }
@@ -97,6 +97,13 @@ public sealed class StatusTests
             NewStatus(Group(1, Replica(1) with { Role = ReplicaRole.Leader }, Replica(2))), "--replicas");
         Assert.Contains("1 leader", output, StringComparison.Ordinal);
         Assert.Contains("2 follower", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Status_PreCandidate_IsShownAsACandidate()
+    {
+        var group = Group(1, Replica(1) with { Role = ReplicaRole.PreCandidate }) with { Leader = null };
+        Assert.Contains(" 1 candidate ", (await RunAsync(NewStatus(group))).Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -213,9 +220,9 @@ public sealed class StatusTests
         var status = NewStatus(groups[0]) with { Groups = groups, Unanswered = [.. Enumerable.Range(0, 150).Select(i => new TopicPartition("gone", i))] };
         var (_, output) = await RunAsync(status);
         Assert.Contains("Partitions: 5,150; leaderless: 1, under-replicated: 200, ", output, StringComparison.Ordinal);
-        Assert.Contains(" orders/3001 ", output, StringComparison.Ordinal);
-        Assert.Contains(" orders/4099 ", output, StringComparison.Ordinal);
-        Assert.DoesNotContain(" orders/4100 ", output, StringComparison.Ordinal);
+        Assert.Contains("\norders/3001 ", output, StringComparison.Ordinal);
+        Assert.Contains("\norders/4099 ", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("\norders/4100 ", output, StringComparison.Ordinal);
         Assert.Contains(
             "\n4,900 Raft groups not shown, 101 of them unhealthy; use --all\n", output, StringComparison.Ordinal);
         Assert.Contains("gone/99 and 50 more\n", output, StringComparison.Ordinal);
@@ -227,7 +234,7 @@ public sealed class StatusTests
         Assert.Equal(100, root.GetProperty("unanswered").GetArrayLength());
 
         var (_, all) = await RunAsync(status, "--all");
-        Assert.Contains(" orders/4999 ", all, StringComparison.Ordinal);
+        Assert.Contains("\norders/4999 ", all, StringComparison.Ordinal);
         Assert.DoesNotContain("not shown", all, StringComparison.Ordinal);
     }
 

@@ -70,11 +70,23 @@ internal sealed class BackupFlags
         try
         {
             var cipher = parse.GetValue(KeyFile) is { } path ? new DataCipher([MasterKeyFile.Read(path)]) : null;
+            RequireNoFile(parse.GetResult(To) is null ? null : parse.GetValue(To));
             return new(ObjectStores.Open(parse.GetValue(parse.GetResult(To) is null ? From : To)!, parse.GetValue(Endpoint)), cipher);
         }
         catch (Exception error) when (error is ArgumentException or DataDirectoryException)
         {
             throw new UsageException(error.Message);
+        }
+    }
+
+    private static void RequireNoFile(string? location)
+    {
+        for (var path = location; !string.IsNullOrEmpty(path); path = Path.GetDirectoryName(path))
+        {
+            if (File.Exists(path))
+            {
+                throw new IOException($"--to needs a directory, but '{PrintableText.Shorten(path)}' is a file.");
+            }
         }
     }
 }

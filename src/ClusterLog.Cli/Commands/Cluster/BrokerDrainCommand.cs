@@ -43,6 +43,7 @@ internal static class BrokerDrainCommand
             : isDraining ? Progress(id, broker)
             : $"Broker {id} is active.\n";
         await context.Console.WriteAsync(text, cancellationToken);
+        await BlockedDrains.WarnAsync(context, cluster, brokers, cancellationToken);
         return ExitCode.Success;
     }
 

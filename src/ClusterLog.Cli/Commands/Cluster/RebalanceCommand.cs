@@ -40,14 +40,16 @@ internal static class RebalanceCommand
     {
         await using var cluster = context.Connect();
         var moves = await cluster.RebalanceAsync(execute, cancellationToken);
-        var skipped = Admin.SkippedByRebalance(await cluster.ListBrokersAsync(cancellationToken));
-        var balanced = skipped.Length == 0
+        var brokers = await cluster.ListBrokersAsync(cancellationToken);
+        var skipped = Admin.SkippedByRebalance(brokers);
+        var balanced = skipped.Length == 0 && !brokers.Any(BlockedDrains.IsUnfinished)
             ? "The cluster is balanced; no moves are needed."
             : "No moves are planned.";
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(MovesJson.From(moves))
             : MovesText.Write(moves, context.Console.Palette, balanced);
         await context.Console.WriteAsync(text, cancellationToken);
+        await BlockedDrains.WarnAsync(context, cluster, brokers, cancellationToken);
         if (skipped.Length == 0)
         {
             return ExitCode.Success;

@@ -30,10 +30,12 @@ internal static partial class MisplacedOptions
                 }
 
                 // Keys are data, and generated ones often start with a single dash.
-                if (result is ArgumentResult { Argument.Name: var argument }
+                if (result is ArgumentResult { Argument: { Name: var argument, ValueType: var type } }
                     && (LongOption().IsMatch(word) || (argument != "KEY" && word is ['-', var second, ..] && char.IsLetter(second))))
                 {
-                    return $"{UsageErrors.Unmatched(command, word)} To use it as {argument}, put it after '--'.";
+                    return type.IsValueType
+                        ? $"{UsageErrors.Unmatched(command, word)} Usage: {HelpText.Usage(command)}"
+                        : $"{UsageErrors.Unmatched(command, word)} To use it as {argument}, put it after '--'.";
                 }
             }
         }

@@ -20,6 +20,9 @@ internal sealed class ProduceSummary
     private readonly ClusterLogException? _firstError;
     private readonly bool _isInterrupted;
 
+    /// <summary>Bytes are counted when sent, so they describe the result only if every sent record arrived.</summary>
+    private readonly bool _showsBytes;
+
     /// <summary>Reads the counters.</summary>
     public ProduceSummary(
         ProduceRequest request,
@@ -39,6 +42,7 @@ internal sealed class ProduceSummary
         _throughput = new Throughput(tally.Acknowledged, bytes, elapsed);
         _unacknowledged = Math.Max(0, handedOver - tally.Acknowledged - tally.FailedDeliveries);
         _isInterrupted = isInterrupted;
+        _showsBytes = tally.Acknowledged >= handedOver;
     }
 
     /// <summary>The first line that was too large for a record; 0 when none was.</summary>
@@ -67,7 +71,7 @@ internal sealed class ProduceSummary
                 var unknown = _unacknowledged > 0
                     ? $"; {HumanFormat.Count(_unacknowledged)} unacknowledged"
                     : string.Empty;
-                return ErrorReport.Of(
+                return ErrorReport.OfDelivery(
                     _firstError!,
                     $"{HumanFormat.Count(_failed, "record")} failed{place}{unknown}. {_firstError!.Message}");
             }
@@ -108,10 +112,11 @@ internal sealed class ProduceSummary
     {
         var text = new StringBuilder();
         text.Append("Produced ").Append(palette.Paint(Tone.Strong, HumanFormat.Count(_throughput.Records, "record")))
-            .Append(" (").Append(HumanFormat.Bytes(_throughput.Bytes)).Append(") to ").Append(_request.Topic)
+            .Append(_showsBytes ? $" ({HumanFormat.Bytes(_throughput.Bytes)})" : "")
+            .Append(" to ").Append(_request.Topic)
             .Append(" in ").Append(HumanFormat.Duration(_throughput.Elapsed))
-            .Append(": ").Append(HumanFormat.Count((long)_throughput.RecordsPerSecond)).Append(" records/s, ")
-            .Append(HumanFormat.BytesPerSecond(_throughput.BytesPerSecond)).Append('\n');
+            .Append(": ").Append(HumanFormat.Count((long)_throughput.RecordsPerSecond)).Append(" records/s")
+            .Append(_showsBytes ? $", {HumanFormat.BytesPerSecond(_throughput.BytesPerSecond)}" : "").Append('\n');
         if (_throughput.Records > 0)
         {
             text.Append(_request.Options.Acks == Protocol.Acks.None ? "Sent" : "Acknowledged").Append(" (acks ").Append(_request.Options.Acks.ToString().ToLowerInvariant())

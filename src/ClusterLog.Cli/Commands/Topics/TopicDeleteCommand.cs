@@ -45,6 +45,16 @@ internal static class TopicDeleteCommand
             ? CliJson.Write(new TopicDeletedJson(existed ? name : null))
             : existed ? $"Deleted topic {name}.\n" : $"Topic {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
+        var subscriptions = existed
+            ? await context.TryLookUpAsync(cluster.ListSubscriptionsAsync, cancellationToken)
+            : [];
+        foreach (var subscription in subscriptions.Where(one => one.DeadLetterTopic == name))
+        {
+            context.Warn(
+                $"Subscription '{subscription.Name}' sends its dead letters to '{name}'. They wait until you create "
+                + $"the topic again or change {SubscriptionSetting.DeadLetterTopic}.");
+        }
+
         return ExitCode.Success;
     }
 }
