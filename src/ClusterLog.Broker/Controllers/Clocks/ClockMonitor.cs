@@ -116,9 +116,11 @@ internal sealed class ClockMonitor(
         lock (_gate)
         {
             var (wall, now, before) = (clock.LocalMs, clock.GetMilliseconds(), clock.Estimate);
-            var fresh = _samples.Values.Where(one => now - one.At <= SampleLifetimeMs).Select(static one => one.Sample);
-            var after = clock.Estimate = ClockVote.Decide(before, now, wall - now, [.. fresh], voters());
-            _reporter.Report(after, now);
+            ClockSample[] fresh =
+                [.. _samples.Values.Where(one => now - one.At <= SampleLifetimeMs).Select(static one => one.Sample)];
+            var (cluster, clocks) = (voters(), fresh.Length + 1);
+            var after = clock.Estimate = ClockVote.Decide(before, now, wall - now, fresh, cluster);
+            _reporter.Report(after, now, hasQuorum: clocks >= cluster.Quorum(clocks));
             if (after.Trust != before.Trust || HasStepped(before, after, now))
             {
                 onChanged();

@@ -13,20 +13,22 @@ internal sealed class ClockReporter(ILogger logger)
     public const long NoMajorityGraceMs = 60_000;
 
     private long? _majorityAt;
-    private (int SkewSign, bool IsUndecided, bool LacksMajority) _logged;
+    private (int SkewSign, bool IsUndecided, bool LacksMajority, bool LacksPeers) _logged;
     private volatile string? _problem;
 
     /// <summary>Null if there is none.</summary>
     public string? Problem => _problem;
 
     /// <param name="now">The monotonic clock, in milliseconds.</param>
-    public void Report(ClockEstimate estimate, long now)
+    /// <param name="hasQuorum">Whether enough clocks were read for a majority to agree.</param>
+    public void Report(ClockEstimate estimate, long now, bool hasQuorum)
     {
         _majorityAt = estimate.HasMajority ? now : _majorityAt ?? now;
         var isUndecided = estimate.Skew != 0 && estimate.Trust != ClockTrust.Agreed;
         var lacksMajority = now - _majorityAt >= NoMajorityGraceMs;
-        var problem = _problem = Describe(estimate.Skew, isUndecided, lacksMajority);
-        var state = (Math.Sign(estimate.Skew), isUndecided, lacksMajority);
+        var lacksPeers = !hasQuorum && (isUndecided || lacksMajority);
+        var problem = _problem = Describe(estimate.Skew, isUndecided, lacksMajority, lacksPeers);
+        var state = (Math.Sign(estimate.Skew), isUndecided, lacksMajority, lacksPeers);
         if (state == _logged)
         {
             return;
@@ -43,18 +45,19 @@ internal sealed class ClockReporter(ILogger logger)
         }
     }
 
-    private static string? Describe(long skew, bool isUndecided, bool lacksMajority)
+    private static string? Describe(long skew, bool isUndecided, bool lacksMajority, bool lacksPeers)
     {
-        const string Waiting = "no majority of clocks agrees, so age limits and expiry may act late";
+        var cause = lacksPeers ? "too few brokers are reachable to confirm the time" : "no majority of clocks agrees";
+        var waiting = $"{cause}, so age limits and expiry may act late";
         if (skew == 0)
         {
-            return lacksMajority ? Waiting : null;
+            return lacksMajority ? waiting : null;
         }
 
         var amount = HumanFormat.Duration(TimeSpan.FromMilliseconds(Math.Abs(skew)));
         var text = $"the clock is {amount} {(skew > 0 ? "ahead of" : "behind")}";
-        return isUndecided ? $"{text} another broker's; {Waiting}, and leases and delays may be refused"
-            : lacksMajority ? $"{text} the cluster time, which is used instead; {Waiting}"
+        return isUndecided ? $"{text} another broker's; {waiting}, and leases and delays may be refused"
+            : lacksMajority ? $"{text} the cluster time, which is used instead; {waiting}"
             : $"{text} the cluster time, which is used instead";
     }
 }

@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.Controllers.Clocks;
 /// <summary>Log messages about clocks: ids 4120 to 4139.</summary>
 internal static partial class ClocksLog
 {
-    [LoggerMessage(4120, LogLevel.Warning, "Check the brokers' clocks: {Problem}")]
+    [LoggerMessage(4120, LogLevel.Warning, "Time check: {Problem}")]
     public static partial void ClockProblem(this ILogger logger, string problem);
 
     [LoggerMessage(4121, LogLevel.Information, "The clock agrees with the cluster again")]

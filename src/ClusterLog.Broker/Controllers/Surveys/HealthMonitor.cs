@@ -121,12 +121,12 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             $"the disk of data directory {engine.Directory} is not responding to writes"),
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
-        .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
                 + $"{WithoutLeaderFor.TotalSeconds:F0} s"]
             : Array.Empty<string>(),
+        .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),
     ];
 
     /// <inheritdoc/>

@@ -56,11 +56,24 @@ public sealed class ClockMonitorTests : IPeerRequests, IAsyncDisposable
         _right.Advance(TimeSpan.FromHours(1));
         await RoundAsync();
         Assert.Equal((stopsAt, Now), (_clock.ConfirmedMs, _clock.EarliestMs));
-        Assert.StartsWith("no majority of clocks agrees", _monitor.Problem, StringComparison.Ordinal);
+        Assert.Equal(
+            "too few brokers are reachable to confirm the time, so age limits and expiry may act late",
+            _monitor.Problem);
 
         (_arePeersUp, _changes) = (true, 0);
         await RoundAsync();
         Assert.Equal((Now, 1, null), (_clock.ConfirmedMs, _changes, _monitor.Problem));
+    }
+
+    [Fact]
+    public void Report_EnoughClocksThatDisagree_BlamesTheClocks()
+    {
+        var reporter = new ClockReporter(NullLogger.Instance);
+
+        reporter.Report(ClockEstimate.None, 0, hasQuorum: true);
+        reporter.Report(ClockEstimate.None, ClockReporter.NoMajorityGraceMs, hasQuorum: true);
+
+        Assert.Equal("no majority of clocks agrees, so age limits and expiry may act late", reporter.Problem);
     }
 
     [Fact]
