@@ -86,7 +86,11 @@ internal static partial class BrokerOptionsValidator
             Directories,
             _ => "one or more directory paths, separated by commas; they need not exist yet",
             options => options.DataDirectories.Count is >= 1 and <= DirectoriesMax
-                && options.DataDirectories.All(static path => IsDirectoryPath(path))),
+                && options.DataDirectories.All(static path => IsDirectoryPath(path)))
+        {
+            Note = options =>
+                options.DataDirectories.FirstOrDefault(File.Exists) is { } file ? $"\"{file}\" is a file" : null,
+        },
         new("DataDirectory",
             Directories,
             _ => "distinct directories, none inside another",

@@ -24,7 +24,8 @@ internal static partial class BrokerOptionsValidator
             "Limits.RecordBytesMax",
             o => o.Limits.RecordBytesMax,
             _ => KiB,
-            o => Math.Max(KiB, o.Limits.FrameBytesMax - FrameOverheadBytes)),
+            o => Math.Max(KiB, o.Limits.FrameBytesMax - FrameOverheadBytes))
+            .DependingOn("Limits.FrameBytesMax"),
         OptionRule.Number("Limits.ConnectionsMax", o => o.Limits.ConnectionsMax, 1, 1_000_000),
         OptionRule.Number("Limits.HttpConnectionsMax", o => o.Limits.HttpConnectionsMax, 1, 100_000),
         OptionRule.Number(
@@ -47,7 +48,8 @@ internal static partial class BrokerOptionsValidator
             "Limits.PeerFrameBytesMax",
             o => o.Limits.PeerFrameBytesMax,
             o => Math.Max(o.Limits.FrameBytesMax, o.Raft.AppendBytesMax) + MiB,
-            _ => 256 * MiB),
+            _ => 256 * MiB)
+            .DependingOn("Limits.FrameBytesMax and Raft.AppendBytesMax"),
         OptionRule.Bytes(
             "Limits.PeerOutboundBytesMax",
             o => o.Limits.PeerOutboundBytesMax,
@@ -68,7 +70,8 @@ internal static partial class BrokerOptionsValidator
     private static IEnumerable<OptionRule> TopicRules() =>
     [
         OptionRule.Number(
-            "Topics.PartitionsDefault", o => o.Topics.PartitionsDefault, 1, o => o.Topics.PartitionsPerTopicMax),
+            "Topics.PartitionsDefault", o => o.Topics.PartitionsDefault, 1, o => o.Topics.PartitionsPerTopicMax)
+            .DependingOn("Topics.PartitionsPerTopicMax"),
         OptionRule.Number("Topics.ReplicasDefault", o => o.Topics.ReplicasDefault, 1, 7),
         OptionRule.Number("Topics.TopicsMax", o => o.Topics.TopicsMax, 1, 1_000_000),
         OptionRule.Number("Topics.PartitionsPerTopicMax", o => o.Topics.PartitionsPerTopicMax, 1, 100_000),
@@ -81,9 +84,11 @@ internal static partial class BrokerOptionsValidator
             "Raft.TickInterval", o => o.Raft.TickInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
         OptionRule.Number("Raft.ElectionTicks", o => o.Raft.ElectionTicks, 3, 1_000),
         OptionRule.Number(
-            "Raft.HeartbeatTicks", o => o.Raft.HeartbeatTicks, 1, o => Math.Max(1, o.Raft.ElectionTicks / 2)),
+            "Raft.HeartbeatTicks", o => o.Raft.HeartbeatTicks, 1, o => Math.Max(1, o.Raft.ElectionTicks / 2))
+            .DependingOn("Raft.ElectionTicks"),
         OptionRule.Bytes("Raft.AppendBytesMax", o => o.Raft.AppendBytesMax, 4 * KiB, 16 * MiB),
-        OptionRule.Bytes("Raft.InflightBytesMax", o => o.Raft.InflightBytesMax, o => o.Raft.AppendBytesMax, _ => GiB),
+        OptionRule.Bytes("Raft.InflightBytesMax", o => o.Raft.InflightBytesMax, o => o.Raft.AppendBytesMax, _ => GiB)
+            .DependingOn("Raft.AppendBytesMax"),
         OptionRule.Number("Raft.InflightMessagesMax", o => o.Raft.InflightMessagesMax, 1, 4_096),
         OptionRule.Bytes("Raft.UncommittedBytesMax", o => o.Raft.UncommittedBytesMax, MiB, 4 * GiB),
     ];
@@ -156,7 +161,9 @@ internal static partial class BrokerOptionsValidator
         OptionRule.Number("Groups.MembersMax", o => o.Groups.MembersMax, 1, 10_000),
         OptionRule.Number("Groups.OffsetsMax", o => o.Groups.OffsetsMax, 1, 1_000_000),
         OptionRule.Time("Groups.SessionMax", o => o.Groups.SessionMax, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(30)),
-        OptionRule.Time("Groups.SessionMin", o => o.Groups.SessionMin, _ => TimeSpan.FromSeconds(1), o => o.Groups.SessionMax),
+        OptionRule.Time(
+            "Groups.SessionMin", o => o.Groups.SessionMin, _ => TimeSpan.FromSeconds(1), o => o.Groups.SessionMax)
+            .DependingOn("Groups.SessionMax"),
         OptionRule.Time(
             "Groups.OffsetsRetention", o => o.Groups.OffsetsRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(3_650)),
         OptionRule.Time("Groups.KafkaInitialDelay", o => o.Groups.KafkaInitialDelay, TimeSpan.Zero, TimeSpan.FromMinutes(1)),
@@ -168,7 +175,7 @@ internal static partial class BrokerOptionsValidator
         Math.Max(64 * KiB, ((2L * options.Limits.FrameBytesMax) + (8 * KiB) - 1) / (4 * KiB) * (4 * KiB));
 
     private static OptionRule AtLeastAFrame(string key, Func<BrokerOptions, long> get, long max) =>
-        OptionRule.Bytes(key, get, o => o.Limits.FrameBytesMax, _ => max);
+        OptionRule.Bytes(key, get, o => o.Limits.FrameBytesMax, _ => max).DependingOn("Limits.FrameBytesMax");
 
     private static OptionRule Timeout(string key, Func<BrokerOptions, TimeSpan> get) =>
         OptionRule.Time(key, get, TimeoutMin, TimeoutMax);

@@ -15,6 +15,9 @@ internal static partial class BrokerOptionsValidator
     public static IReadOnlyList<OptionError> Validate(BrokerOptions options) =>
     [
         .. Rules.Where(rule => !rule.IsMet(options))
-            .Select(rule => new OptionError(rule.Key, rule.Found(options), rule.Allowed(options))),
+            .Select(rule => new OptionError(rule.Key, rule.Found(options), rule.Allowed(options))
+            {
+                Note = rule.Note(options),
+            }),
     ];
 }

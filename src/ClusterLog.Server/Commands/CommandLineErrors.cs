@@ -16,10 +16,9 @@ internal static class CommandLineErrors
         }
 
         var names = Names(parsed.CommandResult.Command);
-        var errors = Unknown(parsed.UnmatchedTokens).Select(token => new OptionError(
-            token,
-            "an unknown option or command",
-            NearestText.Find(token, names) is { } nearest ? $"did you mean {nearest}?" : string.Join(", ", names)))
+        var errors = Unknown(parsed.UnmatchedTokens).Select(token => NearestText.Find(token, names) is { } nearest
+            ? new OptionError(token, "an unknown option or command", "") { Note = $"did you mean {nearest}?" }
+            : new OptionError(token, "an unknown option or command", string.Join(", ", names)))
             .ToList();
         errors.AddRange(parsed.Errors
             .Where(error => error.SymbolResult is OptionResult or ArgumentResult)

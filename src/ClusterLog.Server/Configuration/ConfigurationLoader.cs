@@ -86,8 +86,10 @@ internal static class ConfigurationLoader
 
         var nearest = SettingTable.Find(path)!;
         var isVariable = value.Origin.StartsWith(SettingTable.VariablePrefix, StringComparison.OrdinalIgnoreCase);
-        return new OptionError(
-            value.Origin, "an unknown key", "did you mean " + (isVariable ? nearest.Variable : nearest.Path) + "?");
+        return new OptionError(value.Origin, "an unknown key", "")
+        {
+            Note = $"did you mean {(isVariable ? nearest.Variable : nearest.Path)}?",
+        };
     }
 
     private static OptionError AsWritten(OptionError error, Dictionary<string, string> origins)
@@ -100,9 +102,11 @@ internal static class ConfigurationLoader
         var setting = SettingTable.Find(error.Key);
         return setting is null
             ? error
-            : new OptionError(
-                $"{setting.Option ?? "--set " + setting.Path} (or {setting.Variable}, or {setting.Path} in the file)",
-                setting.IsRequired ? "nothing" : error.Found + ", the default",
-                error.Allowed);
+            : error with
+            {
+                Key = $"{setting.Option ?? "--set " + setting.Path} (or {setting.Variable}, "
+                    + $"or {setting.Path} in the file)",
+                Found = setting.IsRequired || error.Found == "nothing" ? "nothing" : error.Found + ", the default",
+            };
     }
 }

@@ -38,7 +38,14 @@ internal static class JsonSource
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return Failed(file, Directory.Exists(file) ? "a directory" : error.Message);
+            return Failed(file, error switch
+            {
+                _ when Directory.Exists(file) => "a directory",
+                FileNotFoundException or DirectoryNotFoundException => "no such file",
+                UnauthorizedAccessException => "a file that this user may not read",
+                ArgumentException or PathTooLongException => "an invalid path",
+                _ => $"a read error ({error.Message.TrimEnd('.')})",
+            });
         }
     }
 

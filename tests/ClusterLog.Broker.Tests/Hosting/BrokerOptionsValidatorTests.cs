@@ -30,7 +30,9 @@ public sealed class BrokerOptionsValidatorTests
         Assert.Contains(new OptionError("ClusterName", "\"a b\"", "1 to 64 of A-Z a-z 0-9 . _ -"), errors);
         Assert.Contains(new OptionError("Shards", "0", "1 to 64"), errors);
         Assert.Contains(new OptionError("Limits.FrameBytesMax", "1 B", "64 KiB to 64 MiB"), errors);
-        Assert.Contains(new OptionError("Raft.HeartbeatTicks", "9", "1 to 5"), errors);
+        Assert.Contains(
+            new OptionError("Raft.HeartbeatTicks", "9", "1 to 5") { Note = "this range depends on Raft.ElectionTicks" },
+            errors);
         Assert.Contains(new OptionError("Storage.SegmentBytesMax", "5 GiB", "4 KiB to 1 GiB"), errors);
         Assert.Contains(new OptionError("ShutdownTimeout", "1 h", "0 s to 10 min"), errors);
         Assert.Contains(

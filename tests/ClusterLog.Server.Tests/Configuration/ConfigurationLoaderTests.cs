@@ -73,12 +73,12 @@ public sealed class ConfigurationLoaderTests
         Assert.Equal(
             [
                 "a.json: brokerid: found \"abc\"; allowed: a whole number; 1 to 65,535",
-                "a.json: Limits.FrameByteMax: found an unknown key; allowed: did you mean Limits.FrameBytesMax?",
+                "a.json: Limits.FrameByteMax: found an unknown key; did you mean Limits.FrameBytesMax?",
                 "CLUSTERLOG__Limit__IdleTimeout: found an unknown key; "
-                    + "allowed: did you mean CLUSTERLOG__Limits__IdleTimeout?",
+                    + "did you mean CLUSTERLOG__Limits__IdleTimeout?",
                 "CLUSTERLOG__SHARDS: found 99; allowed: 1 to 64",
                 "a.json: Limits.framebytesmax: found 1 B; allowed: 64 KiB to 64 MiB",
-                "--set Raft.HeartbeatTicks: found 6; allowed: 1 to 5",
+                "--set Raft.HeartbeatTicks: found 6; allowed: 1 to 5; this range depends on Raft.ElectionTicks",
             ],
             loaded.Errors.Where(error => !error.Key.Contains("RecordBytesMax", StringComparison.Ordinal))
                 .Select(error => error.ToString()));
@@ -103,6 +103,23 @@ public sealed class ConfigurationLoaderTests
         var error = Assert.Single(loaded.Errors);
         Assert.Equal(("--set " + path, $"\"{text}\""), (error.Key, error.Found));
         Assert.StartsWith(allowed, error.Allowed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Load_WrongPathsAndMissingCertificate_SayWhatIsWrong()
+    {
+        var file = typeof(ConfigurationLoaderTests).Assembly.Location;
+
+        Assert.Equal("no such file", Assert.Single(JsonSource.Read(file + ".missing").Errors).Found);
+        Assert.EndsWith($"; \"{file}\" is a file", ErrorOf("DataDirectory", file), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "found nothing; allowed: a file, if any listener uses TLS; "
+            + "TLS is on, so set it to the broker's certificate",
+            ErrorOf("Tls.ClientMode", "required"),
+            StringComparison.Ordinal);
+
+        static string ErrorOf(string path, string text) => Assert.Single(
+            ConfigurationLoader.Load(Identity, new SourceContent([new(path, text, path)], [])).Errors).ToString();
     }
 
     [Fact]

@@ -11,6 +11,12 @@ internal sealed record OptionRule(
     Func<BrokerOptions, string> Allowed,
     Func<BrokerOptions, bool> IsMet)
 {
+    /// <summary>Explains an error beyond what is allowed; null if there is nothing to add.</summary>
+    public Func<BrokerOptions, string?> Note { get; init; } = static _ => null;
+
+    /// <summary>Makes errors name the other settings that determine the range.</summary>
+    public OptionRule DependingOn(string keys) => this with { Note = _ => $"this range depends on {keys}" };
+
     public static OptionRule Number(string key, Func<BrokerOptions, long> get, long min, long max) =>
         Number(key, get, min, _ => max);
 

@@ -47,7 +47,14 @@ internal sealed class TlsSettings
 
     internal static IEnumerable<OptionRule> Rules() =>
     [
-        new("Tls.CertificateFile", _ => "nothing", _ => "a file, if any listener uses TLS", o => !o.Tls.IsEnabled || o.Tls.CertificateFile.Length > 0),
+        new(
+            "Tls.CertificateFile",
+            _ => "nothing",
+            _ => "a file, if any listener uses TLS",
+            o => !o.Tls.IsEnabled || o.Tls.CertificateFile.Length > 0)
+        {
+            Note = _ => "TLS is on, so set it to the broker's certificate",
+        },
         new(
             "Tls.CaFile",
             _ => "nothing",
