@@ -1,18 +1,28 @@
 using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
 
 internal static class AuditSetup
 {
-    public static AuditBuffer[] NewBuffers(BrokerOptions options, BrokerMetrics metrics, TimeProvider time, ILoggerFactory loggers) =>
+    public static AuditBuffer[] NewBuffers(
+        BrokerOptions options,
+        BrokerMetrics metrics,
+        TimeProvider time,
+        ILoggerFactory loggers,
+        Func<string, QueueName?> findQueueName) =>
     [
         .. Enum.GetValues<AuditCategory>().Select(category =>
         {
             var name = category.ToString().ToLowerInvariant();
-            return new AuditBuffer(category, options, count => metrics.AuditDropped(name, count), time, loggers.CreateLogger(LogCategories.Audit));
+            var logger = loggers.CreateLogger(LogCategories.Audit);
+            return new AuditBuffer(category, options, count => metrics.AuditDropped(name, count), time, logger)
+            {
+                Names = new(findQueueName),
+            };
         }),
     ];
 }

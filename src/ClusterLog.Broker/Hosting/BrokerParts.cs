@@ -14,6 +14,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
@@ -215,7 +216,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);
         CreateMembership(loggers);
-        AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers);
+        AuditBuffers = AuditSetup.NewBuffers(
+            Options, Metrics, Time, loggers, stored => QueueNameEntry.Find(Metadata.Snapshot.Catalog, stored));
         CreateClients(logger);
         CreateQueues(loggers);
         CreateSurvey(logger);

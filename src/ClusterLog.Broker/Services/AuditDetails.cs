@@ -1,5 +1,10 @@
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Push;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
@@ -13,6 +18,12 @@ internal static class AuditDetails
 {
     /// <summary>The error code comes first, because a long detail is cut.</summary>
     public static string Failed(string detail, ErrorCode code) => $"failed with {code}: {detail}";
+
+    public static string Disconnected(string detail) => $"the connection closed before the result was known: {detail}";
+
+    /// <summary>How a user logged in: the SASL mechanism, unless it is the internal one.</summary>
+    public static string Login(string mechanism) =>
+        mechanism == SaslMechanisms.Ticket ? "through a broker's gateway or job" : mechanism;
 
     /// <summary>Appends the settings, if there are any.</summary>
     public static string With(string detail, IEnumerable<KeyValuePair<string, string>> settings)
@@ -76,16 +87,38 @@ internal static class AuditDetails
     }
 
     /// <summary>Names the entry by its key only.</summary>
-    public static string Of(CatalogChange change) => change.Action switch
+    public static string Of(CatalogChange change) => (change.Action, change.Expected) switch
     {
-        CatalogAction.Put => $"write {change.Entry.Key}",
-        CatalogAction.Delete => $"delete {change.Entry.Key}",
-        _ => $"check the version of {change.Entry.Key}",
+        (CatalogAction.Put, CatalogChange.Absent) => "create",
+        (CatalogAction.Put, CatalogChange.Any) => "create or update",
+        (CatalogAction.Put, _) => "update",
+        (CatalogAction.Delete, _) => "delete",
+        _ => "check the version of",
+    } + $" {Describe(change.Entry.Key)}";
+
+    private static string Describe(CatalogKey key) => key.Kind switch
+    {
+        ExchangeDefinition.Kind => $"exchange '{key.Resource}'",
+        ExchangeDefinition.BoundKind => $"the auto-delete marker of exchange '{key.Resource}'",
+        BindingDefinition.Kind => $"binding {key.Name} of exchange '{key.Resource}'",
+        SnsTopicDefinition.Kind => SnsTopic(key),
+        SnsSubscriptionDefinition.Kind => $"subscription {key.Name} of {SnsTopic(key)}",
+        SnsSubscriptionDefinition.DetachedKind => $"the marker of detached subscription {key.Name} of {SnsTopic(key)}",
+        "amqp.queue" => $"the AMQP properties of queue '{key.Resource}'",
+        QueueNameEntry.SqsKind => $"the SQS attributes of queue '{key.Resource}'",
+        QueueNameEntry.Kind => $"the name of queue '{key.Resource}'",
+        DeadLetterRoute.Kind => $"the dead-letter route of queue '{key.Resource}'",
+        PushTarget.Kind => $"the push target of subscription '{key.Resource}'",
+        _ => $"the catalog entry {key}",
     };
+
+    private static string SnsTopic(CatalogKey key) =>
+        $"SNS topic '{(key.Resource.Split('.', 2) is ["sns", var name] ? name : key.Resource)}'";
 
     // An unknown setting may be another product's, such as a password, so its value is omitted.
     private static string Describe(KeyValuePair<string, string> setting) =>
-        TopicSetting.All.Concat(SubscriptionSetting.All).Contains(setting.Key.Trim(), StringComparer.OrdinalIgnoreCase)
+        TopicDescriptors.Table.Find(setting.Key) is not null
+        || SubscriptionDescriptors.Table.Find(setting.Key) is not null
             ? $"{setting.Key}={setting.Value}"
             : $"the unknown setting '{PrintableText.Shorten(setting.Key)}'";
 

@@ -29,6 +29,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>The name in metrics and logs.</summary>
     public abstract string ApiName { get; }
 
+    private bool IsDisconnected => caller.Closed.IsCancellationRequested && !services.IsStopping;
+
     /// <summary>Whether fetches and the latest offset include open and aborted transactions.</summary>
     public bool ReadsUncommitted { get; set; }
 
@@ -138,6 +140,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
             case BrokerException refusal:
                 Fail(refusal.Code, refusal.Message, refusal.RetryAfterMs, refusal.Leader);
                 break;
+            case OperationCanceledException when IsDisconnected:
+                Fail(ErrorCode.ShuttingDown, "The connection closed before the request completed.");
+                break;
             case OperationCanceledException:
                 Fail(ErrorCode.ShuttingDown, "The broker or the connection is closing.");
                 break;
@@ -158,9 +163,12 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
         // A redirect changes nothing, and denials are recorded where they are decided.
         if (_change is var (resource, detail) && code is not (ErrorCode.NotLeader or ErrorCode.AccessDenied))
         {
-            var (outcome, text) = code == ErrorCode.None
-                ? (AuditOutcome.Succeeded, detail)
-                : (AuditOutcome.Failed, AuditDetails.Failed(detail, code));
+            var (outcome, text) = code switch
+            {
+                ErrorCode.None => (AuditOutcome.Succeeded, detail),
+                ErrorCode.ShuttingDown when IsDisconnected => (AuditOutcome.Failed, AuditDetails.Disconnected(detail)),
+                _ => (AuditOutcome.Failed, AuditDetails.Failed(detail, code)),
+            };
             services.Audit.Record(caller, ApiName, resource, outcome, text);
         }
 

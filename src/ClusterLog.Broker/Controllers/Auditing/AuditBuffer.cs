@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Naming;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Auditing;
@@ -19,6 +20,9 @@ internal sealed class AuditBuffer(AuditCategory category, BrokerOptions options,
 
     public AuditCategory Category => category;
 
+    /// <summary>Shows queues under their given names in the log. The topic keeps the stored names.</summary>
+    public NameTranslator Names { get; init; } = new(static _ => null);
+
     public bool IsEmpty
     {
         get
@@ -33,7 +37,9 @@ internal sealed class AuditBuffer(AuditCategory category, BrokerOptions options,
     /// <summary>Records an event without coalescing it. It is logged even if the queue is full.</summary>
     public void Add(AuditEvent entry, long count = 1)
     {
-        logger.Audited(entry.Action, entry.Resource, entry.Principal, entry.Host, entry.Outcome, count, entry.Detail);
+        var summary = Names.Show(entry.ToText(count));
+        logger.Audited(
+            summary, entry.Action, entry.Resource, entry.Principal, entry.Host, entry.Outcome, count, entry.Detail);
         if (!options.Audit.Enabled)
         {
             return;

@@ -212,13 +212,15 @@ internal sealed class LoginSession(
                 : throw new AuthenticationException("a connection in use cannot change its user");
         }
 
-        services.Audit.Record(caller, AuditLog.Login, $"user:{principal.Name}", AuditOutcome.Succeeded, principal.Mechanism);
+        var method = AuditDetails.Login(principal.Mechanism);
+        services.Audit.Record(caller, AuditLog.Login, $"user:{principal.Name}", AuditOutcome.Succeeded, method);
     }
 
     // The delay slows guessing. It also lets this broker apply an account change that another has just acknowledged.
     private async Task<BrokerException> FailAsync(Exception error)
     {
-        services.Audit.Record(caller, AuditLog.Login, $"user:{_user}", AuditOutcome.Failed, $"{_mechanism}: {error.Message}");
+        var detail = $"{AuditDetails.Login(_mechanism)}: {error.Message}";
+        services.Audit.Record(caller, AuditLog.Login, $"user:{_user}", AuditOutcome.Failed, detail);
         await Task.Delay(FailureDelay, services.Time, caller.Closed);
         return error as BrokerException ?? (authenticator.Find(_user)?.CredentialVersion == _account?.CredentialVersion
             ? new BrokerException(ErrorCode.AuthenticationFailed, $"Login failed: {error.Message}.")

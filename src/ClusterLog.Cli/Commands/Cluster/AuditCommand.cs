@@ -67,7 +67,9 @@ internal static class AuditCommand
             var lines = cluster.ConsumeAsync(options, cancellationToken).Select(Parse).OfType<AuditLine>().Where(matches);
             await foreach (var line in options.UntilEnd ? NewestAsync(context, lines, last) : lines)
             {
-                var text = context.Format == OutputFormat.Json ? line.Json + "\n" : line.ToText();
+                var text = context.Format == OutputFormat.Json
+                    ? line.Json + "\n"
+                    : context.Names.Translator.Show(line.ToText());
                 await context.Console.WriteStreamedAsync(text, cancellationToken);
             }
         }

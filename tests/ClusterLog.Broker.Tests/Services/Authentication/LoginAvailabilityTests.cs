@@ -85,11 +85,11 @@ public sealed class LoginAvailabilityTests
     }
 
     /// <summary>Only what a login uses, so that the broker's own timers stay off the manual clock.</summary>
-    private static ClientServices LoginServicesOf(BrokerHost broker, TimeProvider time) => new()
+    internal static ClientServices LoginServicesOf(BrokerHost broker, TimeProvider time, AuditLog? log = null) => new()
     {
         Options = broker.Options,
         Metadata = broker.Metadata,
-        Audit = new(isEnabled: false, []),
+        Audit = log ?? new(isEnabled: false, []),
         Time = time,
         Logger = NullLogger.Instance,
         StartedAt = 0,
