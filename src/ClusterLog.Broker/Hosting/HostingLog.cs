@@ -27,9 +27,9 @@ internal static partial class HostingLog
     public static partial void ReplicaRemoved(this ILogger logger, GroupId Group, string partition);
 
     [LoggerMessage(5107, LogLevel.Information,
-        "Stopping replica {Replica} of {Partition}: a new replica on this broker replaces it")]
+        "Stopping the replica of {Partition}: a new replica on this broker replaces it")]
     public static partial void ReplicaMovedAway(
-        this ILogger logger, ReplicaId replica, GroupId Group, string partition);
+        this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
 
     [LoggerMessage(5106, LogLevel.Warning, "Cannot register broker {Broker} with the cluster")]
     public static partial void RegistrationFailed(this ILogger logger, int broker, Exception exception);
@@ -39,7 +39,7 @@ internal static partial class HostingLog
     public static partial void ReplicaLeftBehind(this ILogger logger, GroupId Group, string partition);
 
     [LoggerMessage(5109, LogLevel.Debug,
-        "Not starting replica {Replica} of {Partition}: the data on disk belongs to a newer replica")]
+        "Not starting the replica of {Partition}: the data on disk belongs to a newer replica")]
     public static partial void ReplicaSucceeded(
-        this ILogger logger, ReplicaId replica, GroupId Group, string partition);
+        this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
 }

@@ -88,7 +88,7 @@ internal sealed partial class ReplicaManager
             // metadata will come to, and must not speak in the name of one that has left.
             if (departed is null && storage.IncarnationOf(info.Group) > identity.Incarnation)
             {
-                manager._logger.ReplicaSucceeded(identity, info.Group, PartitionNames.Of(info));
+                manager._logger.ReplicaSucceeded(identity, info.Group, info.ToString());
                 return;
             }
 

@@ -139,7 +139,7 @@ internal sealed partial class ReplicaManager
             if (!snapshot.ByGroup.TryGetValue(group, out var partition))
             {
                 _started.Remove(group);
-                _logger.ReplicaRemoved(group, PartitionNames.Of(held.Info));
+                _logger.ReplicaRemoved(group, held.Info.ToString());
                 _shards.Post(group, new RemoveWork(this, group));
             }
             else if (!ReferenceEquals(partition, held.Info) || (isCurrent && !held.IsFollowed))
@@ -156,7 +156,7 @@ internal sealed partial class ReplicaManager
         {
             // Another has taken its place, and starts over what it leaves.
             _started.Remove(partition.Group);
-            _logger.ReplicaMovedAway(held.Replica, partition.Group, PartitionNames.Of(partition));
+            _logger.ReplicaMovedAway(held.Replica, partition.Group, partition.ToString());
             _shards.Post(partition.Group, new StopWork(partition.Group));
             return;
         }

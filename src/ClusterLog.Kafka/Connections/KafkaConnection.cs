@@ -81,7 +81,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         return !_closing.IsCancellationRequested;
     }
 
-    protected override void Refuse(ErrorCode code, string message) => Close($"{message} Check the client's security.protocol and request size.");
+    protected override void Refuse(ErrorCode code, string message) => Close(
+        "The client did not send a valid Kafka request. Check that it is a Kafka client, and its security.protocol "
+        + $"and request size. {message}");
 
     // The window tracks this task: it leaves when the response is sent or dropped.
     private async Task ServeAsync(KafkaRequest request, Task turn)

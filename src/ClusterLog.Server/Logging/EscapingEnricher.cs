@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Text;
+using ClusterLog.Storage.Foundation;
 using Serilog.Core;
 using Serilog.Events;
 
@@ -19,7 +20,9 @@ internal sealed class EscapingEnricher : ILogEventEnricher
 
         if (logEvent.Exception is { } exception)
         {
-            var text = PrintableText.EscapeIndented(exception.ToString());
+            // Corrupt data is not a bug, so the exception's type and stack trace would only distract.
+            var text = PrintableText.EscapeIndented(
+                exception is CorruptLogException ? exception.Message : exception.ToString());
             logEvent.AddOrUpdateProperty(new LogEventProperty(ExceptionProperty, new ScalarValue(text)));
         }
     }

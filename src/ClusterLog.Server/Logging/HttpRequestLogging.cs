@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Serilog;
 using Serilog.Events;
@@ -25,5 +26,22 @@ internal sealed class HttpRequestLogging(ILogger logger) : IStartupFilter
 
             // A readiness probe's 503 is routine, and Kestrel logs exceptions itself.
             options.GetLevel = static (_, _, _) => LogEventLevel.Debug;
-        }));
+        }).Use(MarkAbortedAsync));
+
+    /// <summary>Gives a client that disconnected status 499, as Kestrel does, instead of 500.</summary>
+    internal static async Task MarkAbortedAsync(HttpContext context, RequestDelegate next)
+    {
+        try
+        {
+            await next(context);
+        }
+        catch (Exception error)
+            when (error is OperationCanceledException or IOException && context.RequestAborted.IsCancellationRequested)
+        {
+            if (!context.Response.HasStarted)
+            {
+                context.Response.StatusCode = StatusCodes.Status499ClientClosedRequest;
+            }
+        }
+    }
 }

@@ -133,7 +133,11 @@ internal sealed partial class SegmentWriter
         }
 
         _disk.SyncDirectory(StorageLayout.SegmentsFolder);
-        SegmentLog.GroupDeleted(_logger, progress.Group, _options.NameOf(progress.Group));
+        var partition = _options.NameOf(progress.Group);
+        var owner = partition.EndsWith($" {folder}", StringComparison.Ordinal)
+            ? $"a removed replica ({folder})"
+            : partition;
+        SegmentLog.GroupDeleted(_logger, progress.Group, partition, owner);
         progress.OnFolderDeleted();
     }
 }

@@ -8,9 +8,7 @@ namespace ClusterLog.Storage.Foundation;
 internal sealed class CorruptLogException : DataDirectoryException
 {
     public CorruptLogException(GroupId? group, string file, long offset, string expected, string found)
-        : base(
-            $"Corrupt data{(group is { } id ? $" of {GroupNames.ByDirectory(id)}" : "")}: {file} at byte {offset}: "
-            + $"expected {expected}, found {found}.")
+        : base($"Corrupt data{Owner(group, file)}: {file} at byte {offset}: expected {expected}, found {found}.")
     {
         Group = group;
         File = file;
@@ -37,4 +35,11 @@ internal sealed class CorruptLogException : DataDirectoryException
     /// where all that is undamaged is.
     /// </summary>
     public LogIndex LostFrom { get; init; }
+
+    // The path of a partition's own file already names its directory.
+    private static string Owner(GroupId? group, string file) =>
+        group is { } id
+        && (id == GroupId.Metadata || !file.StartsWith($"{GroupNames.Directory(id)}/", StringComparison.Ordinal))
+            ? $" of {GroupNames.ByDirectory(id)}"
+            : "";
 }

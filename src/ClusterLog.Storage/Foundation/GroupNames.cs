@@ -7,7 +7,10 @@ namespace ClusterLog.Storage.Foundation;
 internal static class GroupNames
 {
     /// <summary>Returns "the metadata log" or, for example, "the partition in segments/7".</summary>
-    public static string ByDirectory(GroupId group) => group == GroupId.Metadata
-        ? "the metadata log"
-        : string.Create(CultureInfo.InvariantCulture, $"the partition in {StorageLayout.SegmentsFolder}/{group.Value}");
+    public static string ByDirectory(GroupId group) =>
+        group == GroupId.Metadata ? "the metadata log" : $"the partition in {Directory(group)}";
+
+    /// <summary>Returns, for example, "segments/7".</summary>
+    public static string Directory(GroupId group) =>
+        string.Create(CultureInfo.InvariantCulture, $"{StorageLayout.SegmentsFolder}/{group.Value}");
 }

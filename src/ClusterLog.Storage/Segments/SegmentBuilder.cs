@@ -81,8 +81,7 @@ internal sealed class SegmentBuilder
 
     /// <summary>The next record in the words of <see cref="Refuse"/>.</summary>
     public string Expected =>
-        $"index {LastIndex.Next}, term {LastTerm} or later, base offset {NextOffset}, segment {_baseIndex} of "
-        + $"{GroupNames.ByDirectory(_group)}";
+        $"this segment's next entry (index {LastIndex.Next}, term {LastTerm} or later, base offset {NextOffset})";
 
     /// <summary>Adds an entry that the segment's own file has next.</summary>
     public void Add(in RecordHeader header, ReadOnlyMemory<byte> payload, int recordBytes)

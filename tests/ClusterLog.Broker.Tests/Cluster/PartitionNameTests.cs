@@ -19,7 +19,9 @@ public sealed class PartitionNameTests : IDisposable
         await cluster.StopBrokerAsync(1);
         cluster.Loggers = _log;
         await cluster.StartBrokerAsync(1, Cancelled);
-        Assert.StartsWith("The leader of the metadata log in term ", await _log.NextAsync(5002, GroupId.Metadata));
+        Assert.Matches(
+            @"^The leader of the metadata log in term \d+ is (not known|broker 1); this replica is [a-z ]+$",
+            await _log.NextAsync(5002, GroupId.Metadata));
 
         await cluster.WaitUntilReadyAsync(Cancelled);
         await using var client = cluster.CreateClient();
@@ -35,8 +37,8 @@ public sealed class PartitionNameTests : IDisposable
     [Theory]
     [InlineData("orders", false, "orders/2")]
     [InlineData(InternalTopics.Audit, true, "__audit/2")]
-    [InlineData(InternalTopics.Groups, true, "the group coordinator's log 2")]
-    [InlineData(InternalTopics.Transactions, true, "the transaction coordinator's log 2")]
+    [InlineData(InternalTopics.Groups, true, "__groups/2")]
+    [InlineData(InternalTopics.Transactions, true, "__transactions/2")]
     public async Task Of_BeforeTheMetadataIsRead_NamesTheDirectoryAndExplainsItLater(
         string topic, bool isInternal, string name)
     {

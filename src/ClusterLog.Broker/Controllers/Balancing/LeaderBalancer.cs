@@ -126,8 +126,10 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         _hasPutOff = putOff.Any(static any => any);
         if (isNew)
         {
-            _logger.LeadersPlanned(string.Join(", ", plan.Counts.OrderBy(static pair => pair.Key)
-                .Select(static pair => $"{pair.Key}: {pair.Value}")));
+            var ordered = plan.Counts.OrderBy(static pair => pair.Key).ToList();
+            var counts = string.Join(", ", ordered.Select(static pair => $"{pair.Key}: {pair.Value}"));
+            var shares = string.Join(", ", ordered.Select(static pair => $"{pair.Value} on broker {pair.Key}"));
+            _logger.LeadersPlanned(counts, shares);
         }
     }
 

@@ -44,9 +44,9 @@ internal static partial class CompactionLog
     public static partial void HorizonProposed(this ILogger logger, PartitionInfo partition, long? offset);
 
     [LoggerMessage(5602, LogLevel.Information,
-        "Replica {Replica} of {Partition} starts with an empty log, because the previous replica's data may contain "
+        "The new replica of {Partition} starts with an empty log, because the previous replica's data may contain "
         + "deleted keys")]
-    public static partial void HeadStartAbandoned(this ILogger logger, ReplicaId replica, PartitionInfo partition);
+    public static partial void HeadStartAbandoned(this ILogger logger, ReplicaId Replica, PartitionInfo partition);
 
     [LoggerMessage(5505, LogLevel.Warning, "Cannot save the key index; it will be rebuilt at the next start")]
     public static partial void KeyIndexNotSaved(this ILogger logger, Exception exception);

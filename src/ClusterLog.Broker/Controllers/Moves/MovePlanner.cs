@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Controllers.Moves;
 
@@ -86,14 +88,17 @@ internal static class MovePlanner
         var count = snapshot.Topics[partition.Topic].ReplicaCount;
         return Urgency(snapshot, partition, gone, isUnfit) switch
         {
-            0 => $"brokers {Names(partition, gone.Contains)} have been down for Replication.ReplaceAfter",
-            2 => $"brokers {Names(partition, isUnfit)} are being drained",
-            _ => $"its topic is configured for {count} replicas",
+            0 => $"{Subject(partition, gone.Contains, "has", "have")} been down for Replication.ReplaceAfter",
+            2 => $"{Subject(partition, isUnfit, "is", "are")} being drained",
+            _ => $"its topic is configured for {HumanFormat.Count(count, "replica")}",
         };
     }
 
-    private static string Names(PartitionInfo partition, Func<int, bool> isMeant) =>
-        string.Join(", ", partition.Replicas.Select(static replica => replica.Value).Where(isMeant));
+    private static string Subject(PartitionInfo partition, Func<int, bool> isMeant, string singular, string plural)
+    {
+        int[] brokers = [.. partition.Replicas.Select(static replica => replica.Value).Where(isMeant)];
+        return $"{ReplicaText.Brokers(brokers)} {(brokers.Length == 1 ? singular : plural)}";
+    }
 
     /// <summary>The brokers that the partition is to be on; empty where it stays as it is.</summary>
     private static ImmutableArray<int> Mended(

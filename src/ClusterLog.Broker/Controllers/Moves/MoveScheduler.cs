@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -74,15 +75,16 @@ internal sealed class MoveScheduler : IAsyncDisposable
         _settled = !isRaising && moves.Count == 0 && !isWaiting && !snapshot.IsRebalancing ? snapshot : null;
         foreach (var move in moves)
         {
-            _logger.MoveBegun(
-                move.Partition, move.Partition.Group, string.Join(", ", move.Partition.Replicas), string.Join(", ", move.Brokers), move.Why);
+            var (before, after) = (string.Join(", ", move.Partition.Replicas), string.Join(", ", move.Brokers));
+            var (source, target) = (ReplicaText.Brokers(move.Partition.Replicas), ReplicaText.Brokers(move.Brokers));
+            _logger.MoveBegun(move.Partition, move.Partition.Group, before, after, move.Why, source, target);
             await ProposeAsync(
                 new AssignReplicasCommand(move.Partition.Group, move.Brokers)
                 {
                     Expected = move.Partition.AssignedAt,
                     AskedAt = _time.GetUtcNow().ToUnixTimeMilliseconds(),
                 },
-                $"move {PartitionNames.Of(move.Partition)}",
+                $"move {move.Partition}",
                 cancellationToken);
         }
 

@@ -18,9 +18,16 @@ internal static partial class MovesLog
         this ILogger logger, GroupId Group, string partition, LogIndex assignedAt, string reason);
 
     [LoggerMessage(5852, LogLevel.Information,
-        "Moving {Partition} from replicas {Before} to brokers {Brokers}: {Reason}")]
+        "Moving {Partition} from {Source} to {Target}: {Reason}")]
     public static partial void MoveBegun(
-        this ILogger logger, PartitionInfo partition, GroupId Group, string before, string brokers, string reason);
+        this ILogger logger,
+        PartitionInfo partition,
+        GroupId Group,
+        string Before,
+        string Brokers,
+        string reason,
+        string source,
+        string target);
 
     [LoggerMessage(5853, LogLevel.Warning, "Cannot {Command}; it will be planned again: {Reason}")]
     public static partial void MoveNotBegun(this ILogger logger, string command, string reason);

@@ -7,24 +7,24 @@ namespace ClusterLog.Broker.Controllers.Repair;
 internal static partial class RepairLog
 {
     [LoggerMessage(5310, LogLevel.Warning,
-        "Replica {Replica} of {Partition} is permanently fenced: {Reason}. Requesting a replacement.")]
+        "This broker's replica of {Partition} is permanently fenced: {Reason}. Requesting a replacement.")]
     public static partial void IdentityLost(
-        this ILogger logger, ReplicaId replica, GroupId Group, string partition, string reason);
+        this ILogger logger, ReplicaId Replica, GroupId Group, string partition, string reason);
 
     [LoggerMessage(5311, LogLevel.Information,
-        "Replica {Replica} of {Partition} was replaced; the new replica will catch up from the other brokers")]
+        "This broker's replica of {Partition} was replaced; the new replica will catch up from the other brokers")]
     public static partial void IdentityReplaced(
-        this ILogger logger, ReplicaId replica, GroupId Group, string partition);
+        this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
 
-    [LoggerMessage(5312, LogLevel.Warning, "Cannot replace replica {Replica} of {Partition}; retrying: {Reason}")]
+    [LoggerMessage(5312, LogLevel.Warning, "Cannot replace the replica of {Partition}; retrying: {Reason}")]
     public static partial void ReplacingRetried(
-        this ILogger logger, ReplicaId replica, GroupId Group, string partition, string reason);
+        this ILogger logger, ReplicaId Replica, GroupId Group, string partition, string reason);
 
     [LoggerMessage(5317, LogLevel.Error,
-        "Replica {Replica}, the only replica of {Partition}, is permanently fenced: {Reason}. No other broker can "
+        "The only replica of {Partition} is permanently fenced: {Reason}. No other broker can "
         + "repair it. Restore the data, or delete the topic.")]
     public static partial void OnlyReplicaLost(
-        this ILogger logger, ReplicaId replica, string partition, GroupId Group, string reason);
+        this ILogger logger, ReplicaId Replica, string partition, GroupId Group, string reason);
 
     [LoggerMessage(5313, LogLevel.Information, "Broker {Broker} is founding the cluster: all of its brokers are new")]
     public static partial void Founding(this ILogger logger, int broker);

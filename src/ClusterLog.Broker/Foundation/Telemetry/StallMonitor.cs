@@ -69,7 +69,9 @@ internal sealed class StallMonitor
         {
             if (TakeDue(cause) is { Count: > 0 } stalls)
             {
-                _logger.Stalled(Names[cause], (long)stalls.Longest.TotalMilliseconds, stalls.LongestAt, stalls.Count, (long)stalls.Total.TotalMilliseconds);
+                var (longest, total) = ((long)stalls.Longest.TotalMilliseconds, (long)stalls.Total.TotalMilliseconds);
+                var others = stalls.Count == 1 ? "" : $"; {stalls.Count} such stalls took {total} ms in total";
+                _logger.Stalled(Names[cause], longest, stalls.LongestAt, stalls.Count, total, others);
             }
         }
     }

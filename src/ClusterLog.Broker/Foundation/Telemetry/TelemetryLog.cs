@@ -8,6 +8,13 @@ internal static partial class TelemetryLog
     [LoggerMessage(5990, LogLevel.Warning, "Cannot collect topic sizes and consumer lag for the metrics")]
     public static partial void SurveyFailed(this ILogger logger, Exception error);
 
-    [LoggerMessage(5991, LogLevel.Information, "Stall: {Cause} took {LongestMs} ms at {LongestAt:O} (longest of {Count}, {TotalMs} ms in total)")]
-    public static partial void Stalled(this ILogger logger, string cause, long longestMs, DateTimeOffset longestAt, int count, long totalMs);
+    [LoggerMessage(5991, LogLevel.Information, "Stall: one {Cause} took {LongestMs} ms at {LongestAt:O}{Others}")]
+    public static partial void Stalled(
+        this ILogger logger,
+        string cause,
+        long longestMs,
+        DateTimeOffset longestAt,
+        int Count,
+        long TotalMs,
+        string others);
 }

@@ -6,10 +6,10 @@ namespace ClusterLog.Broker.Hosting.Redrives;
 /// <summary>What redrive jobs log.</summary>
 internal static partial class RedriveLog
 {
-    [LoggerMessage(
-        4930, LogLevel.Information, "Redrive job {Id} of '{Subscription}' is {State} after {Redriven} letters")]
+    [LoggerMessage(4930, LogLevel.Information,
+        "Redrive job {Id} of '{Subscription}': {StateText}; dead letters redriven: {Redriven}")]
     public static partial void RedriveChanged(
-        this ILogger logger, string id, string subscription, RedriveState state, long redriven);
+        this ILogger logger, string id, string subscription, RedriveState State, string stateText, long redriven);
 
     [LoggerMessage(
         4931, LogLevel.Warning, "Redrive job {Id} of '{Subscription}' could not record its progress: {Reason}")]

@@ -196,7 +196,8 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
             new AlterCatalogCommand(SecurityChange.NewId(), [change]), Services.AdminTimeout(0), aborted);
         if (!next.IsActive || current == entry)
         {
-            logger.RedriveChanged(entry.Key.Name, entry.Key.Resource, next.State, next.Redriven);
+            var state = next.State.ToString().ToLowerInvariant();
+            logger.RedriveChanged(entry.Key.Name, entry.Key.Resource, next.State, state, next.Redriven);
         }
     }
 

@@ -12,6 +12,11 @@ internal static class PeerHandshake
     // A stranger may connect: until it has said who it is, it may not make us hold more than this.
     private const int FrameBytesMax = 64 * 1024;
 
+    public const string NoHandshake = "the peer's first message is not a handshake";
+
+    private const string WrongProtocol = "the peer does not use the broker-to-broker protocol; "
+        + "check that clients connect to the client port and brokers to the peer port";
+
     /// <summary>Sends a Hello or a refusal.</summary>
     /// <param name="hasChecksum">Both Hellos were sent, and have checksums.</param>
     public static async Task SendAsync(
@@ -32,7 +37,7 @@ internal static class PeerHandshake
         {
             PeerHello hello => hello,
             PeerRefused refused => throw new PeerHandshakeException($"the peer refused this broker: {refused.Reason}"),
-            _ => throw new PeerHandshakeException("expected a Hello, found another type of frame"),
+            _ => throw new PeerHandshakeException(NoHandshake),
         };
 
     /// <summary>Waits for the other side's first words, and leaves what follows them in the input.</summary>
@@ -55,9 +60,7 @@ internal static class PeerHandshake
             if (status != FrameStatus.NeedMoreData)
             {
                 throw new PeerHandshakeException(
-                    isTls
-                        ? "the peer uses TLS, but Tls.PeerMode is off on this broker"
-                        : "the peer does not use the broker-to-broker protocol");
+                    isTls ? "the peer uses TLS, but Tls.PeerMode is off on this broker" : WrongProtocol);
             }
 
             if (result.IsCompleted || result.IsCanceled)
@@ -69,8 +72,8 @@ internal static class PeerHandshake
 
     private static object Decode(PipeReader input, in ReadOnlySequence<byte> frame)
     {
-        var content = PeerFrameReader.Read(frame, default, default, out _, out var error);
+        var content = PeerFrameReader.Read(frame, default, default, out _, out _);
         input.AdvanceTo(frame.End);
-        return content ?? throw new PeerHandshakeException($"expected a Hello, found {error}");
+        return content ?? throw new PeerHandshakeException(WrongProtocol);
     }
 }

@@ -14,8 +14,9 @@ internal static partial class PeerLog
     public static partial void Disconnected(ILogger logger, ReplicaId peer, string reason);
 
     [LoggerMessage(4002, LogLevel.Warning,
-        "Cannot reach broker {Peer} at {Address}: {Reason}. Retrying; logged again only if the reason changes.")]
-    public static partial void NotReached(ILogger logger, ReplicaId peer, PeerAddress address, string reason);
+        "Cannot reach broker {Peer} at {EndPoint}: {Reason}. Retrying; logged again only if the reason changes.")]
+    public static partial void NotReached(
+        ILogger logger, ReplicaId peer, PeerAddress Address, ListenAddress endPoint, string reason);
 
     [LoggerMessage(4003, LogLevel.Warning,
         "Connection from {EndPoint} refused: {Reason}. Repeats are logged at debug level.")]

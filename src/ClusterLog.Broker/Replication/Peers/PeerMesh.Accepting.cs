@@ -105,7 +105,7 @@ internal sealed partial class PeerMesh
             }
 
             var hello = first as PeerHello
-                ?? throw new PeerHandshakeException("expected a Hello, found another type of frame");
+                ?? throw new PeerHandshakeException(PeerHandshake.NoHandshake);
             var reason = Judge(hello, dialedId: null);
             if (reason is null && links.ById.TryGetValue(hello.BrokerId, out var link))
             {

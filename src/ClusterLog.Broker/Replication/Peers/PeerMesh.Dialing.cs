@@ -68,7 +68,7 @@ internal sealed partial class PeerMesh
                 : e.Message;
             if (link.NoteFailure(reason))
             {
-                PeerLog.NotReached(_logger, link.Peer, link.Address, reason);
+                PeerLog.NotReached(_logger, link.Peer, link.Address, link.Address.ToListenAddress(), reason);
             }
         }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Replication.Shards;
 
@@ -21,7 +22,13 @@ internal sealed class LeaderTracker(Replica replica, RaftCore core, ProposalQueu
     {
         NoteLeader();
         var leads = core.Role == RaftRole.Leader;
-        replica.Services.Logger.LeaderChanged(replica.Group, replica.Name, core.Leader, core.Term, core.Role);
+        if (replica.Services.Logger.IsEnabled(LogLevel.Debug))
+        {
+            var (leader, role) = (ReplicaText.Leader(core.Leader), ReplicaText.Role(core.Role));
+            replica.Services.Logger.LeaderChanged(
+                replica.Group, replica.Name, core.Leader, core.Term, core.Role, leader, role);
+        }
+
         replica.Services.Leaders.Update(replica.Group, core.Term, replica.HasCaughtUp ? core.Leader : ReplicaId.None);
         if (leads && !_wasLeader)
         {

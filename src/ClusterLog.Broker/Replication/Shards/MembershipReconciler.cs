@@ -99,8 +99,9 @@ internal sealed class MembershipReconciler(Replica replica, RaftCore core)
         }
 
         _hasChanged = true;
+        var (brokers, step) = (ReplicaText.Brokers(_assigned), ReplicaText.Change(before, change));
         replica.Services.Logger.MembersChanging(
-            replica.Group, replica.Name, before, string.Join(", ", _assigned), change);
+            replica.Group, replica.Name, before, string.Join(", ", _assigned), change, brokers, step);
         return true;
     }
 
@@ -136,8 +137,9 @@ internal sealed class MembershipReconciler(Replica replica, RaftCore core)
         if (_hasChanged)
         {
             _hasChanged = false;
+            var members = ReplicaText.Members(replica.Configuration);
             replica.Services.Logger.MembersReached(
-                replica.Group, replica.Name, replica.Configuration, core.ConfigurationIndex);
+                replica.Group, replica.Name, replica.Configuration, core.ConfigurationIndex, members);
         }
 
         replica.Services.OnAssignmentReached(replica.Group, _assignedAt);

@@ -23,32 +23,46 @@ internal static partial class ShardLog
         Exception exception);
 
     [LoggerMessage(5002, LogLevel.Debug,
-        "The leader of {Partition} in term {Term} is broker {Leader}; this replica is {Role}")]
+        "The leader of {Partition} in term {Term} is {LeaderText}; this replica is {RoleText}")]
     public static partial void LeaderChanged(
-        this ILogger logger, GroupId Group, string partition, ReplicaId leader, Term term, RaftRole role);
+        this ILogger logger,
+        GroupId Group,
+        string partition,
+        ReplicaId Leader,
+        Term term,
+        RaftRole Role,
+        string leaderText,
+        string roleText);
 
     [LoggerMessage(5003, LogLevel.Warning, "Cannot read entries of {Partition} from index {First} for broker {Peer}")]
     public static partial void LoadFailed(
         this ILogger logger, GroupId Group, string partition, LogIndex first, ReplicaId peer, Exception exception);
 
     [LoggerMessage(5300, LogLevel.Information,
-        "Changing the replicas of {Partition} from {Before} to {Assigned}; next step: {Change}")]
+        "Changing the replicas of {Partition}, which is assigned to {Brokers}; next step: {Step}")]
     public static partial void MembersChanging(
         this ILogger logger,
         GroupId Group,
         string partition,
-        Configuration before,
-        string assigned,
-        ConfigurationChange change);
+        Configuration Before,
+        string Assigned,
+        ConfigurationChange Change,
+        string brokers,
+        string step);
 
     [LoggerMessage(5301, LogLevel.Information,
-        "The replicas of {Partition} match the assignment since entry {Index}: {Members}")]
+        "The replicas of {Partition} match the assignment since entry {Index}: {MembersText}")]
     public static partial void MembersReached(
-        this ILogger logger, GroupId Group, string partition, Configuration members, LogIndex index);
+        this ILogger logger,
+        GroupId Group,
+        string partition,
+        Configuration Members,
+        LogIndex index,
+        string membersText);
 
     [LoggerMessage(5302, LogLevel.Information,
-        "Stopped replica {Replica} of {Partition}: the partition moved to other brokers")]
-    public static partial void ReplicaLeft(this ILogger logger, ReplicaId replica, GroupId Group, string partition);
+        "Stopped the replica of {Partition}: the partition moved to other brokers")]
+    public static partial void ReplicaLeft(this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
 
     [LoggerMessage(5004, LogLevel.Information,
         "Installed the leader's snapshot of {Partition} at index {Index}, term {Term} ({Bytes} bytes), because the "

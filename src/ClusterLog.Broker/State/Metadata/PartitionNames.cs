@@ -15,17 +15,9 @@ internal sealed class PartitionNames
     // Replicas are removed after their topic, and that is logged too.
     private volatile MetadataSnapshot _beforeDeletion = MetadataSnapshot.Empty;
 
-    /// <summary>Returns, for example, "orders/0" or "the group coordinator's log 3".</summary>
-    public static string Of(PartitionInfo partition) => partition switch
-    {
-        { IsCoordinator: false } => partition.ToString(),
-        { Topic: InternalTopics.Groups } => $"the group coordinator's log {partition.Partition}",
-        _ => $"the transaction coordinator's log {partition.Partition}",
-    };
-
     /// <summary>Names a group by the given metadata, or by its directory if it is not listed there.</summary>
     public static string Of(GroupId group, MetadataSnapshot metadata) =>
-        metadata.ByGroup.TryGetValue(group, out var partition) ? Of(partition) : GroupNames.ByDirectory(group);
+        metadata.ByGroup.TryGetValue(group, out var partition) ? $"{partition}" : GroupNames.ByDirectory(group);
 
     /// <summary>Names a group that has data on this broker.</summary>
     public string Of(GroupId group)
@@ -54,7 +46,7 @@ internal sealed class PartitionNames
                 && _unnamed.TryRemove(group, out _)
                 && snapshot.ByGroup.TryGetValue(group, out var partition))
             {
-                MetadataLog.PartitionNamed(logger, group, Of(partition));
+                MetadataLog.PartitionNamed(logger, group, partition.ToString());
             }
         }
     }

@@ -7,13 +7,19 @@ namespace ClusterLog.Broker.State.Queues;
 internal static partial class QueuesLog
 {
     [LoggerMessage(5720, LogLevel.Warning,
-        "Cannot write dead letter {Letter} of subscription {Subscription} from {Partition} to topic {Topic}. Retrying; "
-        + "later dead letters wait: {Reason}")]
+        "Subscription '{Subscription}' cannot write a dead letter from {Partition} to topic '{Topic}' (retrying; its "
+        + "later dead letters wait): {Reason}")]
     public static partial void LetterDelayed(
-        this ILogger logger, long letter, string subscription, PartitionInfo partition, string topic, string reason, Exception? exception);
+        this ILogger logger,
+        long Letter,
+        string subscription,
+        PartitionInfo partition,
+        string topic,
+        string reason,
+        Exception? exception);
 
     [LoggerMessage(5721, LogLevel.Warning,
-        "Subscription {Subscription} is blocked at offset {Offset} of {Partition}. Retrying; its workers wait: "
+        "Subscription {Subscription} is blocked at offset {Offset} of {Partition} (retrying; its workers wait): "
         + "{Reason}")]
     public static partial void SortingDelayed(
         this ILogger logger, string subscription, PartitionInfo partition, long offset, string reason, Exception exception);

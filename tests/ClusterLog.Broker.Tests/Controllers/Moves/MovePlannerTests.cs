@@ -32,7 +32,7 @@ public sealed class MovePlannerTests
         Create("t", 3, [3, 1, 2], [2, 3, 4], [1, 2, 4]);
         var moves = Next(reachable: [1, 2, 4, 5], gone: [3]);
         Assert.Equal([[1, 2, 5], [2, 4, 5]], moves.Select(move => move.Brokers.ToArray()));
-        Assert.All(moves, move => Assert.Contains("brokers 3 have been down", move.Why, StringComparison.Ordinal));
+        Assert.All(moves, move => Assert.Contains("broker 3 has been down", move.Why, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class MovePlannerTests
         Apply(new SetBrokerStateCommand(4, BrokerState.Draining));
         var move = Assert.Single(Next(reachable: [1, 2, 3, 4, 5]));
         Assert.Equal([2, 3, 5], move.Brokers.Order());
-        Assert.Contains("drained", move.Why, StringComparison.Ordinal);
+        Assert.Contains(" is being drained", move.Why, StringComparison.Ordinal);
     }
 
     [Fact]

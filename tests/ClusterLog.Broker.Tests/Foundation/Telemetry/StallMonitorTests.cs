@@ -41,7 +41,8 @@ public sealed class StallMonitorTests : IDisposable
         _stalls.Log();
 
         Assert.Equal(2, _log.Count);
-        Assert.Matches(@"^Stall: wal_fsync took 1000 ms at \S+ \(longest of 2, 1500 ms in total\)$", _log[1]);
+        Assert.Matches(@"^Stall: one wal_fsync took 500 ms at \S+$", _log[0]);
+        Assert.Matches(@"^Stall: one wal_fsync took 1000 ms at \S+; 2 such stalls took 1500 ms in total$", _log[1]);
     }
 
     [Fact]
