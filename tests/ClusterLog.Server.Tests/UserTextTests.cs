@@ -27,8 +27,8 @@ public sealed class UserTextTests : IDisposable
         await AssertRejectedAsync(
             "ccc...' is 5000 bytes long; the limit is 4096 bytes", longNamed.Admin.ListTopicsAsync(cancellation));
 
-        await server.WaitForOutputAsync(" is one", cancellation);
-        Assert.Contains(server.Output, line => line.Contains(@" is one\u001b[2J\ntwo", StringComparison.Ordinal));
+        await server.WaitForOutputAsync("client one", cancellation);
+        Assert.Contains(server.Output, line => line.Contains(@"client one\u001b[2J\ntwo", StringComparison.Ordinal));
 
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{port + 2}/a%1B%0Ab"), cancellation);
