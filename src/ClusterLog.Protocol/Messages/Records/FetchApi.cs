@@ -4,8 +4,8 @@ namespace ClusterLog.Protocol.Messages;
 
 /// <summary>Long-polls for record batches of partitions that the broker leads.</summary>
 /// <param name="MaxWaitMs">How long to wait for <c>minBytes</c>; 0: do not wait.</param>
-/// <param name="MinBytes">Bytes of batches, over all partitions.</param>
-/// <param name="MaxBytes">Bytes of batches, over all partitions.</param>
+/// <param name="MinBytes">Respond once this many bytes of batches are available, over all partitions.</param>
+/// <param name="MaxBytes">The limit on bytes of batches in the response, over all partitions.</param>
 /// <param name="Partitions">A repeated partition gets InvalidArgument.</param>
 [WireRequest<FetchResponse>(6, Quota = ApiQuota.Fetch)]
 internal readonly partial record struct FetchRequest(
