@@ -1,7 +1,8 @@
 using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Protocol;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Naming;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -13,7 +14,7 @@ internal static class AuditSetup
         BrokerMetrics metrics,
         TimeProvider time,
         ILoggerFactory loggers,
-        Func<string, QueueName?> findQueueName) =>
+        Func<MetadataSnapshot> metadata) =>
     [
         .. Enum.GetValues<AuditCategory>().Select(category =>
         {
@@ -21,7 +22,7 @@ internal static class AuditSetup
             var logger = loggers.CreateLogger(LogCategories.Audit);
             return new AuditBuffer(category, options, count => metrics.AuditDropped(name, count), time, logger)
             {
-                Names = new(findQueueName),
+                Names = new(stored => QueueNameEntry.Find(metadata().Catalog, stored)),
             };
         }),
     ];

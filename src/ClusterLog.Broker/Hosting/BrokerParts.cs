@@ -14,7 +14,6 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Protocol.Naming;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
@@ -216,8 +215,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);
         CreateMembership(loggers);
-        AuditBuffers = AuditSetup.NewBuffers(
-            Options, Metrics, Time, loggers, stored => QueueNameEntry.Find(Metadata.Snapshot.Catalog, stored));
+        AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers, () => Metadata.Snapshot);
         CreateClients(logger);
         CreateQueues(loggers);
         CreateSurvey(logger);

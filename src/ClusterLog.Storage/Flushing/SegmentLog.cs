@@ -18,6 +18,6 @@ internal static partial class SegmentLog
     public static partial void SegmentsReplaced(
         ILogger logger, GroupId Group, string partition, int count, long bytesBefore, string path, long bytesAfter);
 
-    [LoggerMessage(3102, LogLevel.Information, "Deleted the segments of {Owner}")]
-    public static partial void GroupDeleted(ILogger logger, GroupId Group, string Partition, string owner);
+    [LoggerMessage(3102, LogLevel.Information, "Deleted the segments of {Partition}")]
+    public static partial void GroupDeleted(ILogger logger, GroupId Group, string partition);
 }

@@ -134,10 +134,7 @@ internal sealed partial class SegmentWriter
 
         _disk.SyncDirectory(StorageLayout.SegmentsFolder);
         var partition = _options.NameOf(progress.Group);
-        var owner = partition.EndsWith($" {folder}", StringComparison.Ordinal)
-            ? $"a removed replica ({folder})"
-            : partition;
-        SegmentLog.GroupDeleted(_logger, progress.Group, partition, owner);
+        SegmentLog.GroupDeleted(_logger, progress.Group, partition);
         progress.OnFolderDeleted();
     }
 }

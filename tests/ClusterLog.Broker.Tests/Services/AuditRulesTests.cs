@@ -36,7 +36,7 @@ public sealed class AuditRulesTests : IDisposable
     {
         _exporter = new(_meters);
         _metrics = new(_meters);
-        _buffers = AuditSetup.NewBuffers(_options, _metrics, _time, _log, static _ => null);
+        _buffers = AuditSetup.NewBuffers(_options, _metrics, _time, _log, static () => MetadataSnapshot.Empty);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
