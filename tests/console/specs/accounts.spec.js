@@ -33,7 +33,7 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
   await confirmByName(page, 'Delete user', name);
   await expect(row(page, name)).toBeHidden();
 
-  await page.goto('/audit?q=DeleteUser');
+  await page.goto('/audit?q=delete+the+user');
   await expect(row(page, name)).toContainText(/succeeded.*admin/s);
   await expect(page.getByText('clusterlog-http/127.0.0.1').first()).toBeVisible();
   await screenshot(page, 'audit');
