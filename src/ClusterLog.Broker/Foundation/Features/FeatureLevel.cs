@@ -120,6 +120,9 @@ internal static class FeatureLevel
     /// <summary>Enables tenants, and the replicated state for re-encrypting stored data.</summary>
     public const int Tenants = 23;
 
+    /// <summary>Enables large records, and the replicated state that RabbitMQ and SQS applications rely on.</summary>
+    public const int Compatibility = 24;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Tenants);
+    public static FeatureLevels Spoken { get; } = new(First, Compatibility);
 }
