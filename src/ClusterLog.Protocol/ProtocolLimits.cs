@@ -13,6 +13,15 @@ public static class ProtocolLimits
     public const int RecordBytesMax = 1024 * 1024;
 
     /// <summary>
+    /// The size to which a topic can raise its <see cref="TopicSetting.MaxRecordBytes"/>, whatever the brokers'
+    /// settings: 17 MiB, which holds a value of 16 MiB and its headers.
+    /// </summary>
+    public const int LargeRecordBytesMax = 17 * 1024 * 1024;
+
+    /// <summary>The maximum size of a frame that holds one large record, or its dead letter: 18 MiB.</summary>
+    public const int LargeFrameBytesMax = 18 * 1024 * 1024;
+
+    /// <summary>
     /// The maximum decompressed size of the records in one batch: 32 MiB. A batch that declares a larger size is
     /// rejected before any memory is allocated for it. Producers send larger batches uncompressed.
     /// </summary>

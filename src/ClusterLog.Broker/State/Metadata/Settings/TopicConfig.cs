@@ -1,3 +1,6 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol;
+
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
@@ -40,8 +43,8 @@ internal sealed record TopicConfig
     public long TombstoneGraceMs { get; init; } = TombstoneGraceMsDefault;
 
     /// <summary>
-    /// The most bytes of one encoded record; -1, the default, for as many as the broker takes (Limits.RecordBytesMax), which
-    /// holds in any case. At least 1.
+    /// The most bytes of one encoded record; -1, the default, for the broker's Limits.RecordBytesMax. At least 1.
+    /// See <see cref="RecordBytesMax"/>.
     /// </summary>
     public long MaxRecordBytes { get; init; } = Unlimited;
 
@@ -79,6 +82,11 @@ internal sealed record TopicConfig
     /// <summary>Whether old records go at all: by number, size or age, or once they are done.</summary>
     public bool HasRetention =>
         Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
+
+    /// <summary>The maximum size of an encoded record of the topic, on a broker with these limits.</summary>
+    public int RecordBytesMax(LimitOptions limits) => MaxRecordBytes == Unlimited
+        ? limits.RecordBytesMax
+        : (int)Math.Min(MaxRecordBytes, Math.Max(limits.RecordBytesMax, ProtocolLimits.LargeRecordBytesMax));
 
     /// <summary>
     /// Why no new topic is to have it, in words; null where one may. Asked before anything is replicated: topics that were
