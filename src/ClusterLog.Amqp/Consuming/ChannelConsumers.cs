@@ -48,18 +48,19 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     public async Task ConsumeAsync(string name, FieldReader reader)
     {
         var tag = reader.Text() is { Length: > 0 } given ? given : QueueDeclarations.NewName("amq.ctag-");
-        var (noLocal, noAck, isExclusive, noWait, _) = reader.Bits();
+
+        // RabbitMQ ignores no-local, and EasyNetQ always sets it.
+        var (_, noAck, isExclusive, noWait, _) = reader.Bits();
         var arguments = new Arguments(reader.Table());
         arguments.Integer("x-priority", 0, 0);
-        arguments.RejectRest();
         foreach (var ended in _consumers.Where(static pair => pair.Value.HasEnded).ToList())
         {
             await CancelAsync(ended.Key);
         }
 
-        if (noLocal || _consumers.ContainsKey(tag) || connection.Consumers >= connection.Options.ConsumersMax)
+        if (_consumers.ContainsKey(tag) || connection.Consumers >= connection.Options.ConsumersMax)
         {
-            throw noLocal ? new AmqpException(ReplyCode.NotImplemented, "no_local=true") : new(
+            throw new AmqpException(
                 ReplyCode.NotAllowed, _consumers.ContainsKey(tag) ? $"attempt to reuse consumer tag '{tag}'" : $"a connection has at most {connection.Consumers} consumers");
         }
 

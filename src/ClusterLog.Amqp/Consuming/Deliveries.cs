@@ -1,4 +1,5 @@
 using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
@@ -45,9 +46,12 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         QueueSource source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
     {
         var message = MessageRecords.ToMessage(leased.Record, source.Queue.Name);
-        if (leased.Failures > 0)
+
+        // A queue without a type may be a quorum queue of release 0.2.0.
+        var count = source.Queue.Definition.Type == QueueDefinition.Classic ? leased.Failures : leased.Deliveries - 1;
+        if (count > 0)
         {
-            (message.Headers ??= [])["x-delivery-count"] = Field.Of(leased.Failures);
+            (message.Headers ??= [])["x-delivery-count"] = Field.Of(count);
         }
 
         var writer = consumerTag is null ? connection.Outbox.Begin(channel, Method.BasicGetOk) : connection.Outbox.Begin(channel, Method.BasicDeliver).Text(consumerTag);
@@ -97,7 +101,8 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         for (var i = from; i < _decided.Count; i++)
         {
             var entry = _decided[i];
-            var isCounted = entry is { Verb: SettleVerb.Release, Source.Queue.Definition.DeliveryLimit: not null };
+            var isCounted = entry.Verb == SettleVerb.Release
+                && entry.Source.Queue.Definition.CountsRequeue(entry.Leased.Deliveries);
             AddUnsent(entry.Source, entry.Leased, isCounted ? SettleVerb.Fail : entry.Verb);
             Count(entry, -1);
         }

@@ -44,8 +44,8 @@ internal static class Definitions
             var kept = JsonSerializer.SerializeToElement(hideNames(current), Json).GetProperty(given.Name);
             throw AmqpException.Precondition(
                 $"inequivalent arg '{ArgumentName(given.Name)}' for {what}: "
-                + $"received {ArgumentValue(given.Name, given.Value)} "
-                + $"but current is {ArgumentValue(given.Name, kept)}");
+                + $"received {ArgumentValue(given.Value)} "
+                + $"but current is {ArgumentValue(kept)}");
         }
     }
 
@@ -55,16 +55,13 @@ internal static class Definitions
         "type" or "durable" or "exclusive" or "internal" => field,
         "autoDelete" => "auto_delete",
         "alternateExchange" => "alternate-exchange",
-        "rejectsPublish" => "x-overflow",
-        "replicas" => "x-quorum-initial-group-size",
         _ => $"x-{JsonNamingPolicy.KebabCaseLower.ConvertName(field)}",
     };
 
-    private static string ArgumentValue(string field, JsonElement value) => (field, value.GetRawText()) switch
+    private static string ArgumentValue(JsonElement value) => value.ValueKind switch
     {
-        (_, "null") or ("replicas" or "maxPriority", "0") => "none",
-        ("rejectsPublish", _) => value.GetBoolean() ? "'reject-publish'" : "'drop-head'",
-        ("messageTtl", _) when value.GetInt64() == QueueDefinition.ZeroTtlMs => $"'0' or '{value}'",
-        (_, var json) => $"'{(value.ValueKind == JsonValueKind.String ? value.GetString() : json)}'",
+        JsonValueKind.Null => "none",
+        JsonValueKind.String => $"'{value.GetString()}'",
+        _ => $"'{value.GetRawText()}'",
     };
 }

@@ -37,7 +37,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         {
             if (Find(name) is not { } queue)
             {
-                return CreateAsync(name, definition, token);
+                return CreateWithinClusterAsync(name, definition, token);
             }
 
             if (definition.Exclusive != queue.Definition.Exclusive)
@@ -47,8 +47,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
             var current = ReferenceEquals(queue.Definition, QueueDefinition.Native)
                 ? queue.Definition with { Durable = definition.Durable }
-                : queue.Definition with { DeadLetterBuffer = null };
-            Definitions.RequireEquivalent(host.Describe("queue", name), definition, current, HideNames);
+                : queue.Definition;
+            QueueArguments.RequireEquivalent(host.Describe("queue", name), definition, current, HideNames);
             return RecordNameAsync(name, token);
         },
         cancellationToken);
@@ -88,7 +88,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_owned.Values.Select(static owner => owner.DisposeAsync().AsTask()));
 
-    private QueueDefinition HideNames(QueueDefinition queue) => queue switch
+    /// <summary>Replaces the dead-letter names that the caller may not see.</summary>
+    public QueueDefinition HideNames(QueueDefinition queue) => queue switch
     {
         { DeadLetterExchange: [_, ..] exchange } when !host.Names.ShowsTopic(host.ResourceOf(exchange)) =>
             queue with { DeadLetterExchange = NameFilter.Hidden },
@@ -97,9 +98,27 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         _ => queue,
     };
 
+    /// <summary>As in RabbitMQ, a group size above the number of brokers means all of them.</summary>
+    private async Task CreateWithinClusterAsync(
+        string name, QueueDefinition definition, CancellationToken cancellationToken)
+    {
+        for (var replicas = definition.Replicas; ; replicas--)
+        {
+            try
+            {
+                await CreateAsync(name, definition with { Replicas = replicas }, cancellationToken);
+                return;
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.InvalidReplicaCount && replicas > 1)
+            {
+                // Only the controller knows how many brokers can take a replica.
+            }
+        }
+    }
+
     private async Task CreateAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
     {
-        if (definition is { DeadLetterExchange: null, DeliveryLimit: null })
+        if (!definition.NeedsDeadLetterBuffer)
         {
             await CreateQueueAsync(name, definition, cancellationToken);
             return;
@@ -186,7 +205,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
     }
 
     /// <summary>The name is unique, because the buffer of a deleted queue lives on until it is empty.</summary>
-    private async Task<string> CreateDeadLetterBufferAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
+    public async Task<string> CreateDeadLetterBufferAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
     {
         if (definition.DeadLetterExchange is { Length: > 0 } exchange)
         {

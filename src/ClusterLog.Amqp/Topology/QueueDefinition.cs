@@ -5,7 +5,10 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Topology;
 
-/// <summary>A queue's flags and arguments. Times are in milliseconds.</summary>
+/// <summary>
+/// A queue's flags and declared arguments, and the values in effect, which a policy can change. Times are in
+/// milliseconds.
+/// </summary>
 internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDelete)
 {
     /// <summary>Ten years, as in RabbitMQ.</summary>
@@ -14,8 +17,27 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>A TTL of 0 means "only for a waiting consumer". Reaching one takes a commit.</summary>
     public const long ZeroTtlMs = 100;
 
+    public const string Classic = "classic";
+    public const string Quorum = "quorum";
+
+    /// <summary>The highest limit that the subscription setting <c>failures.max</c> can express.</summary>
+    private const long CountedDeliveriesMax = 999;
+
     /// <summary>Stands in for a subscription that was not declared through AMQP.</summary>
     public static QueueDefinition Native { get; } = new(Durable: true, Exclusive: false, AutoDelete: false);
+
+    /// <summary>Null for a queue of release 0.2.0, which did not store it, or of another protocol.</summary>
+    public string? Type { get; init; }
+
+    /// <summary>
+    /// The declared arguments as a field table; null if release 0.2.0 stored the queue. The dead-letter names are
+    /// empty here, because brokers authorize and hide only their properties.
+    /// </summary>
+    public byte[]? ArgumentTable
+    {
+        get;
+        init => field = value is null ? null : FieldTable.Decode(value).Encode().ToArray();
+    }
 
     public long? MessageTtl { get; init; }
 
@@ -31,6 +53,11 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public long? DeliveryLimit { get; init; }
 
+    /// <summary>The server's default when the queue was declared. An argument or a policy overrides it.</summary>
+    public long? DefaultDeliveryLimit { get; init; }
+
+    public long? ConsumerTimeout { get; init; }
+
     public bool SingleActiveConsumer { get; init; }
 
     public int Replicas { get; init; }
@@ -42,48 +69,118 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>The internal queue that holds dead letters until they are forwarded.</summary>
     public string? DeadLetterBuffer { get; init; }
 
+    public bool NeedsDeadLetterBuffer => DeadLetterExchange is not null || DeliveryLimit is not null;
+
+    /// <summary>Whether a length limit of 0 lets a message reach only a waiting consumer.</summary>
+    public bool HasNoRoom => MaxLength == 0 || MaxLengthBytes == 0;
+
     public static CatalogKey KeyOf(string subscription) => new("amqp.queue", AclResourceType.Subscription, subscription);
 
-    public QueueDefinition With(Arguments arguments)
+    public QueueDefinition With(Arguments arguments) => With(arguments.Table);
+
+    /// <summary>Validates, stores and applies the arguments of a declaration.</summary>
+    public QueueDefinition With(FieldTable arguments)
     {
-        // Every queue is replicated, keeps its messages on disk and dead-letters at least once, which satisfies all of these.
-        arguments.Choice("x-queue-type", "classic", "quorum");
-        arguments.Choice("x-queue-mode", "default", "lazy");
-        arguments.Choice("x-queue-leader-locator", "balanced");
-        arguments.Choice("x-dead-letter-strategy", "at-least-once");
-        var definition = this with
-        {
-            MessageTtl = arguments.Integer("x-message-ttl", 0, TtlMsMax) is var ttl && ttl == 0 ? ZeroTtlMs : ttl,
-            Expires = arguments.Integer("x-expires", 1, TtlMsMax),
-            MaxLength = arguments.Integer("x-max-length", 1, long.MaxValue),
-            MaxLengthBytes = arguments.Integer("x-max-length-bytes", 1, long.MaxValue),
-            RejectsPublish = arguments.Choice("x-overflow", "drop-head", "reject-publish") != "drop-head",
-            MaxPriority = arguments.Integer("x-max-priority", 0, 31) ?? 0,
-            DeliveryLimit = arguments.Integer("x-delivery-limit", -1, 999) is >= 0 and var limit ? limit : null,
-            SingleActiveConsumer = arguments.Flag("x-single-active-consumer"),
-            Replicas = (int)(arguments.Integer("x-quorum-initial-group-size", 1, 7) ?? 0),
-            DeadLetterExchange = arguments.Name("x-dead-letter-exchange"),
-            DeadLetterRoutingKey = arguments.Name("x-dead-letter-routing-key"),
-        };
-        arguments.RejectRest();
-        return definition is { DeadLetterExchange: null, DeadLetterRoutingKey: not null }
-            ? throw AmqpException.Precondition("'x-dead-letter-routing-key' needs 'x-dead-letter-exchange'")
-            : definition;
+        QueueArguments.Validate(arguments);
+        var type = arguments.Find(QueueArguments.QueueType).Text is { } given and not "undefined" ? given : Classic;
+        return (this with { Type = type }).Apply(arguments, policy: []);
     }
+
+    /// <summary>Applies a policy's definition, whose keys lack the <c>x-</c>, instead of any earlier one.</summary>
+    public QueueDefinition WithPolicy(FieldTable policy) => Apply(DeclaredArguments(), policy);
+
+    /// <summary>Returns a new table with every argument of the declaration.</summary>
+    public FieldTable DeclaredArguments()
+    {
+        var arguments = ArgumentTable is null ? RebuildArguments() : FieldTable.Decode(ArgumentTable);
+        ReplaceNames(arguments, DeadLetterExchange, DeadLetterRoutingKey);
+        return arguments;
+    }
+
+    /// <summary>
+    /// Whether requeueing a message after this many deliveries counts against <c>failures.max</c>. The first requeues
+    /// do not if the delivery limit is above that setting's range.
+    /// </summary>
+    public bool CountsRequeue(int deliveries) => deliveries > DeliveryLimit - CountedDeliveriesMax;
 
     public Dictionary<string, string> ToSettings() => new (string Name, object? Value)[]
     {
         (SubscriptionSetting.Requeue, "offset"),
         (SubscriptionSetting.Backoff, 0),
         (SubscriptionSetting.CrashIsolation, "false"),
-        (SubscriptionSetting.FailuresMax, DeliveryLimit + 1 ?? 0),
+        (SubscriptionSetting.FailuresMax, DeliveryLimit is { } limit ? Math.Min(limit, CountedDeliveriesMax) + 1 : 0),
         (SubscriptionSetting.AutoDelete, AutoDelete ? "true" : null),
-        (SubscriptionSetting.Ttl, MessageTtl is null ? null : $"{MessageTtl}ms"),
+        (SubscriptionSetting.Ttl, WaitMax() is { } ttl ? $"{ttl}ms" : null),
         (SubscriptionSetting.IdleTimeout, Expires is null ? null : $"{Expires}ms"),
-        (SubscriptionSetting.DepthRecords, MaxLength),
-        (SubscriptionSetting.DepthBytes, MaxLengthBytes),
-        (SubscriptionSetting.Overflow, RejectsPublish || (MaxLength ?? MaxLengthBytes) is null ? null : "drop-oldest"),
+        (SubscriptionSetting.DepthRecords, MaxLength == 0 ? null : MaxLength),
+        (SubscriptionSetting.DepthBytes, MaxLengthBytes == 0 ? null : MaxLengthBytes),
+        (SubscriptionSetting.Overflow, !RejectsPublish && (MaxLength > 0 || MaxLengthBytes > 0) ? "drop-oldest" : null),
         (SubscriptionSetting.DeadLetterTopic, DeadLetterBuffer),
         (SubscriptionSetting.Discards, DeadLetterExchange is null ? null : "dead-letter"),
     }.Where(static setting => setting.Value is not null).ToDictionary(static setting => setting.Name, static setting => $"{setting.Value}");
+
+    private static void ReplaceNames(FieldTable arguments, string? exchange, string? routingKey)
+    {
+        Replace(QueueArguments.DeadLetterExchange, exchange);
+        Replace(QueueArguments.DeadLetterRoutingKey, routingKey);
+
+        void Replace(string name, string? text)
+        {
+            if (arguments.Find(name).Type == 'S')
+            {
+                arguments[name] = Field.Of(text ?? "");
+            }
+        }
+    }
+
+    private long? WaitMax() => HasNoRoom && !RejectsPublish ? Math.Min(MessageTtl ?? ZeroTtlMs, ZeroTtlMs) : MessageTtl;
+
+    private QueueDefinition Apply(FieldTable arguments, FieldTable policy)
+    {
+        var queue = this;
+        foreach (var argument in QueueArguments.All)
+        {
+            var (value, preset) = (arguments.Find(argument.Name), policy.Find(argument.PolicyKey));
+            if (argument.Merge is { } merge && preset.Type is not ('\0' or 'V'))
+            {
+                value = value.Type is '\0' or 'V' ? preset : merge(queue, value, preset);
+            }
+
+            queue = argument.Apply?.Invoke(queue, value) ?? queue;
+        }
+
+        var stored = FieldTable.Decode(arguments.Encode());
+        ReplaceNames(stored, exchange: "", routingKey: "");
+        return queue with { ArgumentTable = stored.Encode().ToArray() };
+    }
+
+    /// <summary>Release 0.2.0 stored only the values in effect.</summary>
+    private FieldTable RebuildArguments()
+    {
+        (string Name, Field? Value)[] all =
+        [
+            ("x-message-ttl", Number(MessageTtl)),
+            ("x-expires", Number(Expires)),
+            ("x-max-length", Number(MaxLength)),
+            ("x-max-length-bytes", Number(MaxLengthBytes)),
+            ("x-overflow", Text(RejectsPublish ? "reject-publish" : null)),
+            ("x-max-priority", Number(MaxPriority == 0 ? null : MaxPriority)),
+            ("x-delivery-limit", Number(DeliveryLimit)),
+            ("x-single-active-consumer", SingleActiveConsumer ? Field.Of(true) : null),
+            ("x-quorum-initial-group-size", Number(Replicas == 0 ? null : Replicas)),
+            (QueueArguments.DeadLetterExchange, Text(DeadLetterExchange)),
+            (QueueArguments.DeadLetterRoutingKey, Text(DeadLetterRoutingKey)),
+        ];
+        FieldTable arguments = [];
+        foreach (var (name, value) in all.Where(static one => one.Value is not null))
+        {
+            arguments[name] = value.GetValueOrDefault();
+        }
+
+        return arguments;
+
+        static Field? Number(long? value) => value is { } number ? Field.Of(number) : null;
+
+        static Field? Text(string? value) => value is null ? null : Field.Of(value);
+    }
 }
