@@ -37,7 +37,7 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
     {
         var (name, type) = (ReadName(ref reader), reader.Text());
         var (isPassive, isDurable, autoDelete, isInternal, noWait) = reader.Bits();
-        var arguments = new Arguments(reader.Table());
+        var arguments = reader.Table();
         if (isPassive)
         {
             _exchanges.Get(name);
@@ -50,9 +50,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
                 Durable = isDurable,
                 AutoDelete = autoDelete,
                 Internal = isInternal,
-                AlternateExchange = arguments.Name("alternate-exchange"),
             };
-            arguments.RejectRest();
+            definition = ExchangeDeclarations.WithArguments(definition, arguments);
             host.Mentioned.Add(definition.AlternateExchange);
             await _exchanges.DeclareAsync(definition, connection.Closing);
         }

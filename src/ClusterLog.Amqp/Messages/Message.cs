@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Messages;
 
 /// <summary>A message with its envelope.</summary>
-internal sealed class Message(string exchange, string routingKey)
+internal sealed class Message(string exchange, string routingKey) : IRoutedMessage
 {
     public const int PropertyCount = 14;
 
@@ -20,6 +22,8 @@ internal sealed class Message(string exchange, string routingKey)
 
     public ReadOnlyMemory<byte> Body { get; set; }
 
+    public long Nonce => field != 0 ? field : field = RandomNumberGenerator.GetInt32(1, int.MaxValue);
+
     /// <summary>Any property but the headers; the default field if it is absent.</summary>
     public ref Field this[Property property] => ref _properties[(int)property];
 
@@ -29,6 +33,27 @@ internal sealed class Message(string exchange, string routingKey)
         Property.Timestamp => 'T',
         _ => 'S',
     };
+
+    public bool Has(string name, char type, ReadOnlyMemory<byte> value) => Headers?.Has(name, type, value) == true;
+
+    public ReadOnlyMemory<byte> HeaderText(string name) =>
+        FieldText.Format(Headers?.Find(name) ?? default).GetValueOrDefault();
+
+    public ReadOnlyMemory<byte> PropertyText(string name) => FieldText.Format(name switch
+    {
+        "message_id" => this[Property.MessageId],
+        "correlation_id" => this[Property.CorrelationId],
+        _ => this[Property.Timestamp],
+    }).GetValueOrDefault();
+
+    /// <summary>The message as it leaves a delayed-message exchange.</summary>
+    public Message AfterDelay(long milliseconds)
+    {
+        var copy = (Message)MemberwiseClone();
+        copy.Headers = FieldTable.Decode(Headers?.Encode() ?? default);
+        copy.Headers[MessageDelay.Header] = Field.Of(-milliseconds, milliseconds <= int.MaxValue ? 'I' : 'l');
+        return copy;
+    }
 
     /// <summary>Takes the properties from a content header frame, and returns the size of the body.</summary>
     public ulong ReadHeader(ReadOnlySpan<byte> payload)

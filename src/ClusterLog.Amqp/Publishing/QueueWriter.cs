@@ -62,10 +62,12 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             var priority = Math.Min(message[Property.Priority].Integer ?? 0, queue.Definition.MaxPriority);
             var record = new ProducerRecord(queue.Topic, message.Body)
             {
-                Headers = headers,
+                Headers = queue.DelayMs == 0
+                    ? headers : MessageRecords.ToHeaders(message.AfterDelay(queue.DelayMs), isDirect: false),
+                DeliverAfter = queue.DelayMs == 0 ? null : TimeSpan.FromMilliseconds(queue.DelayMs),
                 Priority = (byte)Math.Clamp(priority, 0, PriorityMax),
                 ExpireAfter = ttl is { } ms
-                    ? TimeSpan.FromMilliseconds(Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
+                    ? TimeSpan.FromMilliseconds(queue.DelayMs + Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
             };
             try
             {

@@ -23,11 +23,12 @@ internal sealed class Router(VirtualHost host)
     {
         ReadKeys(message);
         _queues.Clear();
-        foreach (var name in _exchanges.Route(host.Exchanges, host.Name, message.Exchange, _keys, message.Headers))
+        var names = _exchanges.Route(host.Exchanges, host.Name, message.Exchange, _keys, message);
+        for (var i = 0; i < names.Count; i++)
         {
-            if (host.FindQueue(name) is { } queue)
+            if (host.FindQueue(names[i]) is { } queue)
             {
-                _queues.Add(queue);
+                _queues.Add(_exchanges.IsDelayed(i) ? queue with { DelayMs = MessageDelay.Of(message) } : queue);
             }
         }
 
@@ -51,7 +52,7 @@ internal sealed class Router(VirtualHost host)
             }
 
             granted ??= _exchanges.Route(
-                host.Exchanges, host.Name, message.Exchange, _keys, message.Headers, access.IsTrusted);
+                host.Exchanges, host.Name, message.Exchange, _keys, message, access.IsTrusted);
             if (!_exchanges.HasReached(_queues[i].Name))
             {
                 var source = host.ResourceOf(message.Exchange);

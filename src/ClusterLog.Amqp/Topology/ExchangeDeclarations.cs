@@ -12,6 +12,20 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
 {
     private CatalogSnapshot Catalog => host.Broker.Catalog;
 
+    /// <summary>Takes the alternate exchange out of the table, and keeps the rest as the other arguments.</summary>
+    public static ExchangeDefinition WithArguments(ExchangeDefinition definition, FieldTable arguments)
+    {
+        const string Name = ExchangeTypes.AlternateArgument;
+        arguments.Remove(Name, out var alternate);
+        return alternate is { Type: '\0' or 'V' } or { Type: 'S', Bytes.Length: <= byte.MaxValue }
+            ? definition with
+            {
+                AlternateExchange = alternate.Text,
+                ArgumentTable = BindingArguments.Decode(arguments.EncodeCanonical()),
+            }
+            : throw AmqpException.Precondition($"invalid arg '{Name}': expected a string of up to 255 bytes");
+    }
+
     public Exchange Get(string name) => Find(name) ?? throw host.NotFound("exchange", name);
 
     public Task DeclareAsync(ExchangeDefinition definition, CancellationToken cancellationToken) => host.UpdateAsync(
@@ -20,8 +34,10 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
             var catalog = Catalog;
             if (Find(definition.Name) is { } existing)
             {
+                // As in RabbitMQ, the alternate exchange is the only argument that is compared.
+                var compared = definition with { ArgumentTable = existing.Definition.ArgumentTable };
                 Definitions.RequireEquivalent(
-                    host.Describe("exchange", definition.Name), definition, existing.Definition, HideNames);
+                    host.Describe("exchange", definition.Name), compared, existing.Definition, HideNames);
                 return Task.CompletedTask;
             }
 

@@ -5,4 +5,7 @@ internal sealed record Queue(string Name, string Subscription, string Topic, lon
 {
     /// <summary>The pseudo-queue of direct reply-to, and the prefix of the temporary queues behind it.</summary>
     public const string ReplyTo = "amq.rabbitmq.reply-to";
+
+    /// <summary>In the route of a message: the delay of this queue's copy, in milliseconds.</summary>
+    public long DelayMs { get; init; }
 }

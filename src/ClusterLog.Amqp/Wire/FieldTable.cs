@@ -1,9 +1,7 @@
-using ClusterLog.Protocol.Routing;
-
 namespace ClusterLog.Amqp.Wire;
 
 /// <summary>Named values in wire order. Of duplicate names the first counts.</summary>
-internal sealed class FieldTable : OrderedDictionary<string, Field>, IRouteHeaders
+internal sealed class FieldTable : OrderedDictionary<string, Field>
 {
     public static FieldTable Decode(ReadOnlyMemory<byte> bytes)
     {

@@ -9,6 +9,7 @@ using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Tls;
@@ -16,13 +17,14 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
 
-/// <content>Creates the controllers: membership, repair, moves and compaction.</content>
+/// <content>Creates the controllers of membership, repair, moves and compaction, and connects the shards.</content>
 internal sealed partial class BrokerParts
 {
     private readonly PartitionNames _names = new();
@@ -221,4 +223,35 @@ internal sealed partial class BrokerParts
         await DisposeAsync(Reports);
         await DisposeAsync(Durability);
     }
+
+    private ShardServices NewShardServices(ILogger logger) => new()
+    {
+        Storage = Storage,
+        Peers = Mesh,
+        Leaders = Leaders,
+        ColdReads = ColdReads,
+        Applied = Keys,
+        FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
+        StartsTtlWhenDue = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
+        CatchUp = CatchUp,
+        OnAssignmentReached = OnAssignmentReached,
+        OnDurabilityReached = OnDurabilityReached,
+        QueueRecordsMax = QueueRecordsMax,
+        BytesHeld = new ByteBudget(Options.Limits.BytesWaitingMax / HeldShare),
+        MessageIdsInMemoryMax = Options.Limits.MessageIdsInMemoryMax,
+        AsideBytesMax = Options.Limits.PeerFrameBytesMax / 4,
+        OnDeadLetters = OnDeadLetters,
+        OnToSort = OnToSort,
+        OnDueSoon = OnDueSoon,
+        Metrics = Metrics,
+        Stalls = Stalls,
+        Time = Clock,
+        Raft = Options.Raft.ToRaftOptions(),
+        Checkpoints = Options.Storage.ToCheckpointOptions(),
+        NameOf = _names.Of,
+        Logger = logger,
+        OnStorageFailed = Fail,
+        OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),
+        OnDirectoryFailed = (replica, reason) => Replicas.OnDirectoryFailed(replica, reason),
+    };
 }

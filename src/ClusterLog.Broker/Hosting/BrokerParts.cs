@@ -224,36 +224,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Metrics.Observe(new BrokerGaugeReader(this, Survey, CatchUp).ReadGauges, Time);
     }
 
-    private ShardServices NewShardServices(ILogger logger) => new()
-    {
-        Storage = Storage,
-        Peers = Mesh,
-        Leaders = Leaders,
-        ColdReads = ColdReads,
-        Applied = Keys,
-        FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
-        CatchUp = CatchUp,
-        OnAssignmentReached = OnAssignmentReached,
-        OnDurabilityReached = OnDurabilityReached,
-        QueueRecordsMax = QueueRecordsMax,
-        BytesHeld = new ByteBudget(Options.Limits.BytesWaitingMax / HeldShare),
-        MessageIdsInMemoryMax = Options.Limits.MessageIdsInMemoryMax,
-        AsideBytesMax = Options.Limits.PeerFrameBytesMax / 4,
-        OnDeadLetters = OnDeadLetters,
-        OnToSort = OnToSort,
-        OnDueSoon = OnDueSoon,
-        Metrics = Metrics,
-        Stalls = Stalls,
-        Time = Clock,
-        Raft = Options.Raft.ToRaftOptions(),
-        Checkpoints = Options.Storage.ToCheckpointOptions(),
-        NameOf = _names.Of,
-        Logger = logger,
-        OnStorageFailed = Fail,
-        OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),
-        OnDirectoryFailed = (replica, reason) => Replicas.OnDirectoryFailed(replica, reason),
-    };
-
     private void CreateClients(ILogger logger)
     {
         Tiering = TieringParts.Create(this, logger);

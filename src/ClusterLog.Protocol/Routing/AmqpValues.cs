@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Protocol.Routing;
 
@@ -22,6 +23,10 @@ internal static class AmqpValues
     /// <exception cref="JsonException">The value is malformed.</exception>
     public static T Decode<T>(CatalogEntry entry) =>
         JsonSerializer.Deserialize(entry.Value.Span, RouteJson.TypeOf<T>(Json)) ?? throw new JsonException();
+
+    /// <summary>The entry that a queue has if it was declared through AMQP.</summary>
+    public static CatalogKey QueueKeyOf(string subscription) =>
+        new("amqp.queue", AclResourceType.Subscription, subscription);
 
     /// <summary>Whether the text fits a short string of the protocol.</summary>
     public static bool IsShort(string text) => Encoding.UTF8.GetByteCount(text) <= byte.MaxValue;

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace ClusterLog.Protocol.Routing;
 
 /// <summary>
-/// A binding's arguments: an AMQP field table, sorted by name. Nested values stay encoded. Immutable.
+/// A binding's or exchange's arguments: an AMQP field table, sorted by name. Nested values stay encoded. Immutable.
 /// <code>
 /// field  [u8 nameLength] [name] [u8 type] [u32 big-endian length, for some types] [value]
 /// </code>
@@ -17,8 +17,7 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
     private BindingArguments(ReadOnlyMemory<byte> bytes, BindingArgument[] items)
     {
         (Bytes, Items) = (bytes, items);
-        var mode = Array.Find(items, static one => one.Name == ModeName);
-        Mode = mode.Type is '\0' or 'V' ? "all" : mode.ToText();
+        Mode = TextOf(ModeName) ?? "all";
     }
 
     public static BindingArguments Empty { get; } = new(default, []);
@@ -75,14 +74,18 @@ internal sealed class BindingArguments : IEquatable<BindingArguments>
         }
     }
 
+    /// <summary>Null for a missing or void argument.</summary>
+    public string? TextOf(string name) =>
+        Array.Find(Items, one => one.Name == name) is { Type: not ('\0' or 'V') } found ? found.ToText() : null;
+
     /// <summary>The rule of a headers exchange.</summary>
-    public bool Match(IRouteHeaders? headers)
+    public bool Match(IRoutedMessage? message)
     {
         var (needsAny, withX) = (Mode is "any" or "any-with-x", Mode is "all-with-x" or "any-with-x");
         foreach (var (name, type, value) in Items)
         {
             var counts = name != ModeName && (withX || name is not ['x', '-', ..]);
-            if (counts && needsAny == (headers?.Has(name, type, value) == true))
+            if (counts && needsAny == (message?.Has(name, type, value) == true))
             {
                 return needsAny;
             }

@@ -1,13 +1,16 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Routing;
 
 /// <summary>An AMQP exchange. Access is controlled by the ACLs for a topic of the same name.</summary>
 /// <param name="Name">The exchange name, 1 to 255 bytes. Names that start with <c>amq.</c> are reserved.</param>
-/// <param name="Type">The exchange type: <c>direct</c>, <c>fanout</c>, <c>topic</c> or <c>headers</c>.</param>
+/// <param name="Type">
+/// The exchange type: <c>direct</c>, <c>fanout</c>, <c>topic</c>, <c>headers</c>, <c>x-delayed-message</c>,
+/// <c>x-consistent-hash</c>, <c>x-modulus-hash</c>, <c>x-random</c> or <c>x-local-random</c>.
+/// </param>
 public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinition
 {
     internal const string Kind = "amqp.exchange";
@@ -37,6 +40,23 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     /// permission on that exchange.
     /// </summary>
     public string? AlternateExchange { get; init; }
+
+    /// <summary>
+    /// The exchange's other arguments, with values as in <see cref="BindingDefinition.Arguments"/>.
+    /// <c>x-delayed-type</c>, <c>hash-header</c> and <c>hash-property</c> affect routing. The rest is only stored.
+    /// </summary>
+    /// <exception cref="ArgumentException">A name has more than 255 bytes, or a value has no AMQP type.</exception>
+    public IReadOnlyDictionary<string, JsonNode?> Arguments
+    {
+        get => ArgumentTable.Items.ToDictionary(static one => one.Name, BindingArgumentJson.Write);
+        init => ArgumentTable = BindingArguments.Of(value);
+    }
+
+    internal BindingArguments ArgumentTable { get; init; } = BindingArguments.Empty;
+
+    /// <summary>The type that matches its bindings. A delayed-message exchange names it in an argument.</summary>
+    internal string RoutingType =>
+        Type == ExchangeTypes.Delayed ? ArgumentTable.TextOf(ExchangeTypes.DelayedTypeArgument) ?? Type : Type;
 
     internal override CatalogKey Key => KeyOf(QueueNames.Of(Name, VirtualHost));
 
@@ -76,21 +96,25 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
             AutoDelete = value.AutoDelete,
             Internal = value.Internal,
             AlternateExchange = value.AlternateExchange,
+            ArgumentTable = BindingArguments.Decode(value.Arguments),
         };
     }
 
     internal override CatalogEntry ToEntry()
     {
         var (key, value) = (Key, new Value(Type, Durable, AutoDelete, Internal, AlternateExchange));
+        value = ArgumentTable.Bytes.IsEmpty ? value : value with { Arguments = ArgumentTable.Bytes.ToArray() };
         var isHashed = AmqpValues.Split(key.Resource) != (VirtualHost, Name);
         return new(key, AmqpValues.Encode(isHashed ? value with { VirtualHost = VirtualHost, Name = Name } : value));
     }
 
     internal override void Validate()
     {
-        Require(
-            Type is "direct" or "fanout" or "topic" or "headers",
-            $"unknown exchange type '{PrintableText.Shorten(Type)}'; the types are direct, fanout, topic and headers");
+        if (ExchangeTypes.FindProblem(this) is { } problem)
+        {
+            throw new FormatException(problem);
+        }
+
         Require(Name.Length > 0 && AmqpValues.IsShort(Name), "the name of an exchange must have 1 to 255 bytes");
         Require(VirtualHost.Length > 0 && AmqpValues.IsShort(VirtualHost), "a virtual host must have 1 to 255 bytes");
         Require(!Name.StartsWith("amq.", StringComparison.Ordinal), "the prefix 'amq.' is reserved");
@@ -104,5 +128,6 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
         bool Internal = false,
         string? AlternateExchange = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? VirtualHost = null,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Name = null);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Name = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Arguments = null);
 }

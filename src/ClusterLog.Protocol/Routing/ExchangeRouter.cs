@@ -10,7 +10,9 @@ internal sealed class ExchangeRouter
 {
     private readonly List<string> _queues = [];
     private readonly Stack<string> _pending = [];
+    private readonly Stack<string> _deferred = [];
     private readonly HashSet<(string Name, bool IsExchange)> _seen = [];
+    private int _firstDelayed;
 
     /// <param name="follows">
     /// If given, messages pass only the bindings and alternate exchanges whose entries it accepts, and never the
@@ -21,30 +23,25 @@ internal sealed class ExchangeRouter
         string virtualHost,
         string exchange,
         List<string> keys,
-        IRouteHeaders? headers,
+        IRoutedMessage? message,
         Func<CatalogEntry, bool>? follows = null)
     {
         Start(exchange);
-        while (_pending.TryPop(out var name))
+        Drain(table, virtualHost, keys, message, follows);
+
+        // A message is delayed once, and not for a queue that it also reaches without a delayed-message exchange.
+        _firstDelayed = _queues.Count;
+        while (_deferred.TryPop(out var name))
         {
-            if (name.Length == 0)
-            {
-                for (var i = 0; follows is null && i < keys.Count; i++)
-                {
-                    Visit(keys[i], isExchange: false);
-                }
-            }
-            else if (table.Find(virtualHost, name) is { } found
-                && !Follow(found, keys, headers, follows)
-                && found is { Definition.AlternateExchange: { } alternate, Entry: { } entry }
-                && follows?.Invoke(entry) != false)
-            {
-                Visit(alternate, isExchange: true);
-            }
+            _pending.Push(name);
+            Drain(table, virtualHost, keys, message, follows);
         }
 
         return _queues;
     }
+
+    /// <summary>Whether the queue at an index of the last result gets the message after its delay.</summary>
+    public bool IsDelayed(int index) => index >= _firstDelayed;
 
     /// <summary>The queues that any message can reach through bindings.</summary>
     public List<string> Reach(ExchangeTable table, string virtualHost, string exchange)
@@ -74,15 +71,50 @@ internal sealed class ExchangeRouter
     {
         _queues.Clear();
         _seen.Clear();
+        _firstDelayed = int.MaxValue;
         Visit(exchange, isExchange: true);
     }
 
-    private bool Follow(Exchange exchange, List<string> keys, IRouteHeaders? headers, Func<CatalogEntry, bool>? follows)
+    private void Drain(
+        ExchangeTable table,
+        string virtualHost,
+        List<string> keys,
+        IRoutedMessage? message,
+        Func<CatalogEntry, bool>? follows)
+    {
+        while (_pending.TryPop(out var name))
+        {
+            var found = name.Length > 0 ? table.Find(virtualHost, name) : null;
+            if (name.Length == 0)
+            {
+                for (var i = 0; follows is null && i < keys.Count; i++)
+                {
+                    Visit(keys[i], isExchange: false);
+                }
+            }
+            else if (found?.Definition.Type == ExchangeTypes.Delayed
+                && _firstDelayed == int.MaxValue
+                && MessageDelay.Of(message) > 0)
+            {
+                _deferred.Push(name);
+            }
+            else if (found is not null
+                && !Follow(found, keys, message, follows)
+                && found is { Definition.AlternateExchange: { } alternate, Entry: { } entry }
+                && follows?.Invoke(entry) != false)
+            {
+                Visit(alternate, isExchange: true);
+            }
+        }
+    }
+
+    private bool Follow(
+        Exchange exchange, List<string> keys, IRoutedMessage? message, Func<CatalogEntry, bool>? follows)
     {
         var isMatched = false;
-        foreach (var key in keys)
+        for (var i = 0; i < keys.Count && (i == 0 || !exchange.PicksOne); i++)
         {
-            foreach (var binding in exchange.Match(key, headers))
+            foreach (var binding in exchange.Match(keys[i], message))
             {
                 isMatched = true;
                 if (follows?.Invoke(binding.Entry) != false)

@@ -119,6 +119,7 @@ internal static class RoutingRoutes
         bool? AutoDelete = null,
         bool? Internal = null,
         string? AlternateExchange = null,
+        Dictionary<string, JsonNode?>? Arguments = null,
         bool? NeedsRepair = null)
     {
         public ExchangeDefinition ToDefinition() => new(Name, Type)
@@ -128,6 +129,7 @@ internal static class RoutingRoutes
             AutoDelete = AutoDelete ?? false,
             Internal = Internal ?? false,
             AlternateExchange = AlternateExchange,
+            Arguments = Arguments ?? [],
         };
     }
 

@@ -26,7 +26,8 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
     public List<(LetterTarget Target, string? Refusal)> Route(DeadLetterRoute route, RoutedLetter letter)
     {
         List<(LetterTarget, string?)> targets = [];
-        foreach (var name in route.Exchange is null ? [] : Find(route, letter, follows: null).ToArray())
+        var names = route.Exchange is null ? [] : Find(route, letter, follows: null);
+        foreach (var (name, isDelayed) in names.Select((name, i) => (name, _router.IsDelayed(i))).ToArray())
         {
             if (!letter.Trail.IsCycle(name) && TargetOf(QueueNames.Of(name, route.VirtualHost)) is { } target)
             {
@@ -35,6 +36,10 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
                     : Allows(AclResourceType.Topic, topic, AclOperation.Write) || IsGranted(route, letter, name) ? null
                     : $"User '{entry.Writer}', who declared the queue, may not write to topic '{topic}'.";
                 targets.Add((target, refusal));
+                if (isDelayed)
+                {
+                    letter.DelayFor(target);
+                }
             }
         }
 

@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// <summary>
 /// A dead letter as an exchange sees it. It reads the envelope from the record's <c>amqp.</c> headers.
 /// </summary>
-internal sealed class RoutedLetter : IRouteHeaders
+internal sealed class RoutedLetter : IRoutedMessage
 {
     private const string Prefix = "amqp.";
     private const string EscapedPrefix = Prefix + "header.";
@@ -19,6 +19,7 @@ internal sealed class RoutedLetter : IRouteHeaders
 
     private readonly BatchRecord _record;
     private readonly string _source;
+    private HashSet<string>? _delayedQueues;
 
     public RoutedLetter(BatchRecord record, DeadLetterRoute route)
     {
@@ -30,6 +31,12 @@ internal sealed class RoutedLetter : IRouteHeaders
 
     /// <summary>Includes this death.</summary>
     public LetterTrail Trail { get; }
+
+    /// <inheritdoc/>
+    public long Nonce => _record.Offset;
+
+    /// <summary>Notes that the copy for a queue passes a delayed-message exchange.</summary>
+    public void DelayFor(LetterTarget target) => (_delayedQueues ??= []).Add(target.Queue);
 
     /// <summary>
     /// The one target whose copy counts as the source's dead letter. Null if the message is still alive: applications
@@ -49,17 +56,32 @@ internal sealed class RoutedLetter : IRouteHeaders
         var priority = byte.TryParse(header.Span, CultureInfo.InvariantCulture, out var published)
             ? published
             : _record.Delivery.Priority;
+        var delay = _delayedQueues?.Contains(target.Queue) == true ? MessageDelay.Of(this) : 0;
+        var dueAt = unixNow + delay;
         var delivery = _record.Delivery.OfCopy() with
         {
             Priority = (byte)Math.Clamp(target.MaxPriority, 0, Math.Min(priority, DeliveryAttributes.PriorityMax)),
+            NotBefore = delay > 0 ? dueAt : 0,
             ExpiresAt = target.MessageTtl is { } ms
-                ? unixNow + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - unixNow)
+                ? dueAt + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - dueAt)
                 : 0,
         };
         var kept = _record.Headers.Where(
             one => one.Key != LetterTrail.Header && (isLetter || one.Key != DeadLetter.SourceHeader));
+        if (delay > 0)
+        {
+            var negated = Encoding.ASCII.GetBytes((-delay).ToString(CultureInfo.InvariantCulture));
+            kept = kept.Select(one => one.Key == MessageDelay.Header ? new(one.Key, negated) : one);
+        }
+
         batch.Append(unixNow, _record.Key, _record.Value, [.. kept, new(LetterTrail.Header, Trail.Encode())], delivery);
     }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> HeaderText(string name) => FindField(name)?.Value ?? default;
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> PropertyText(string name) => Find(Prefix + name.Replace('_', '-')).GetValueOrDefault();
 
     /// <inheritdoc/>
     public bool Has(string name, char type, ReadOnlyMemory<byte> value)

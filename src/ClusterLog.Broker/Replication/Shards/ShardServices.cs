@@ -46,6 +46,9 @@ internal sealed class ShardServices
     /// <summary>Gives the cluster's feature level, as far as this broker has heard.</summary>
     public Func<int> FeatureLevel { get; init; } = static () => Foundation.Features.FeatureLevel.First;
 
+    /// <summary>Whether a subscription's TTL starts when a delayed record is due, as in an AMQP queue.</summary>
+    public Func<string, bool> StartsTtlWhenDue { get; init; } = static _ => false;
+
     /// <summary>Names a Raft group in messages.</summary>
     public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
 

@@ -164,6 +164,12 @@ internal sealed class RouteRules
     {
         switch (route)
         {
+            case ExchangeDefinition { Type: var type }
+                when _before.FeatureLevel < FeatureLevel.Compatibility && !ExchangeTypes.Standard.Contains(type):
+                throw new BrokerException(
+                    ErrorCode.FeatureLevelTooLow,
+                    $"The exchange type '{type}' needs feature level {FeatureLevel.Compatibility}: "
+                    + FeatureGate.WhoHoldsBack(_before, FeatureLevel.Compatibility));
             case BindingDefinition binding:
                 CheckBinding(entry, binding);
                 break;
@@ -183,9 +189,9 @@ internal sealed class RouteRules
     {
         var (source, destination) = (entry.Key.Resource, binding.DestinationResource);
         var exchange = ExchangeDefinition.Find(_after, source) ?? throw Missing("exchange", source);
-        if (exchange.Type == "headers" && !binding.ArgumentTable.HasKnownMode)
+        if (ExchangeTypes.FindProblem(exchange, binding) is { } problem)
         {
-            throw Invalid(entry.Key, "x-match must be all, any, all-with-x or any-with-x");
+            throw Invalid(entry.Key, problem);
         }
 
         if (binding.ToExchange)

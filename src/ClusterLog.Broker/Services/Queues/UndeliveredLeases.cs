@@ -35,7 +35,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
 
     private OffsetSet FindExpired(LeaseRead read, LeaseExpiry expiry)
     {
-        var expired = new ExpiredRecords(ClusterClock.Of(time).ConfirmedMs);
+        var expired = new ExpiredRecords(ClusterClock.Of(time).ConfirmedMs, expiry.DueTtlMs);
         foreach (var batch in read.Batches)
         {
             expired.Add(batch.First);
@@ -43,7 +43,11 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
 
         foreach (var lease in read.Leases.Where(lease => lease.First < expiry.TtlEnd))
         {
-            expired.Offsets.Add(lease.First, Math.Min(expiry.TtlEnd, lease.First + lease.Count));
+            var end = Math.Min(expiry.TtlEnd, lease.First + lease.Count);
+            foreach (var range in OffsetRanges.Except([(lease.First, end)], expired.Younger.RangesIn(lease.First, end)))
+            {
+                expired.Offsets.Add(range.First, range.End);
+            }
         }
 
         return expired.Offsets;

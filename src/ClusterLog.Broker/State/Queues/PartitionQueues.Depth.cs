@@ -171,8 +171,14 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>What the reader of a lease must check, so that it delivers no expired record.</summary>
-    public LeaseExpiry ExpiryOf(SubscriptionInfo subscription) =>
-        new(_shedder.TtlEnd(subscription), Table.ExpiriesEnd > 0 && Replica.Services.FeatureLevel() >= FeatureLevel.Gateways ? Table.ExpiriesEnd : 0);
+    public LeaseExpiry ExpiryOf(SubscriptionInfo subscription) => new(
+        _shedder.TtlEnd(subscription),
+        Table.ExpiriesEnd > 0 && Replica.Services.FeatureLevel() >= FeatureLevel.Gateways ? Table.ExpiriesEnd : 0,
+        DueTtlOf(subscription));
+
+    /// <inheritdoc cref="LeaseExpiry.DueTtlMs"/>
+    public long DueTtlOf(SubscriptionInfo subscription) =>
+        subscription.Settings.Policy.TtlMs is { } ttl && Replica.Services.StartsTtlWhenDue(subscription.Name) ? ttl : 0;
 
     /// <summary>Counts a subscription's records, and has the log read if that is needed for an exact count.</summary>
     public QueueCount CountOf(SubscriptionInfo subscription)

@@ -72,13 +72,15 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         {
             var (queue, end) = (Queues.QueueOf(subscription), partition.StableOffset);
             var (first, ttlEnd) = (queue.LowWatermark, Math.Min(end, TtlEnd(subscription)));
-            var expired = _index.Expired.RangesIn(Math.Max(first, ttlEnd), end);
+            var outlived = Outlived(subscription, first, ttlEnd);
+            var expired = outlived.Concat(OffsetRanges.Except(_index.Expired.RangesIn(first, end), outlived)).Order();
             if (ttlEnd > first || _index.Expired.FirstFrom(first) < end)
             {
                 var lapsed = queue.Runs.InDueOrder(RunState.Leased).TakeWhile(run => run.At <= partition.ConfirmedNow)
                     .Select(static run => (run.First, run.End));
                 var heldOrDone = OffsetRanges.Except(OffsetRanges.Except([(0, end)], Queues.WaitingRanges(subscription, end)), lapsed.Order());
-                Queues.AddDiscard(subscription, OffsetRanges.Except(expired.Prepend((0, ttlEnd)), heldOrDone), DiscardReason.Expired, changes);
+                var discarded = OffsetRanges.Except(expired, heldOrDone);
+                Queues.AddDiscard(subscription, discarded, DiscardReason.Expired, changes);
             }
 
             CallAt(subscription.Settings.Policy.TtlMs is not null && first < end ? 0 : long.MaxValue);
@@ -92,5 +94,14 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         {
             partition.Replica.CallAt(Now + Math.Max(1, unixMilliseconds - partition.ConfirmedNow));
         }
+    }
+
+    /// <summary>The records below the TTL's end, except delayed ones whose TTL started later.</summary>
+    private List<(long First, long End)> Outlived(SubscriptionInfo subscription, long first, long ttlEnd)
+    {
+        var younger = Queues.DueTtlOf(subscription) is > 0 and var ttl
+            ? partition.Delays.DueSince(first, ttlEnd, Excess.CutoffOf(ttl, partition.ConfirmedNow))
+            : [];
+        return [.. OffsetRanges.Except([(0, ttlEnd)], younger)];
     }
 }

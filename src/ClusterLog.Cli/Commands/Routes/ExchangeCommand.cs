@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using ClusterLog.Cli.Output;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
@@ -9,14 +10,6 @@ namespace ClusterLog.Cli.Commands.Routes;
 internal static class ExchangeCommand
 {
     public const string Hint = "See `clusterlog exchange list`.";
-
-    private enum ExchangeType
-    {
-        Direct,
-        Fanout,
-        Topic,
-        Headers,
-    }
 
     public static Command Create(CliHost host) => new CliCommand(
         "exchange",
@@ -30,7 +23,14 @@ internal static class ExchangeCommand
     private static Command New(CliHost host)
     {
         var (name, virtualHost) = (RouteRun.Argument("EXCHANGE", "Exchange name"), VirtualHost());
-        var type = Options.Choice("--type", "How bindings match messages", ExchangeType.Direct);
+        var type = Options.Create(
+            "--type",
+            "TYPE",
+            $"How bindings match messages: {string.Join(", ", ExchangeTypes.All)}. Default: direct",
+            $"one of {string.Join(", ", ExchangeTypes.All)}",
+            static (string text, out string value) => ExchangeTypes.All.Contains(value = text.ToLowerInvariant()));
+        type.CompletionSources.Add([.. ExchangeTypes.All]);
+        var arguments = SettingsOption.New("Exchange argument; repeatable", "x-delayed-type=direct", [], "--argument");
         var autoDelete = new Option<bool>("--auto-delete") { Description = "Delete it when it loses its last binding" };
         var isInternal = new Option<bool>("--internal") { Description = "Accept messages only from other exchanges" };
         var alternate = Options.Text("--alternate-exchange", "EXCHANGE", "Exchange for unroutable messages");
@@ -41,19 +41,21 @@ internal static class ExchangeCommand
             new("Route by patterns", "clusterlog exchange create orders --type topic"),
             new("In a virtual host", "clusterlog exchange create events --type fanout --vhost shop"))
         {
-            name, type, autoDelete, isInternal, alternate, virtualHost, ifNotExists,
+            name, type, autoDelete, isInternal, alternate, arguments, virtualHost, ifNotExists,
         };
         command.Details = "As in AMQP, this succeeds if the exchange exists with the same settings.";
         return RouteRun.Bind(host, command, Hint, run =>
         {
             var parse = run.Parse;
-            var typeName = parse.GetValue(type).ToString().ToLowerInvariant();
+            var typeName = parse.GetValue(type) ?? "direct";
             var exchange = new ExchangeDefinition(parse.GetRequiredValue(name), typeName)
             {
                 VirtualHost = parse.GetValue(virtualHost) ?? QueueNames.DefaultVirtualHost,
                 AutoDelete = parse.GetValue(autoDelete),
                 Internal = parse.GetValue(isInternal),
                 AlternateExchange = parse.GetValue(alternate),
+                Arguments = (parse.GetValue(arguments) ?? [])
+                    .ToDictionary(static one => one.Key, static JsonNode? (one) => one.Value),
             };
             return run.CreateAsync(exchange, $"exchange {run.Quote(exchange.Name, exchange.VirtualHost)}", ifNotExists);
         });

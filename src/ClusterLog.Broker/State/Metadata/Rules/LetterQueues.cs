@@ -83,11 +83,19 @@ internal static class LetterQueues
         };
     }
 
-    private sealed class AnyHeaders : IRouteHeaders
+    private sealed class AnyHeaders : IRoutedMessage
     {
         public static AnyHeaders Instance { get; } = new();
 
+        public bool IsWildcard => true;
+
+        public long Nonce => 0;
+
         public bool Has(string name, char type, ReadOnlyMemory<byte> value) => true;
+
+        public ReadOnlyMemory<byte> HeaderText(string name) => default;
+
+        public ReadOnlyMemory<byte> PropertyText(string name) => default;
     }
 }
 
