@@ -1,30 +1,47 @@
+using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client.Connections;
 
 namespace ClusterLog.Amqp;
 
 /// <summary>What a connection's reader, writer, consumers and confirms share. Thread safe.</summary>
-internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, TimeProvider time) : IDisposable
+internal sealed class ConnectionState : IDisposable
 {
+    private static readonly TimeSpan MemoryCheckInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly CancellationTokenSource _closing = new();
     private readonly AsyncSignal _published = new();
     private long _publishingBytes;
     private long _heldBytes;
+    private long _heldMessageBytes;
     private long _chargedBytes;
     private int _consumers;
     private bool _isDisposed;
     private bool _hasChannelToClose;
 
-    public AmqpOptions Options => options;
+    public ConnectionState(AmqpOptions options, MemoryBudget budget, TimeProvider time)
+    {
+        (Options, Budget, Time) = (options, budget, time);
+        (Blocking, Incoming) = (new(this), new(this, budget.Large));
+    }
 
-    public MemoryBudget Budget => budget;
+    public AmqpOptions Options { get; }
 
-    public TimeProvider Time => time;
+    public MemoryBudget Budget { get; }
+
+    public TimeProvider Time { get; }
 
     public Outbox Outbox { get; } = new();
 
     /// <summary>Guards the outbox and the channels' delivery state, so that frames leave in the order of their tags.</summary>
     public Lock Gate => Outbox.Gate;
+
+    public Blocking Blocking { get; }
+
+    public IncomingBodies Incoming { get; }
+
+    /// <summary>Admits one large delivery at a time, so that a client that does not read holds only one.</summary>
+    public ByteLimiter LargeDeliveryTurn { get; } = new(1);
 
     public CancellationToken Closing => _closing.Token;
 
@@ -50,6 +67,12 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
 
     /// <summary>Ends the reader's wait for input.</summary>
     public Action? WakeReader { get; set; }
+
+    /// <summary>Sends the acks that have been read, because the reader is about to wait.</summary>
+    public Action? BeforePause { get; set; }
+
+    /// <summary>A connection with partial messages cannot wait: only its further input frees them.</summary>
+    public bool MustWaitForMemory => _heldMessageBytes == 0 && Budget.IsLow;
 
     public int Consumers => _consumers;
 
@@ -100,16 +123,53 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
         }
     }
 
+    /// <summary>Sends a message's header and body frames. The caller holds <see cref="Gate"/>.</summary>
+    public void WriteContent(Message message, int channel)
+    {
+        if (message.Body.Length <= Options.SmallBodyBytesMax)
+        {
+            message.WriteContent(Outbox.Open(), channel, FrameBytesMax);
+            return;
+        }
+
+        message.WriteHeader(Outbox.Open(), channel);
+        Outbox.AddBody(channel, message.Body, FrameBytesMax);
+    }
+
+    /// <summary>Pauses reading until <see cref="MustWaitForMemory"/> is false.</summary>
+    public async Task WaitForMemoryAsync()
+    {
+        var waiting = PollAsync();
+        await Blocking.WaitForMemoryAsync(waiting, static () => 0);
+        await waiting;
+
+        async Task PollAsync()
+        {
+            while (MustWaitForMemory)
+            {
+                await Task.Delay(MemoryCheckInterval, Time, Closing);
+            }
+        }
+    }
+
+    /// <summary>As <see cref="Hold"/>, but the first message, which has waited for memory, always fits.</summary>
+    public void HoldMessage(long bytes)
+    {
+        var isFirst = _heldMessageBytes == 0;
+        _heldMessageBytes += bytes;
+        Hold(bytes, hasWaited: isFirst);
+    }
+
     /// <summary>Counts memory that only the client can free, so waiting for room could deadlock. For the reader only.</summary>
-    public void Hold(long bytes)
+    public void Hold(long bytes, bool hasWaited = false)
     {
         Charge(bytes);
         _heldBytes += bytes;
-        if (bytes > 0 && (_heldBytes > options.HeldBytesMax || budget.IsFull))
+        if (bytes > 0 && (_heldBytes > Options.HeldBytesMax || (Budget.IsFull && !hasWaited)))
         {
-            throw new AmqpException(ReplyCode.ResourceError, _heldBytes > options.HeldBytesMax
-                ? $"partial messages and open transactions exceed {options.HeldBytesMax} bytes"
-                : $"the AMQP connections of this broker buffer more than {options.MemoryBytesMax} bytes");
+            throw new AmqpException(ReplyCode.ResourceError, _heldBytes > Options.HeldBytesMax
+                ? $"partial messages and open transactions exceed {Options.HeldBytesMax} bytes"
+                : $"the AMQP connections of this broker buffer more than {Options.MemoryBytesMax} bytes");
         }
     }
 
@@ -126,8 +186,9 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
 
     public async ValueTask WaitToPublishAsync()
     {
-        while (Volatile.Read(ref _publishingBytes) > (budget.IsTight ? 0 : options.PublishBytesMax))
+        while (Volatile.Read(ref _publishingBytes) > (Budget.IsTight ? 0 : Options.PublishBytesMax))
         {
+            BeforePause?.Invoke();
             await _published.WaitAsync(Closing);
         }
     }
@@ -138,7 +199,7 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
         lock (Gate)
         {
             _chargedBytes += bytes;
-            budget.Add(_isDisposed ? 0 : bytes);
+            Budget.Add(_isDisposed ? 0 : bytes);
         }
     }
 
@@ -150,5 +211,7 @@ internal sealed class ConnectionState(AmqpOptions options, MemoryBudget budget, 
             _isDisposed = true;
             _closing.Dispose();
         }
+
+        LargeDeliveryTurn.Dispose();
     }
 }

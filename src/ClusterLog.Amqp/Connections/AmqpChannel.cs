@@ -20,21 +20,16 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
 
     public ValueTask HandleContentAsync(in Frame frame)
     {
-        if (_content.Add(frame) is not { } publication)
+        if (frame.Type == Frame.BodyType)
         {
-            return default;
+            _content.AddBody(frame);
+        }
+        else if (_content.AddHeaderAsync(frame) is { IsCompletedSuccessfully: false } reserving)
+        {
+            return PublishAfterAsync(reserving);
         }
 
-        _publisher.Validate(publication.Message, _consumers.ReplyQueue);
-        if (_transaction is null)
-        {
-            return _publisher.PublishAsync(publication);
-        }
-
-        publication.Message.Body = publication.Message.Body.ToArray();
-        _transaction.Add(publication);
-        connection.Hold(publication.Bytes);
-        return default;
+        return PublishIfCompleteAsync();
     }
 
     public Task HandleAsync(Method method, FieldReader reader)
@@ -73,6 +68,62 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
         await _publisher.Confirms.DrainAsync().WaitAsync(connection.Closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _publisher.Confirms.Close();
         await _consumers.DisposeAsync();
+    }
+
+    private async ValueTask PublishAfterAsync(ValueTask reserving)
+    {
+        await reserving;
+        await PublishIfCompleteAsync();
+    }
+
+    private ValueTask PublishIfCompleteAsync()
+    {
+        if (_content.TryTake() is not { } publication)
+        {
+            return default;
+        }
+
+        if (_transaction is not null)
+        {
+            // Added first, so that closing the channel frees it if it is refused.
+            var message = publication.Message;
+            message.Body = publication.Large is null ? message.Body.ToArray() : message.Body;
+            _transaction.Add(publication);
+            connection.HoldMessage(publication.Bytes);
+            _publisher.Validate(message, _consumers.ReplyQueue);
+            return default;
+        }
+
+        if (publication.Large is not null)
+        {
+            return PublishLargeAsync(publication);
+        }
+
+        _publisher.Validate(publication.Message, _consumers.ReplyQueue);
+        return _publisher.PublishAsync(publication);
+    }
+
+    private async ValueTask PublishLargeAsync(Publication publication)
+    {
+        try
+        {
+            _publisher.Validate(publication.Message, _consumers.ReplyQueue);
+            await _publisher.PublishAsync(publication);
+        }
+        finally
+        {
+            Release(publication);
+        }
+    }
+
+    /// <summary>Frees a large body's memory once its copies are committed and its basic.return is sent.</summary>
+    private void Release(Publication publication)
+    {
+        if (publication.Large is { } large)
+        {
+            large.Complete();
+            _publisher.Confirms.AfterPending(() => connection.Outbox.AfterBodies(large.Release));
+        }
     }
 
     private async Task HandleRequestAsync(Method method, FieldReader reader)
@@ -151,12 +202,18 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
 
     private void ClearTransaction()
     {
-        connection.Hold(-_transaction?.Sum(static publication => publication.Bytes) ?? 0);
+        connection.HoldMessage(-_transaction?.Sum(static publication => publication.Bytes) ?? 0);
+        _transaction?.ForEach(Release);
         _transaction?.Clear();
     }
 
-    private Task DrainAsync() => Task.WhenAll(_publisher.Confirms.DrainAsync(), _consumers.DrainAsync())
-        .WaitAsync(2 * host.Client.Options.RequestTimeout, connection.Time, connection.Closing);
+    /// <summary>Publishes have their own timeout, and wait without one while the connection is blocked.</summary>
+    private async Task DrainAsync()
+    {
+        var settling = _consumers.DrainAsync();
+        await _publisher.Confirms.DrainAsync().WaitAsync(connection.Closing);
+        await settling.WaitAsync(2 * host.Client.Options.RequestTimeout, connection.Time, connection.Closing);
+    }
 
     private void Update(Action<Deliveries> update)
     {

@@ -19,9 +19,11 @@ internal sealed class AmqpConnection(
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly long _startedAt = state.Time.GetTimestamp();
+    private readonly StallWatch _stalls = new(state, TickInterval);
     private ChannelTable? _channels;
     private Method _method;
     private long _readingSince;
+    private long _abandonedSince;
     private long _ticks;
     private long _frames;
     private long _framesAtTick;
@@ -34,8 +36,9 @@ internal sealed class AmqpConnection(
         using var giveUp = new CancellationTokenSource(Timeout.InfiniteTimeSpan, state.Time);
         await using var stop = stopping.Register(() => state.Close(Forced("the broker is stopping")));
         await using var timer = state.Time.CreateTimer(_ => Tick(), null, TickInterval, TickInterval);
-        var writing = state.Outbox.ProcessAsync(transport.Output, state.Charge, state.Time, giveUp.Token);
+        var writing = state.Outbox.RunAsync(transport.Output, state.Charge, state.Time, giveUp.Token);
         state.WakeReader = transport.Input.CancelPendingRead;
+        state.BeforePause = () => _channels?.Flush();
         AmqpException? reason = null;
         try
         {
@@ -167,20 +170,25 @@ internal sealed class AmqpConnection(
 
             // A stalled reader never reaches the end of the stream. A client that only publishes is not cut short, so
             // that all it sent is stored.
-            var isStalled = _mayHold && _readingSince == 0 && _frames == _framesAtTick;
+            var isPaused = _readingSince == 0 && _frames == _framesAtTick;
+            var (isStalled, isBlocked) = (_mayHold && isPaused, state.Blocking.IsBlocked);
             _framesAtTick = _frames;
+            _abandonedSince = !isBlocked || !disconnected.IsCancellationRequested ? 0
+                : _abandonedSince == 0 ? state.Time.GetTimestamp() : _abandonedSince;
             var failure = handshake.Lease is not { } lease ? (IsOver(_startedAt, state.Options.HandshakeTimeout) ? "the handshake timed out" : null)
                 : !gateway.Broker.IsServing ? "the broker is stopping"
                 : !lease.Caller.Session.IsValid || lease.Ended.IsCancellationRequested ? "the login has expired or was revoked"
                 : seconds > 0 && IsOver(_readingSince, TimeSpan.FromSeconds(2 * seconds)) ? "missed heartbeats from client"
                 : isStalled && disconnected.IsCancellationRequested ? "the client has disconnected"
                 : IsOver(state.Outbox.WritingSince, state.Options.WriteTimeout) ? "the client is not reading"
-                : null;
+                : IsOver(_abandonedSince, state.Options.AbandonedTimeout) ? "the blocked client has disconnected"
+                : _stalls.Check(awaitsInput: _readingSince != 0);
             if (failure is not null)
             {
                 state.Close(Forced(failure));
             }
-            else if ((isStalled || (seconds > 0 && ++_ticks % seconds == 0)) && state.Outbox.Length == 0)
+            else if ((isStalled || (isBlocked && isPaused) || (seconds > 0 && ++_ticks % seconds == 0))
+                && state.Outbox.Length == 0)
             {
                 // Two ticks make a second, so this is half the timeout. A close may also be queued behind unread input:
                 // then only a write finds it, to which the client's host answers with a reset.

@@ -15,7 +15,7 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
     private readonly Dictionary<int, AmqpChannel?> _channels = [];
     private readonly HashSet<AmqpChannel> _unflushed = [];
     private readonly QueueDeclarations _queues = new(host);
-    private readonly QueueWriter _writer = new(host, connection.Options);
+    private readonly QueueWriter _writer = new(host, connection.Options, connection.Blocking.OnStorageFull);
 
     public bool OwnsQueues => _queues.OwnsAny;
 

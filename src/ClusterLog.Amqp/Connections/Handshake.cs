@@ -25,6 +25,7 @@ internal sealed class Handshake(
             ["exchange_exchange_bindings"] = Field.Of(true),
             ["basic.nack"] = Field.Of(true),
             ["consumer_cancel_notify"] = Field.Of(true),
+            ["connection.blocked"] = Field.Of(true),
             ["authentication_failure_close"] = Field.Of(true),
             ["per_consumer_qos"] = Field.Of(true),
             ["direct_reply_to"] = Field.Of(true),
@@ -110,7 +111,9 @@ internal sealed class Handshake(
 
     private void ReadClientProperties(FieldTable properties)
     {
-        connection.WantsCancels = properties.Find("capabilities").Table?.Find("consumer_cancel_notify").Boolean == true;
+        var capabilities = properties.Find("capabilities").Table;
+        connection.WantsCancels = capabilities?.Find("consumer_cancel_notify").Boolean == true;
+        connection.Blocking.IsReported = capabilities?.Find("connection.blocked").Boolean == true;
 
         // Celery and kombu expect the specification's basic.qos from every server that is not named RabbitMQ.
         connection.SharesPrefetch = properties.Find("product").Text == "py-amqp";

@@ -88,6 +88,15 @@ internal sealed class Message(string exchange, string routingKey) : IRoutedMessa
     /// <summary>Writes the content header and body frames.</summary>
     public void WriteContent(FrameWriter writer, int channel, int frameBytesMax)
     {
+        WriteHeader(writer, channel);
+        for (var (start, step) = (0, frameBytesMax - Frame.OverheadBytes); start < Body.Length; start += step)
+        {
+            writer.BeginFrame(Frame.BodyType, channel).Raw(Body.Span.Slice(start, Math.Min(step, Body.Length - start))).End();
+        }
+    }
+
+    public void WriteHeader(FrameWriter writer, int channel)
+    {
         var flags = Headers is null ? 0 : FlagOf(Property.Headers);
         for (var property = Property.ContentType; property <= Property.ClusterId; property++)
         {
@@ -108,10 +117,6 @@ internal sealed class Message(string exchange, string routingKey) : IRoutedMessa
         }
 
         writer.End();
-        for (var (start, step) = (0, frameBytesMax - Frame.OverheadBytes); start < Body.Length; start += step)
-        {
-            writer.BeginFrame(Frame.BodyType, channel).Raw(Body.Span.Slice(start, Math.Min(step, Body.Length - start))).End();
-        }
     }
 
     private static int FlagOf(Property property) => 0x8000 >> (int)property;

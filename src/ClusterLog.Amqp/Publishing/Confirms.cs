@@ -10,6 +10,7 @@ namespace ClusterLog.Amqp.Publishing;
 internal sealed class Confirms(ConnectionState connection, int channel, QueueWriter writer)
 {
     private readonly Queue<Pending> _pending = [];
+    private Pending? _last;
     private TaskCompletionSource? _drained;
     private Action? _writeAcks;
     private long _published;
@@ -22,16 +23,18 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// <summary>The last failure, for a transaction's commit.</summary>
     public ClusterLogException? Failure { get; private set; }
 
-    /// <summary>Why the channel must close: a tenant's limit refused a publish that gets no confirm.</summary>
+    /// <summary>Why the channel must close: a message was too large, or a tenant's limit refused it.</summary>
     public AmqpException? CloseReason { get; private set; }
 
     /// <summary>Returns the callback for the copies' reports.</summary>
+    /// <param name="isLarge">Whether a size limit closes the channel even if the publish could be nacked.</param>
     /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
     /// <param name="exchange">Null for the default exchange.</param>
     /// <param name="refusal">Fails the publish if no queue stores it.</param>
     public Action<DeliveryReport> Add(
         int copies,
         int bytes,
+        bool isLarge,
         bool mayOverflow,
         bool isByName,
         string? exchange,
@@ -42,6 +45,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         {
             var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName)
             {
+                IsLarge = isLarge,
                 Exchange = exchange,
                 RoutedAt = writer.MetadataVersion,
                 Copies = copies,
@@ -49,7 +53,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
                 Refusal = refusal,
             };
             connection.AddPublishing(bytes);
-            _pending.Enqueue(pending);
+            _pending.Enqueue(_last = pending);
             Advance();
             return pending.OnDelivery;
         }
@@ -61,6 +65,31 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         lock (connection.Gate)
         {
             return _pending.Count == 0 ? Task.CompletedTask : (_drained ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    /// <summary>Runs an action under the gate when every earlier publish has its outcome.</summary>
+    public void AfterPending(Action action)
+    {
+        lock (connection.Gate)
+        {
+            if (_pending.Count > 0)
+            {
+                _last!.OnDone += action;
+            }
+            else
+            {
+                action();
+            }
+        }
+    }
+
+    /// <summary>Leaves the latest publish and any later ones without a confirm. Earlier ones still get theirs.</summary>
+    public void CloseAtLast()
+    {
+        lock (connection.Gate)
+        {
+            _last!.IsAbandoned = true;
         }
     }
 
@@ -144,10 +173,13 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         while (_pending.TryPeek(out var first) && first.Copies <= 0)
         {
             connection.AddPublishing(-_pending.Dequeue().Bytes);
+            _isClosed |= first.IsAbandoned;
             if (!_isClosed)
             {
                 Report(first);
             }
+
+            first.OnDone?.Invoke();
         }
 
         if (_pending.Count == 0)
@@ -161,7 +193,15 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     {
         done.Error ??= done.IsStored ? null : done.Refusal;
         Failure = done.Error ?? Failure;
-        if (done is { Sequence: > 0, Error: null })
+        if (done.Error is { Code: ErrorCode.RecordTooLarge } tooLarge
+            && (done.IsLarge || done is { Sequence: 0, IsDroppable: false }))
+        {
+            // As in RabbitMQ, only the channel closes. A later confirm must not cover this message.
+            Close();
+            CloseReason ??= AmqpException.From(tooLarge);
+            connection.RequestChannelClose();
+        }
+        else if (done is { Sequence: > 0, Error: null })
         {
             if (_committed == _confirmed)
             {
@@ -199,6 +239,12 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted, bool IsByName)
     {
+        public bool IsLarge { get; init; }
+
+        public bool IsAbandoned { get; set; }
+
+        public Action? OnDone { get; set; }
+
         public string? Exchange { get; init; }
 
         public long RoutedAt { get; init; }

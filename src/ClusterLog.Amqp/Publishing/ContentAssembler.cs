@@ -13,11 +13,14 @@ internal sealed class ContentAssembler(ConnectionState connection)
     private Message? _message;
     private bool _isMandatory;
     private byte[]? _body;
+    private IncomingBodies.Reservation? _large;
     private int _size;
     private int _received;
     private int _heldBytes;
 
     public bool IsExpectingContent => _message is not null;
+
+    private bool IsLarge => _size > connection.Options.SmallBodyBytesMax;
 
     public void Begin(FieldReader reader)
     {
@@ -27,48 +30,82 @@ internal sealed class ContentAssembler(ConnectionState connection)
         _message = isImmediate ? throw new AmqpException(ReplyCode.NotImplemented, "immediate=true") : new(_last.Exchange, _last.Key);
     }
 
-    /// <summary>Returns the complete message. A body of one frame refers to that frame's memory.</summary>
-    public Publication? Add(in Frame frame)
+    /// <summary>Takes a content header. Completes when there is memory for the body.</summary>
+    public ValueTask AddHeaderAsync(in Frame frame)
     {
-        if (_message is null || frame.Type != (_heldBytes == 0 ? Frame.HeaderType : Frame.BodyType))
+        if (_message is null || _heldBytes != 0)
         {
-            throw new AmqpException(ReplyCode.UnexpectedFrame, $"unexpected content frame of type {frame.Type}");
+            throw Unexpected(frame);
         }
 
-        if (frame.Type == Frame.HeaderType)
+        var (size, sizeMax) = (_message.ReadHeader(frame.Payload.Span), connection.Options.MessageBytesMax);
+        _size = size <= (ulong)sizeMax
+            ? (int)size
+            : throw AmqpException.Precondition($"message size {size} is larger than configured max size {sizeMax}");
+        var bytes = frame.Payload.Length + OverheadBytes + (128 * (_message.Headers?.Count ?? 0));
+        if (IsLarge || connection.MustWaitForMemory)
         {
-            var (size, sizeMax) = (_message.ReadHeader(frame.Payload.Span), connection.Options.MessageBytesMax);
-            _size = size <= (ulong)sizeMax ? (int)size : throw AmqpException.Precondition($"message size {size} is larger than max size {sizeMax}");
-            connection.Hold(_heldBytes = _size + frame.Payload.Length + OverheadBytes + (128 * (_message.Headers?.Count ?? 0)));
+            return new(ReserveAsync(bytes));
         }
-        else if (frame.Payload.Length > _size - _received)
+
+        connection.HoldMessage(_heldBytes = bytes + _size);
+        return default;
+    }
+
+    /// <summary>Takes a body frame. A body of one frame refers to that frame's memory.</summary>
+    public void AddBody(in Frame frame)
+    {
+        if (_message is null || _heldBytes == 0)
+        {
+            throw Unexpected(frame);
+        }
+
+        if (frame.Payload.Length > _size - _received)
         {
             throw new AmqpException(ReplyCode.FrameError, $"the body is longer than the announced {_size} bytes");
         }
-        else if (frame.Payload.Length == _size)
+
+        if (frame.Payload.Length == _size && !IsLarge)
         {
             (_message.Body, _received) = (frame.Payload, _size);
-        }
-        else
-        {
-            _message.Body = _body ??= new byte[_size];
-            frame.Payload.CopyTo(_body.AsMemory(_received));
-            _received += frame.Payload.Length;
+            return;
         }
 
+        _message.Body = _body ??= GC.AllocateUninitializedArray<byte>(_size);
+        frame.Payload.CopyTo(_body.AsMemory(_received));
+        _received += frame.Payload.Length;
+        connection.Incoming.ReceivedBytes += IsLarge ? frame.Payload.Length : 0;
+    }
+
+    /// <summary>The message if it is complete. The caller then releases its <see cref="Publication.Large"/>.</summary>
+    public Publication? TryTake()
+    {
         if (_received < _size)
         {
             return null;
         }
 
-        var publication = new Publication(_message, _isMandatory, _heldBytes);
+        var publication = new Publication(_message!, _isMandatory, _heldBytes) { Large = _large };
+        _large = null;
         Reset();
         return publication;
     }
 
     public void Reset()
     {
-        connection.Hold(-_heldBytes);
-        (_message, _body, _received, _heldBytes) = (null, null, 0, 0);
+        connection.HoldMessage(-_heldBytes);
+        _large?.Release();
+        (_message, _body, _large, _received, _heldBytes) = (null, null, null, 0, 0);
+    }
+
+    private static AmqpException Unexpected(in Frame frame) =>
+        new(ReplyCode.UnexpectedFrame, $"unexpected content frame of type {frame.Type}");
+
+    private async Task ReserveAsync(int headerBytes)
+    {
+        connection.BeforePause?.Invoke();
+        await connection.WaitForMemoryAsync();
+        _large = IsLarge ? await connection.Incoming.ReserveAsync(_size) : null;
+        connection.HoldMessage(_heldBytes = headerBytes + (IsLarge ? 0 : _size));
     }
 }

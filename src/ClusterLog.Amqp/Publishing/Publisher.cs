@@ -68,14 +68,15 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             lock (connection.Gate)
             {
                 var frames = connection.Outbox.Begin(channel, Method.BasicReturn).Short((int)ReplyCode.NoRoute).Text("NO_ROUTE");
-                message.WriteContent(frames.Text(message.Exchange).Text(message.RoutingKey).End(), channel, connection.FrameBytesMax);
+                frames.Text(message.Exchange).Text(message.RoutingKey).End();
+                connection.WriteContent(message, channel);
             }
         }
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
         var onDelivery = Confirms.Add(
-            queues.Count, (int)bytes, mayOverflow, isByName: named is not null,
+            queues.Count, (int)bytes, isLarge: publication.Large is not null, mayOverflow, isByName: named is not null,
             exchange, canRoute ? null : Router.UnknownRoute(), refusal);
         try
         {
@@ -84,7 +85,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         catch (Exception error) when (error is ClusterLogException or AmqpException)
         {
             // The channel closes, so the publish gets no confirm and only has to stop counting as in flight.
-            Confirms.Close();
+            Confirms.CloseAtLast();
             for (var i = 0; i < queues.Count; i++)
             {
                 onDelivery(default);

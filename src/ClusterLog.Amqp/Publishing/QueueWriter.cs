@@ -10,7 +10,8 @@ using ClusterLog.Protocol.Routing;
 namespace ClusterLog.Amqp.Publishing;
 
 /// <summary>Produces a message's copies for one connection or forwarder. One call at a time.</summary>
-internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyncDisposable
+internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<bool>? onStorageFull = null)
+    : IAsyncDisposable
 {
     /// <summary>A producer keeps state for each topic, so it is replaced after this many of its queues were deleted.</summary>
     private const int DeletedQueuesMax = 256;
@@ -72,7 +73,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             try
             {
                 var writer = isRouted && Access.PathTo(queue) != CopyPath.Direct
-                    ? _routing ??= new(host.ForRouting(), options)
+                    ? _routing ??= new(host.ForRouting(), options, onStorageFull)
                     : this;
                 await (writer._known.ContainsKey(queue.Id)
                     ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
@@ -115,6 +116,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options) : IAsyn
             BufferBytesMax = options.PublishBytesMax + (2L * options.MessageBytesMax),
             DeliveryTimeout = host.Client.Options.RequestTimeout,
             AllowDuplicateHeaders = true,
+            OnStorageFull = onStorageFull,
             ReportsAtOnce = static code => code == ErrorCode.QueueFull,
         });
     }

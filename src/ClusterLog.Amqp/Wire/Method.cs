@@ -12,6 +12,8 @@ internal enum Method
     ConnectionOpenOk = (10 << 16) | 41,
     ConnectionClose = (10 << 16) | 50,
     ConnectionCloseOk = (10 << 16) | 51,
+    ConnectionBlocked = (10 << 16) | 60,
+    ConnectionUnblocked = (10 << 16) | 61,
     ConnectionUpdateSecret = (10 << 16) | 70,
     ConnectionUpdateSecretOk = (10 << 16) | 71,
     ChannelOpen = (20 << 16) | 10,

@@ -13,11 +13,19 @@ internal sealed partial class PartitionSender
     private Action<Exception>? _onHandlerFault;
     private bool _isRetryImmediate;
     private long _uncompressedUntil = long.MinValue;
+    private long _storageFullAt = long.MinValue;
+    private bool _isStorageFull;
 
     /// <summary>Gives up what is older than the delivery timeout.</summary>
     public void ExpireOverdue(long now)
     {
         var openedBefore = now - _access.Time.ToTimestamps(_options.DeliveryTimeout);
+        if (_storageFullAt > openedBefore)
+        {
+            // The timeout restarts with each such refusal.
+            return;
+        }
+
         foreach (var batch in _inFlight.ToArray())
         {
             if (batch.OpenedAt <= openedBefore && !batch.IsReported)
@@ -79,6 +87,12 @@ internal sealed partial class PartitionSender
             if (IsCompressionRefused(batch, error))
             {
                 StopCompressing(batch, error, now);
+            }
+
+            if (error.Code == ErrorCode.StorageFull && _options.OnStorageFull is not null)
+            {
+                _storageFullAt = now;
+                SetStorageFull(true);
             }
 
             if (error.Code == ErrorCode.QuotaExceeded)
@@ -184,6 +198,15 @@ internal sealed partial class PartitionSender
         }
     }
 
+    private void SetStorageFull(bool isFull)
+    {
+        if (_isStorageFull != isFull)
+        {
+            _isStorageFull = isFull;
+            _options.OnStorageFull!(isFull);
+        }
+    }
+
     private void Remove(ProducerBatch batch)
     {
         _inFlight.Remove(batch);
@@ -197,6 +220,7 @@ internal sealed partial class PartitionSender
             return;
         }
 
+        SetStorageFull(false);
         var sendTime = batch.SentAt is { } sentAt ? _access.Time.GetElapsedTime(sentAt) : default(TimeSpan?);
         _counters.CountRecords(_partition.Topic, batch.Count, sendTime, error?.Code);
         if (error is not null && _identities.Transaction is { } transaction)

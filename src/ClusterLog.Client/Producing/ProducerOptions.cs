@@ -98,6 +98,12 @@ public sealed class ProducerOptions
     /// <summary>Selects transient refusals that fail a batch instead of being retried, unless an earlier attempt may have stored it.</summary>
     internal Func<ErrorCode, bool>? ReportsAtOnce { get; set; }
 
+    /// <summary>
+    /// If set, records do not time out while their partition refuses them with StorageFull. Called on the sender's
+    /// thread, with true when a partition begins to do so and false when it ceases.
+    /// </summary>
+    internal Action<bool>? OnStorageFull { get; set; }
+
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ProducerOptions Copy() => (ProducerOptions)MemberwiseClone();
 
