@@ -9,6 +9,11 @@ internal static class GatewayRules
     public static IEnumerable<OptionRule> All() =>
     [
         .. Listener("Amqp", o => o.Amqp),
+        OptionRule.Bytes(
+            "Amqp.MessageBytesMax",
+            o => o.Amqp.MessageBytesMax ?? AmqpSettings.DefaultMessageBytesMax,
+            1024,
+            AmqpSettings.DefaultMessageBytesMax),
         .. Listener("Aws", o => o.Aws),
         new("Aws.Region", o => $"\"{o.Aws.Region}\"", _ => "1 to 32 letters, digits and hyphens",
             o => o.Aws.Region.Length is > 0 and <= 32 && o.Aws.Region.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')),

@@ -9,6 +9,10 @@ internal static class GatewaySettingTable
             o => o.Amqp.Listen, (o, v) => o.Amqp.Listen = v) with { DefaultText = "no listener" },
         Setting.Number("Amqp.ConnectionsMax", null, "Maximum AMQP connections. Further ones are closed.",
             o => o.Amqp.ConnectionsMax, (o, v) => o.Amqp.ConnectionsMax = v),
+        Setting.SmallBytes("Amqp.MessageBytesMax",
+            "Maximum size of a message's body, as RabbitMQ's max_message_size. A larger one closes its channel. "
+            + "Unless it is set, a Limits.RecordBytesMax below 1 MiB or above 16 MiB applies instead.",
+            o => o.Amqp.EffectiveMessageBytesMax(o.Limits), (o, v) => o.Amqp.MessageBytesMax = v),
         Setting.Address("Aws.Listen", "--aws-listen", "Listen address for SQS and SNS clients. Set it on every broker.",
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
         Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",

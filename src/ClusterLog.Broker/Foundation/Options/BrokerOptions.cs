@@ -120,7 +120,7 @@ internal sealed class BrokerOptions
 
     public BackupOptions Backup { get; } = new();
 
-    public GatewayListenerOptions Amqp { get; } = new();
+    public AmqpSettings Amqp { get; } = new();
 
     public AwsSettings Aws { get; } = new();
 

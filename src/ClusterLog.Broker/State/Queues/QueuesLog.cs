@@ -43,4 +43,8 @@ internal static partial class QueuesLog
 
     [LoggerMessage(5732, LogLevel.Error, "This broker no longer deletes idle and abandoned queues. Restart it.")]
     public static partial void ReaperFailed(this ILogger logger, Exception exception);
+
+    [LoggerMessage(
+        5210, LogLevel.Error, "This broker no longer raises max.record.bytes of AMQP and SQS queues. Restart it.")]
+    public static partial void LimitRaiserFailed(this ILogger logger, Exception exception);
 }
