@@ -39,7 +39,8 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         && (IsQueueGone(report) || host.Broker.FindSubscription(report.Topic)?.Version > since);
 
     public static long? ExpirationOf(Message message) => message[Property.Expiration] is not { Type: 'S' } field ? null
-        : long.TryParse(field.Bytes.Span, NumberStyles.None, CultureInfo.InvariantCulture, out var ms) && ms <= QueueDefinition.TtlMsMax
+        : long.TryParse(field.Bytes.Span, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var ms)
+            && ms is >= 0 and <= QueueDefinition.TtlMsMax
             ? ms == 0 ? QueueDefinition.ZeroTtlMs : ms
             : throw AmqpException.Precondition($"invalid expiration '{field.Text}'");
 
