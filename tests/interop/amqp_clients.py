@@ -32,6 +32,11 @@ def add(self, a, b):
     return {"sum": a + b, "retries": self.request.retries}
 
 
+@app.task(name="report")
+def report(size):
+    return "0123456789" * (size // 10)
+
+
 @contextlib.contextmanager
 def running(ready, *command):
     """Runs a process from when it prints `ready`, and shows its output after a failure."""
@@ -75,6 +80,8 @@ def check_celery():
     options = ["--pool=solo", "-c1", "--loglevel=info", "-n", "w@localhost"]
     with running(" ready.", sys.executable, "-m", "celery", "-A", "amqp_clients", "worker", *options):
         expect("a Celery task retries and returns its result", add.delay(2, 3).get(TIMEOUT_SECONDS), {"sum": 5, "retries": 2})
+        large = report.delay(10_000_000).get(TIMEOUT_SECONDS)
+        expect("a Celery task returns 10 MB", (len(large), large.count("0123456789")), (10_000_000, 1_000_000))
         # More waiting tasks than the worker's initial prefetch count, which it raises for each of them.
         for _ in range(PREFETCH + 1):
             add.apply_async((0, 0), countdown=10 * TIMEOUT_SECONDS)

@@ -55,6 +55,10 @@ public class ProjectDirectionTests
     {
         var solution = Checkout.Read("ClusterLog.sln");
         var listed = Regex.Matches(solution, "\"([^\"]+\\.csproj)\"").Select(m => m.Groups[1].Value.Replace('\\', '/'));
-        Assert.Equal(ProjectFile.All.Select(p => p.Path).Order(), listed.Order());
+
+        // Only CI builds the applications of other frameworks, so that `dotnet test` does not wait for them.
+        var expected = ProjectFile.All.Select(p => p.Path)
+            .Where(path => !path.StartsWith("tests/interop/", StringComparison.Ordinal));
+        Assert.Equal(expected.Order(), listed.Order());
     }
 }

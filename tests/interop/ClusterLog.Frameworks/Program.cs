@@ -1,0 +1,31 @@
+using ClusterLog.Frameworks;
+
+// Runs applications of RabbitMQ frameworks with their default settings. Only the address is given.
+if (args is not [var address] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
+{
+    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT");
+    return 2;
+}
+
+(string Name, Func<Uri, Task> Run)[] applications =
+[
+    ("EasyNetQ: publish, topics, RPC, scheduling and the error queue", EasyNetQApplication.RunAsync),
+    ("MassTransit: requests, scheduling, delayed redelivery and faults", MassTransitApplication.RunAsync),
+    ("Rebus: send, publish, retries and the error queue", RebusApplication.RunAsync),
+    ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
+];
+var passed = await Task.WhenAll(applications.Select(async application =>
+{
+    try
+    {
+        await Task.Run(() => application.Run(broker)).WaitAsync(2 * Expect.Patience);
+        Console.WriteLine($"ok: {application.Name}");
+        return true;
+    }
+    catch (Exception error)
+    {
+        Console.WriteLine($"FAILED: {application.Name}: {error}");
+        return false;
+    }
+}));
+return passed.All(static one => one) ? 0 : 1;
