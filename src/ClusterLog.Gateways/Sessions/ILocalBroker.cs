@@ -30,6 +30,9 @@ internal interface ILocalBroker
     /// <summary>Whether the feature level lets brokers run redrive jobs and forward AMQP dead letters.</summary>
     bool HasQueueModel { get; }
 
+    /// <summary>Whether the feature level allows the arguments and attributes that older gateways reject.</summary>
+    bool HasCompatibility { get; }
+
     CatalogSnapshot Catalog { get; }
 
     ILocalRoutes Routes { get; }
@@ -47,6 +50,12 @@ internal interface ILocalBroker
 
     /// <summary>Completes when <see cref="Version"/> exceeds <paramref name="version"/>.</summary>
     Task WaitForChangeAsync(long version, CancellationToken cancellationToken);
+
+    /// <summary>Whether this broker and all others that answer have encryption at rest.</summary>
+    Task<bool> EncryptsAtRestAsync(CancellationToken cancellationToken);
+
+    /// <summary>Commits changes as the broker itself: without checking ACLs, and with no user as their writer.</summary>
+    Task ChangeCatalogAsync(CatalogChange[] changes, CancellationToken cancellationToken);
 
     (Guid Id, int Partitions)? FindTopic(string name);
 

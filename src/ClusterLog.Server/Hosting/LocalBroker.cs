@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
@@ -7,6 +8,8 @@ using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
@@ -35,6 +38,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool HasQueueModel => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueModel;
 
+    public bool HasCompatibility => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility;
+
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
     public ILocalRoutes Routes => field ??= new LocalRoutes(this, Services);
@@ -54,6 +59,23 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public Task WaitForChangeAsync(long version, CancellationToken cancellationToken) =>
         Services.Metadata.WaitForVersionAsync(new((ulong)version + 1), cancellationToken);
+
+    public async Task<bool> EncryptsAtRestAsync(CancellationToken cancellationToken) => Services.MasterKeys.Encrypts
+        && !(await Services.MasterKeys.GetAsync(cancellationToken)).Ids.Contains(DataKeyHistory.NoMasterKey);
+
+    public async Task ChangeCatalogAsync(CatalogChange[] changes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var changeId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
+            await Services.MetadataService.CommitAsync(
+                new AlterCatalogCommand(changeId, changes), Services.AdminTimeout(0), cancellationToken);
+        }
+        catch (BrokerException error)
+        {
+            throw Convert(error);
+        }
+    }
 
     public (Guid Id, int Partitions)? FindTopic(string name) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
