@@ -67,6 +67,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         BrokerDescriptors.AddTransports(
             builder.Services, [clientEndPoint, .. kafkaEndPoints, .. external.Values], peerEndPoint, httpEndPoint, gateways.EndPoints, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null, lastKafka = null;
+        builder.Services.AddSingleton(parts.Sessions);
         builder.Services.AddSingleton(new GatewayAccess(
             () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port },
             clients.HttpLogin,

@@ -1,7 +1,9 @@
 using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Machines;
@@ -51,6 +53,8 @@ internal sealed partial class BrokerParts
     /// <summary>Has the message ids that memory has no room for.</summary>
     public MessageIdArchive MessageIds { get; private set; } = null!;
 
+    public SessionKeeper Sessions { get; private set; } = null!;
+
     public GroupServices Groups { get; private set; } = null!;
 
     /// <summary>What segments are read into.</summary>
@@ -64,6 +68,8 @@ internal sealed partial class BrokerParts
     private AuditWriter AuditWriter { get; set; } = null!;
 
     private QueueReaper Reaper { get; set; } = null!;
+
+    private Rounds SessionRounds { get; set; } = null!;
 
     private LetterBox Letters { get; set; } = null!;
 

@@ -115,6 +115,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.AuditWriter.Start();
             parts.Tiering?.Start();
             parts.Reaper.Start();
+            parts.SessionRounds.Start();
             parts.Forwarding.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
@@ -144,6 +145,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
         await DisposeAsync(Reaper);
+        await DisposeAsync(SessionRounds);
         await DisposeAsync(Forwarding);
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
@@ -209,6 +211,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         MetadataService = new MetadataService(
             NewMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(),
             loggers.CreateLogger(LogCategories.MetadataService));
+        Sessions = new(Options.BrokerId, Metadata, MetadataService, Mesh, Shards, Time);
+        SessionRounds = Sessions.CreateRounds(logger);
         Groups = NewGroupServices();
         Health = NewHealthMonitor(logger);
         Compactor = NewCompactor(loggers);

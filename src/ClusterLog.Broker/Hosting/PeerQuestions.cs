@@ -6,6 +6,7 @@ using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
@@ -40,6 +41,8 @@ internal sealed class PeerQuestions(
 
     public CatalogPeers? Catalog { get; init; }
 
+    public SilenceVote? Silence { get; init; }
+
     public LeasedLetters? Redrives { get; init; }
 
     public SyncReporter? Sync { get; init; }
@@ -66,6 +69,8 @@ internal sealed class PeerQuestions(
             MembersQuestion.Kind when reader.Ok && members is not null => ValueTask.FromResult(
                 MembersQuestion.EncodeResponse(KnownMembers.Of(members.Snapshot))),
             CatalogPeers.Kind when reader.Ok && Catalog is not null => Catalog.AnswerAsync(request, cancellationToken),
+            SilenceVote.Kind when reader.Ok && Silence is not null =>
+                ValueTask.FromResult(Silence.Answer(reader.ReadInt32())),
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
             LeasedLetters.Kind when reader.Ok && Redrives is not null => Redrives.AnswerAsync(request),

@@ -151,9 +151,13 @@ internal sealed class ApiTable
                 body.MaxBytes, body.Isolates, body.PollId)
             {
                 KeyBatches = body.KeyBatches,
+                ConsumerId = body.ConsumerId,
+                Priority = body.Priority,
+                Session = body.Session,
             });
             request.Succeed(new ReceiveResponse(result.Topic, result.Partition, result.LeaseMs, result.Batches, result.Leases)
             {
+                IsReserved = result.IsReserved,
                 TopicId = request.Caller.WantsIds ? result.TopicId : Guid.Empty,
             });
         }),

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Queues;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Native;
@@ -20,11 +21,22 @@ internal static class CatalogRoutes
 
         ApiRoute.Async<CreateQueueRequest>(async (request, body) => request.Succeed(new CreateQueueResponse(await queues.CreateAsync(
             request,
-            new(body.Name, body.CreationId, body.Partitions, body.Replicas, body.TopicConfig, body.Settings, body.Changes, body.OwnerTimeoutMs),
+            new(body.Name, body.CreationId, body.Partitions, body.Replicas, body.TopicConfig, body.Settings, body.Changes, body.OwnerTimeoutMs)
+            {
+                OwnerSession = body.OwnerSession,
+            },
             body.TimeoutMs)))),
 
-        ApiRoute.Async<AttachQueueRequest>(async (request, body) => request.Succeed(new AttachQueueResponse(
-            await queues.AttachAsync(request, new(body.Queue, body.AttachmentId, body.Role, body.HeartbeatTimeoutMs), body.QueueId, body.TimeoutMs)))),
+        ApiRoute.Async<AttachQueueRequest>(async (request, body) =>
+        {
+            var wanted = new Attachment(body.Queue, body.AttachmentId, body.Role, body.HeartbeatTimeoutMs)
+            {
+                Session = body.Session,
+                Priority = body.Priority,
+            };
+            var queueId = await queues.AttachAsync(request, wanted, body.QueueId, body.TimeoutMs);
+            request.Succeed(new AttachQueueResponse(queueId));
+        }),
 
         ApiRoute.Async<CountQueueRequest>(async (request, body) =>
         {

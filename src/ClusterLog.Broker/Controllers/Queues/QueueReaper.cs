@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
-/// <summary>On the metadata leader, ends attachments without heartbeats and deletes idle queues.</summary>
+/// <summary>On the metadata leader, ends attachments without heartbeats or session, and deletes idle queues.</summary>
 internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService service, CatalogPeers peers, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
@@ -29,11 +29,15 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
 
     private static IEnumerable<Watched> FindWatched(MetadataSnapshot snapshot)
     {
+        var sessions = LiveSessions.Of(snapshot);
         foreach (var entry in snapshot.Catalog.List(Attachment.Kind))
         {
             var held = Attachment.Of(entry);
             var ended = (held with { Role = AttachmentRole.None }).ToEntry() with { Writer = entry.Writer };
-            yield return new(QueueActivity.IdOf(held), held.Queue, held.TimeoutMs, new AttachQueueCommand(snapshot.Subscriptions[held.Queue].Id, ended));
+            yield return new(QueueActivity.IdOf(held), held.Queue, held.TimeoutMs, new AttachQueueCommand(snapshot.Subscriptions[held.Queue].Id, ended))
+            {
+                IsAbandoned = sessions.HasEnded(held.Session),
+            };
         }
 
         foreach (var queue in snapshot.Subscriptions.Values)
@@ -62,6 +66,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
             return;
         }
 
+        await RemoveAbandonedAsync(snapshot, cancellationToken);
         var askedAt = time.GetMilliseconds();
         if (await peers.CollectAsync(cancellationToken))
         {
@@ -75,12 +80,31 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         }
     }
 
+    private async Task RemoveAbandonedAsync(MetadataSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        if (Array.FindAll(_watched.All, static one => one.IsAbandoned) is not { Length: > 0 } abandoned)
+        {
+            return;
+        }
+
+        // A leader that knows of the session's end requeues its records before it serves the next active consumer.
+        await peers.SyncAsync(snapshot.Version, cancellationToken);
+        foreach (var part in abandoned.Chunk(RemovalsPerRoundMax).TakeWhile(_ => metadata.IsLeader))
+        {
+            await Task.WhenAll(part.Select(one => RemoveAsync(one, cancellationToken)));
+        }
+    }
+
     private async Task RemoveAsync(Watched overdue, CancellationToken cancellationToken)
     {
         try
         {
             await service.ProposeAsync(overdue.Removal, cancellationToken);
-            logger.Reaped(overdue.Removal is DeleteQueueCommand ? "idle" : "an attachment of", overdue.Queue, overdue.TimeoutMs);
+            if (!overdue.IsAbandoned)
+            {
+                var what = overdue.Removal is DeleteQueueCommand ? "idle" : "an attachment of";
+                logger.Reaped(what, overdue.Queue, overdue.TimeoutMs);
+            }
         }
         catch (BrokerException)
         {
@@ -88,5 +112,9 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         }
     }
 
-    private sealed record Watched(long Id, string Queue, long TimeoutMs, CatalogCommand Removal);
+    private sealed record Watched(long Id, string Queue, long TimeoutMs, CatalogCommand Removal)
+    {
+        /// <summary>Whether it is an attachment whose broker session has ended.</summary>
+        public bool IsAbandoned { get; init; }
+    }
 }

@@ -49,6 +49,9 @@ internal sealed class ShardServices
     /// <summary>Whether a subscription's TTL starts when a delayed record is due, as in an AMQP queue.</summary>
     public Func<string, bool> StartsTtlWhenDue { get; init; } = static _ => false;
 
+    /// <summary>Says whether a broker session has ended, as far as this broker has heard.</summary>
+    public Func<long, bool> HasSessionEnded { get; init; } = static _ => false;
+
     /// <summary>Names a Raft group in messages.</summary>
     public Func<GroupId, string> NameOf { get; init; } = GroupNames.ByDirectory;
 

@@ -19,6 +19,8 @@ internal sealed class Dispatcher(ClientServices services, string subscription)
 
     public ConsumerCount Consumers { get; } = new(services.Time);
 
+    public ConsumerPriorities ConsumerPriorities { get; } = new(services.Time);
+
     /// <summary>Moves the partitions with the most urgent records to the front. Equal ones keep their order.</summary>
     public async ValueTask SortByUrgencyAsync(List<AskedPartition> partitions)
     {

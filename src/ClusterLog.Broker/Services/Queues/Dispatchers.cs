@@ -24,6 +24,14 @@ internal sealed class Dispatchers(ClientServices services)
         }
     }
 
+    public Dispatcher? Find(string subscription)
+    {
+        lock (_bySubscription)
+        {
+            return _bySubscription.GetValueOrDefault(subscription);
+        }
+    }
+
     private void Prune()
     {
         if (_bySubscription.Count < _countBeforePruning)

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
@@ -49,7 +50,9 @@ internal sealed class QueueService(ClientServices services)
         var changes = CatalogService.Admit(request, body.Changes, body.Name);
         if (body.OwnerTimeoutMs != 0)
         {
-            changes = [.. changes, CatalogChange.Put(ToEntry(request, new(body.Name, body.CreationId, AttachmentRole.Owner, body.OwnerTimeoutMs)))];
+            var owner = new Attachment(body.Name, body.CreationId, AttachmentRole.Owner, body.OwnerTimeoutMs);
+            var entry = ToEntry(request, Admit(owner with { Session = body.OwnerSession }));
+            changes = [.. changes, CatalogChange.Put(entry)];
         }
 
         var command = new CreateQueueCommand(TopicOf(request, body), new(body.Name, body.Name, body.CreationId, [], settings), changes);
@@ -83,7 +86,7 @@ internal sealed class QueueService(ClientServices services)
             return QueueActivity.IdOf(Find(snapshot, wanted.Queue));
         }
 
-        var entry = ToEntry(request, wanted);
+        var entry = ToEntry(request, Admit(wanted));
         if (wanted.Role == AttachmentRole.None || snapshot.Catalog.Find(entry.Key)?.Writer != entry.Writer)
         {
             return await _catalog.CommitAsync(request, new AttachQueueCommand(new LogIndex((ulong)queueId), entry), timeoutMs);
@@ -104,6 +107,19 @@ internal sealed class QueueService(ClientServices services)
                 ErrorCode.InvalidArgument,
                 $"An attachment needs a valid queue name, a positive id, a known role and a timeout of {Attachment.TimeoutMsMin} to "
                 + $"{Attachment.TimeoutMsMax} ms; found id {attachment.Id}, role {attachment.Role} and {attachment.TimeoutMs} ms.");
+
+    /// <summary>Refuses an ended session, and removes the fields that older brokers cannot parse.</summary>
+    private Attachment Admit(Attachment attachment)
+    {
+        if (services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Compatibility)
+        {
+            return attachment with { Session = 0, Priority = 0 };
+        }
+
+        return attachment.Role != AttachmentRole.None && services.Shards.Services.HasSessionEnded(attachment.Session)
+            ? throw new BrokerException(ErrorCode.LeaseLost, LiveSessions.EndedMessage)
+            : attachment;
+    }
 
     private SubscriptionInfo Find(MetadataSnapshot snapshot, string name)
     {
@@ -139,4 +155,8 @@ internal sealed record NewQueue(
     IReadOnlyList<KeyValuePair<string, string>> TopicConfig,
     IReadOnlyList<KeyValuePair<string, string>> Settings,
     IReadOnlyList<CatalogChange> Changes,
-    int OwnerTimeoutMs);
+    int OwnerTimeoutMs)
+{
+    /// <inheritdoc cref="Attachment.Session"/>
+    public long OwnerSession { get; init; }
+}

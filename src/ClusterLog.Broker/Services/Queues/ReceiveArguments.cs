@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -18,6 +19,29 @@ internal sealed record ReceiveArguments(
 
     /// <inheritdoc cref="ReceiveRequest.KeyBatches"/>
     public bool KeyBatches { get; init; }
+
+    /// <inheritdoc cref="ReceiveRequest.ConsumerId"/>
+    public long ConsumerId { get; init; }
+
+    /// <inheritdoc cref="ReceiveRequest.Priority"/>
+    public int Priority { get; init; }
+
+    /// <inheritdoc cref="ReceiveRequest.Session"/>
+    public long Session { get; init; }
+
+    /// <summary>False for a single request that does not wait, such as AMQP's basic.get.</summary>
+    public bool IsConsumer => ConsumerId != 0 || MaxWaitMs > 0;
+
+    // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
+    public IsolationMode IsolationOf(SubscriptionInfo subscription, bool holdsSuspect = false) =>
+        subscription.Settings.Policy.SkipsIsolation is true ? IsolationMode.Off
+        : Isolates ? IsolationMode.ByClient
+        : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
+        : holdsSuspect ? IsolationMode.Deferred
+        : IsolationMode.ByBroker;
+
+    public int LeaseMsOf(SubscriptionInfo subscription) =>
+        Math.Max(1, LeaseMs >= 0 ? LeaseMs : (int)subscription.Settings.LeaseMs);
 
     /// <summary>The same within the broker's limits.</summary>
     /// <exception cref="BrokerException">InvalidArgument: no records, or a lease out of range.</exception>

@@ -8,4 +8,7 @@ internal sealed record ReceiveResult(
     string Topic, int Partition, int LeaseMs, IReadOnlyList<ReadOnlySequence<byte>> Batches, IReadOnlyList<LeasedRecords> Leases)
 {
     public Guid TopicId { get; init; }
+
+    /// <inheritdoc cref="ReceiveResponse.IsReserved"/>
+    public bool IsReserved { get; init; }
 }

@@ -2,7 +2,6 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Protocol;
@@ -41,20 +40,26 @@ internal sealed class ReceiveService(ClientServices services)
             [.. body.Partitions.SelectMany(static topic => topic.Partitions.Select(partition => new AskedPartition(topic.Topic, partition)))];
         if (partitions.Count == 0 && body.MaxWaitMs == 0)
         {
-            // It only interrupts another receive, and is no consumer.
+            // It only interrupts another receive, or reports a consumer without credit.
+            _dispatchers.Find(body.Subscription)?.ConsumerPriorities.Release(body.ConsumerId);
             return Nothing;
         }
 
         var dispatcher = _dispatchers.Enter(body.Subscription);
+        var ticket = body.IsConsumer ? dispatcher.ConsumerPriorities.Enter(body.ConsumerId, body.Priority) : null;
         ReceiveResult? result = null;
+        bool isReserved;
         try
         {
-            return result = await PollAsync(request, body, partitions, poll, dispatcher);
+            result = await PollAsync(request, body, partitions, poll, dispatcher, ticket);
         }
         finally
         {
             dispatcher.Consumers.Leave(isAnswered: result is not null);
+            isReserved = ticket is not null && dispatcher.ConsumerPriorities.Leave(ticket, result is not null);
         }
+
+        return isReserved ? result with { IsReserved = true } : result;
     }
 
     private async Task<ReceiveResult> PollAsync(
@@ -62,7 +67,8 @@ internal sealed class ReceiveService(ClientServices services)
         ReceiveArguments body,
         List<AskedPartition> partitions,
         NamedPolls.Poll? poll,
-        Dispatcher dispatcher)
+        Dispatcher dispatcher,
+        ConsumerPriorities.Ticket? ticket)
     {
         ReceiveResult? result = null;
         while (result is null)
@@ -73,7 +79,9 @@ internal sealed class ReceiveService(ClientServices services)
             try
             {
                 await dispatcher.SortByUrgencyAsync(partitions);
-                (result, var pause) = await TryAnswerAsync(request, body, partitions, waiter, dispatcher.Consumers);
+                var isOutranked = ticket is not null && dispatcher.ConsumerPriorities.IsOutranked(ticket, waiter);
+                (result, var pause) =
+                    await TryAnswerAsync(request, body, partitions, waiter, dispatcher.Consumers, isOutranked);
                 if (result is null)
                 {
                     waiter.Rest();
@@ -109,7 +117,8 @@ internal sealed class ReceiveService(ClientServices services)
         ReceiveArguments body,
         List<AskedPartition> partitions,
         ReceiveWaiter waiter,
-        ConsumerCount consumers)
+        ConsumerCount consumers,
+        bool isOutranked)
     {
         var left = TimeSpan.FromMilliseconds(body.MaxWaitMs) - services.Time.GetElapsedTime(request.StartedAt);
         var isLast = left <= TimeSpan.Zero || services.IsStopping;
@@ -127,6 +136,12 @@ internal sealed class ReceiveService(ClientServices services)
 
             partition.Found = asked;
             services.CatalogPeers.Activity.Touch(asked.Subscription, (long)left.TotalMilliseconds);
+            if (isOutranked)
+            {
+                nextDueAt = services.Clock.EarliestMs + (ConsumerPriorities.ReservationMs / 2);
+                continue;
+            }
+
             var received = await AskAsync(request, body, partition, holdsSuspect, isLast ? null : waiter, consumers);
             if (received.Code != ErrorCode.None)
             {
@@ -189,14 +204,15 @@ internal sealed class ReceiveService(ClientServices services)
         ConsumerCount consumers)
     {
         var (partition, subscription) = asked.Found;
-        var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, LeaseMs(body, subscription), waiter)
+        var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, body.LeaseMsOf(subscription), waiter)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             Holder = HolderOf(request),
             Consumers = consumers,
             AwaitedEnd = asked.AwaitedEnd,
-            Isolation = IsolationOf(body, subscription, holdsSuspect),
+            Isolation = body.IsolationOf(subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,
+            Session = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility ? body.Session : 0,
         };
         asked.Found.Post(services, work);
         return await work.Answer;
@@ -218,7 +234,7 @@ internal sealed class ReceiveService(ClientServices services)
                 services.LeaseOwners.Add(asked, request.Caller.Principal.IsAnonymous ? [] : leases, request.Caller.Principal.Name);
             }
 
-            if (leases is [{ IsSuspect: true } suspect] && IsolationOf(body, asked.Subscription) == IsolationMode.ByBroker
+            if (leases is [{ IsSuspect: true } suspect] && body.IsolationOf(asked.Subscription) == IsolationMode.ByBroker
                 && !request.Caller.Suspects.TryAdd(asked, suspect))
             {
                 return null;
@@ -258,7 +274,7 @@ internal sealed class ReceiveService(ClientServices services)
         return new ReceiveResult(
             partition.Topic,
             partition.Partition,
-            LeaseMs(body, subscription),
+            body.LeaseMsOf(subscription),
             read.Batches,
             [.. read.Leases.Select(lease => asked.ToClient(lease, body.Isolates))])
         {
@@ -270,15 +286,4 @@ internal sealed class ReceiveService(ClientServices services)
     private string HolderOf(ServiceRequest request) => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueControl
         ? request.Caller.Holder
         : string.Empty;
-
-    // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
-    private static IsolationMode IsolationOf(ReceiveArguments body, SubscriptionInfo subscription, bool holdsSuspect = false) =>
-        subscription.Settings.Policy.SkipsIsolation is true ? IsolationMode.Off
-        : body.Isolates ? IsolationMode.ByClient
-        : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
-        : holdsSuspect ? IsolationMode.Deferred
-        : IsolationMode.ByBroker;
-
-    private static int LeaseMs(ReceiveArguments body, SubscriptionInfo subscription) =>
-        Math.Max(1, body.LeaseMs >= 0 ? body.LeaseMs : (int)subscription.Settings.LeaseMs);
 }

@@ -32,9 +32,12 @@ internal sealed record LeaseChange(
 
     public LeaseRules Rules { get; init; }
 
+    /// <inheritdoc cref="QueueRun.Session"/>
+    public long Session { get; init; }
+
     // Hand-written, because the picks take two fields and the limits are spread over three:
     // [subscription, recordsMax, leaseMs, failuresMax, outstandingMax,
-    //  picks or nil?, priorities?, isStrict?, leasedMax?, isolation?, rules?]
+    //  picks or nil?, priorities?, isStrict?, leasedMax?, isolation?, rules?, session?]
     public static LeaseChange ReadFields(ref WireReader reader, int count)
     {
         WireArray.Require(ref reader, count, RequiredFieldCount);
@@ -57,11 +60,13 @@ internal sealed record LeaseChange(
             Isolation = optional > 4 ? (IsolationMode)reader.ReadByte() : IsolationMode.Off,
         };
         var rules = optional > 5 ? (LeaseRules)reader.ReadByte() : LeaseRules.None;
-        WireArray.SkipFields(ref reader, optional - 6);
+        var session = optional > 6 ? reader.ReadInt64() : 0;
+        WireArray.SkipFields(ref reader, optional - 7);
         return new(subscription, recordsMax, leaseMs, failuresMax, limits, picks)
         {
             IsStrict = isStrict,
             Rules = rules,
+            Session = session,
         };
 
         static int ReadInt(ref WireReader reader, int min, string field) =>
@@ -103,10 +108,16 @@ internal sealed record LeaseChange(
         {
             writer.Write((byte)Rules);
         }
+
+        if (optional > 6)
+        {
+            writer.Write(Session);
+        }
     }
 
     private int CountOptionalFields() =>
-        Rules != LeaseRules.None ? 6
+        Session != 0 ? 7
+        : Rules != LeaseRules.None ? 6
         : Limits.Isolation != IsolationMode.Off ? 5
         : Limits.LeasedMax < int.MaxValue ? 4
         : Picks is null ? 0

@@ -77,7 +77,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     {
         // A lease of zero is meant to expire, which says nothing about a crash.
         var isZero = change.Limits.Isolation != IsolationMode.Off && change.LeaseMs <= 1;
-        var grant = new Grant(token, now + Math.Max(1, change.LeaseMs), leases, IsIsolated: isZero, change.Rules);
+        var grant = new Grant(
+            token, now + Math.Max(1, change.LeaseMs), leases, IsIsolated: isZero, change.Rules, change.Session);
         long room = change.RecordsMax;
         var keys = change.Rules.HasFlag(LeaseRules.KeyBatches) ? new Dictionary<ulong, bool>() : null;
         foreach (var pick in change.Picks ?? [])
@@ -252,6 +253,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             State = RunState.Leased,
             Token = grant.Token,
             PreviousToken = grant.Rules.HasFlag(LeaseRules.KeepsTokens) ? run.Token : 0,
+            Session = grant.Session,
             At = grant.Until,
             Deliveries = run.Deliveries + 1,
             IsIsolated = grant.IsIsolated,
@@ -263,5 +265,5 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
 
     /// <summary>What all records of one lease get, and where they are listed.</summary>
     private readonly record struct Grant(
-        ulong Token, long Until, List<QueueLease> Leases, bool IsIsolated, LeaseRules Rules);
+        ulong Token, long Until, List<QueueLease> Leases, bool IsIsolated, LeaseRules Rules, long Session);
 }

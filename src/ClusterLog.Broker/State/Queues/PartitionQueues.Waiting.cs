@@ -15,6 +15,9 @@ internal sealed partial class PartitionQueues
     /// </summary>
     private const int HeldBackMs = 100;
 
+    /// <summary>How soon the leader checks that the leases of an ended session are all released.</summary>
+    private const int ReleaseRetryMs = 250;
+
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
     // The last two entries that have followed a batch at once.
@@ -116,6 +119,24 @@ internal sealed partial class PartitionQueues
                 waiters.Wake(ready);
                 waiters.WakeForDue(dueAt);
             }
+        }
+    }
+
+    /// <inheritdoc cref="LiveSessions.HasEnded"/>
+    public bool HasEnded(long session) => session != 0 && Replica.Services.HasSessionEnded(session);
+
+    /// <summary>The receives of that session must stop waiting, and its records are ready for the others.</summary>
+    public void OnSessionEnded()
+    {
+        WakeAllReceivers();
+        LookSoon();
+    }
+
+    private void ReleaseAbandoned(long nowMilliseconds)
+    {
+        if (Replica.Leads && Table.Queues.Count(queue => SessionLeases.Release(queue.Subscription)) > 0)
+        {
+            Replica.CallAt(nowMilliseconds + ReleaseRetryMs);
         }
     }
 

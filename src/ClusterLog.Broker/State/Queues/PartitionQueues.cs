@@ -36,6 +36,8 @@ internal sealed partial class PartitionQueues
     /// <summary>The replicated part.</summary>
     public QueueTable Table { get; private set; }
 
+    public SessionLeases SessionLeases => field ??= new(_partition);
+
     /// <summary>What the changes of the command came to that was applied last.</summary>
     public List<QueueOutcome> Outcomes { get; } = [];
 
@@ -128,6 +130,7 @@ internal sealed partial class PartitionQueues
     public void OnDue(long nowMilliseconds)
     {
         _shedder.Shed();
+        ReleaseAbandoned(nowMilliseconds);
         QueueChange[] gone = [.. Table.Queues.Where(queue => IsGone(queue.Subscription)).Select(static queue => new CloseChange(queue.Subscription))];
         if (gone.Length == 0 || !Replica.Leads)
         {

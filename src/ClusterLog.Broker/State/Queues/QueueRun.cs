@@ -23,6 +23,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The token before this lease. It is valid again if the records are returned undelivered.</summary>
     public ulong PreviousToken { get; init; }
 
+    /// <summary>The <see cref="Metadata.LiveSessions">broker session</see> that leased records end with; else 0.</summary>
+    public long Session { get; init; }
+
     /// <summary>
     /// Of leased ones until when, and of waiting ones not before when, in Unix milliseconds. Of dead ones the number of the first
     /// record's letter; the others' follow it. Of parked ones 0.

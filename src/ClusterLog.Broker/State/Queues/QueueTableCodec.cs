@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.State.Queues;
 /// <code>
 /// [[subscription, next, nextLetter, [run ...], aside?] ...]                                   by subscription
 /// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?,
-///        expiries?, isIsolated?, previousToken?]                                              by offset
+///        expiries?, isIsolated?, previousToken?, session?]                                    by offset
 /// </code>
 /// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s. The optional fields are left
 /// out from the end on, as long as they are 0 or empty.
@@ -85,7 +85,7 @@ internal static class QueueTableCodec
 
     private static void Write(ref WireWriter writer, QueueRun run, long before)
     {
-        var optional = run.PreviousToken != 0 ? 7 : run.IsIsolated ? 6 : run.Expiries > 0 ? 5
+        var optional = run.Session != 0 ? 8 : run.PreviousToken != 0 ? 7 : run.IsIsolated ? 6 : run.Expiries > 0 ? 5
             : run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
         writer.WriteArrayHeader(RunFieldCount + optional);
         writer.Write(run.First - before);
@@ -129,6 +129,11 @@ internal static class QueueTableCodec
         if (optional > 6)
         {
             writer.Write(run.PreviousToken);
+        }
+
+        if (optional > 7)
+        {
+            writer.Write(run.Session);
         }
     }
 
@@ -188,8 +193,9 @@ internal static class QueueTableCodec
             Expiries = fields > RunFieldCount + 4 ? reader.ReadInt32() : 0,
             IsIsolated = fields > RunFieldCount + 5 && reader.ReadBoolean(),
             PreviousToken = fields > RunFieldCount + 6 ? reader.ReadUInt64() : 0,
+            Session = fields > RunFieldCount + 7 ? reader.ReadInt64() : 0,
         };
-        StateFields.SkipRest(ref reader, fields, RunFieldCount + 7);
+        StateFields.SkipRest(ref reader, fields, RunFieldCount + 8);
         return run;
     }
 

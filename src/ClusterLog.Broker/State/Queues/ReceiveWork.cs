@@ -65,6 +65,9 @@ internal sealed class ReceiveWork(
     /// <summary>Whether it may take several records of one key, once the feature level allows it.</summary>
     public bool KeyBatches { get; init; }
 
+    /// <summary>The broker session that the leases end with; 0 for none, and below feature level 24.</summary>
+    public long Session { get; init; }
+
     /// <summary>The consumers that share the records; null to take all that there is room for.</summary>
     public ConsumerCount? Consumers { get; init; }
 
@@ -97,6 +100,7 @@ internal sealed class ReceiveWork(
         Holder = Holder,
         Isolation = Isolation,
         KeyBatches = KeyBatches,
+        Session = Session,
         _queues = _queues,
     };
 
@@ -108,7 +112,11 @@ internal sealed class ReceiveWork(
         {
             Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' was deleted.");
         }
-        else if (!queues.HasReady(subscription, Isolation))
+        else if (queues.HasEnded(Session))
+        {
+            Fail(ErrorCode.LeaseLost, LiveSessions.EndedMessage);
+        }
+        else if (!queues.SessionLeases.Release(subscription.Id) && !queues.HasReady(subscription, Isolation))
         {
             Complete();
         }
@@ -156,6 +164,7 @@ internal sealed class ReceiveWork(
         {
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
             Rules = rules,
+            Session = Session,
         });
     }
 

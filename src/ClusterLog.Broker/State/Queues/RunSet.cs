@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
@@ -20,6 +22,10 @@ internal sealed class RunSet
     private readonly SortedSet<QueueRun> _dead = new(ByLetter);
     private readonly SortedSet<QueueRun> _waiting = new(ByOffset);
     private readonly List<QueueRun> _removed = [];
+    private readonly Dictionary<long, int> _runsBySession = [];
+
+    /// <summary>The broker sessions that hold leases.</summary>
+    public Dictionary<long, int>.KeyCollection Sessions => _runsBySession.Keys;
 
     /// <summary>The runs that have a key. Of each key only the blocker can be due; the others wait behind it.</summary>
     public KeyRuns Keys { get; } = new();
@@ -99,6 +105,11 @@ internal sealed class RunSet
     /// <summary>Adds records that it does not hold, nor their letters. They join those beside them that are alike.</summary>
     public void Add(QueueRun run)
     {
+        if (run is { Session: not 0, State: not RunState.Leased })
+        {
+            run = run with { Session = 0 };
+        }
+
         if (Find(run.First - 1) is { } before && run.Continues(before))
         {
             Remove(before);
@@ -240,6 +251,12 @@ internal sealed class RunSet
 
     private void Tally(QueueRun run, int sign)
     {
+        if (run.Session != 0
+            && (CollectionsMarshal.GetValueRefOrAddDefault(_runsBySession, run.Session, out _) += sign) == 0)
+        {
+            _runsBySession.Remove(run.Session);
+        }
+
         var records = sign * run.Count;
         switch (run.State)
         {

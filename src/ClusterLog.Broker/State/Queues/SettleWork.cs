@@ -10,9 +10,9 @@ namespace ClusterLog.Broker.State.Queues;
 /// <param name="address">The partition.</param>
 /// <param name="subscription">Whose queue it is.</param>
 /// <param name="items">What is to become of which records; judged in this order.</param>
-/// <param name="random">For the pauses of what has failed. Used on the shard's thread.</param>
+/// <param name="random">For the pauses of what has failed, or null for no jitter. Used on the shard's thread.</param>
 internal sealed class SettleWork(
-    PartitionInfo address, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items, Random random)
+    PartitionInfo address, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items, Random? random)
     : QueueWork(address)
 {
     /// <summary>
@@ -218,7 +218,9 @@ internal sealed class SettleWork(
         {
             if (end > first)
             {
-                var pause = item.DelayMs >= 0 ? item.DelayMs : subscription.Settings.PauseAfter(failures + 1, random.NextDouble());
+                var pause = item.DelayMs >= 0
+                    ? item.DelayMs
+                    : subscription.Settings.PauseAfter(failures + 1, random?.NextDouble() ?? 0);
                 changes.Add(new SettleChange(
                     subscription.Id,
                     first,

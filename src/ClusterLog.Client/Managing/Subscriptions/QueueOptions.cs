@@ -22,4 +22,7 @@ public sealed record QueueOptions
 
     /// <summary>How long a temporary queue outlives its owner's last heartbeat, from 1 second to 1 hour. Default: 30 seconds.</summary>
     public TimeSpan OwnerTimeout { get; init; } = TimeSpan.FromMilliseconds(QueueAttachment.TimeoutMsDefault);
+
+    /// <summary>For gateways: the broker session that a temporary queue ends with; 0 for none.</summary>
+    internal long OwnerSession { get; init; }
 }

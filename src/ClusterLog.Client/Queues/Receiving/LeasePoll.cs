@@ -38,6 +38,12 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
     /// <summary>Whether it only waits beside another, which is the one that its partitions go by.</summary>
     public bool IsSpare { get; init; }
 
+    /// <inheritdoc cref="ReceiveRequest.ConsumerId"/>
+    public long ConsumerId { get; set; }
+
+    /// <inheritdoc cref="ReceiveResponse.IsReserved"/>
+    public bool IsReserved { get; private set; }
+
     /// <summary>The answers that have records, each of one partition.</summary>
     public List<ReceiveResponse> Given { get; } = [];
 
@@ -107,6 +113,9 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
         {
             Isolates = options.Isolates,
             KeyBatches = options.KeyBatches,
+            ConsumerId = ConsumerId,
+            Priority = options.Priority ?? 0,
+            Session = options.Session,
             PollId = canInterrupt && waitMs > 0 ? Interlocked.Increment(ref _lastPollId) : 0,
         };
     }
@@ -153,7 +162,9 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
             await interrupting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return await answering.ConfigureAwait(false);
+        var answer = await answering.ConfigureAwait(false);
+        IsReserved = answer.IsReserved;
+        return answer;
 
         Task<ReceiveResponse> SendAsync(ReceiveRequest sent) => connection.SendAsync<ReceiveRequest, ReceiveResponse>(
             sent, TimeSpan.FromMilliseconds(sent.MaxWaitMs) + access.Options.RequestTimeout, access.Stopping);

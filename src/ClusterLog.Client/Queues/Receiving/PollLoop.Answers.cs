@@ -18,6 +18,7 @@ internal sealed partial class PollLoop
     private void Take(LeasePoll poll)
     {
         _underWay.Remove(poll);
+        _reservations.Note(poll);
         NoteTrickle(poll);
         var asked = poll.Partitions.Where(partition => partition.Poll == poll).ToList();
         asked.ForEach(static partition => partition.Poll = null);

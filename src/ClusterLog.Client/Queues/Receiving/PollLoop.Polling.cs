@@ -42,6 +42,11 @@ internal sealed partial class PollLoop
         _idleSince ??= now;
         var isAbandoned = _readers.IsAbandoned;
         var returnsRecords = (isAbandoned || !IsWorker) && _leases.WaitingCount > 0;
+        if (_hasNoCredit || isAbandoned || !_options.ReportsCredit)
+        {
+            ReleaseReservations();
+        }
+
         if (!returnsRecords && _underWay.Count == 0)
         {
             return long.MaxValue;
@@ -60,6 +65,14 @@ internal sealed partial class PollLoop
         }
 
         return long.MaxValue;
+    }
+
+    private void ReleaseReservations()
+    {
+        if (!_reservations.IsEmpty)
+        {
+            _running.Add(_reservations.ReleaseAsync());
+        }
     }
 
     /// <returns>When to call this again, if nothing happens before.</returns>
@@ -229,6 +242,7 @@ internal sealed partial class PollLoop
 
     private void Send(LeasePoll poll)
     {
+        poll.ConsumerId = _reservations.ConsumerId;
         _underWay.Add(poll);
         _running.Add(PollAsync(poll));
     }

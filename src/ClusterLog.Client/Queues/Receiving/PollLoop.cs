@@ -24,12 +24,14 @@ internal sealed partial class PollLoop : IAsyncDisposable
     private readonly LeaseReaders _readers;
     private readonly LeaseKeeper _keeper;
     private readonly PolledTopics _topics;
+    private readonly Reservations _reservations;
     private readonly ITimer _timer;
     private readonly Task _run;
     private ClusterLogException? _lastError;
 
     // Each partition is being asked, so nothing more can be before an answer wakes the loop.
     private volatile bool _isAskingAll;
+    private volatile bool _hasNoCredit;
 
     public PollLoop(
         ClusterAccess access, string subscription, ReceiverOptions options, LeaseKeeper keeper, LeaseReaders readers)
@@ -37,6 +39,7 @@ internal sealed partial class PollLoop : IAsyncDisposable
         (_access, _subscription, _options) = (access, subscription, options);
         (_keeper, _leases, _readers) = (keeper, keeper.Leases, readers);
         _topics = new PolledTopics(access, subscription, _signal.Set);
+        _reservations = new Reservations(access, subscription, isConsumer: options.Priority is not null);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         _timer = access.Time.CreateTimer(
             static state => ((AsyncSignal)state!).Set(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -53,7 +56,18 @@ internal sealed partial class PollLoop : IAsyncDisposable
     /// <param name="hasDeadline">Whether it is somebody who has to be sent away at some time.</param>
     public void Look(bool hasDeadline)
     {
+        _hasNoCredit = false;
         if (hasDeadline || !_isAskingAll)
+        {
+            _signal.Set();
+        }
+    }
+
+    /// <inheritdoc cref="Receiver.ReportNoCredit"/>
+    public void ReportNoCredit()
+    {
+        _hasNoCredit = true;
+        if (!_reservations.IsEmpty)
         {
             _signal.Set();
         }
@@ -100,11 +114,13 @@ internal sealed partial class PollLoop : IAsyncDisposable
             _running.RemoveWhere(static task => task.IsCompleted);
             while (_answered.TryDequeue(out var poll))
             {
+                _reservations.Note(poll);
                 TakeLeases(poll);
             }
 
             // After each answer, so that a slow leader does not hold up the records of the others.
             _keeper.ReturnWaiting();
+            ReleaseReservations();
             if (_running.Count == 0)
             {
                 return;

@@ -65,6 +65,9 @@ internal sealed class Receiver : IAsyncDisposable
         return _mode == ReceiveMode.Worker ? records.AsReadOnly() : records;
     }
 
+    /// <summary>Lets consumers of a lower priority have the records until the next receive.</summary>
+    public void ReportNoCredit() => _polls.ReportNoCredit();
+
     /// <inheritdoc cref="LeaseKeeper.Settle"/>
     public void Settle(IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "") =>
         _keeper.Settle(records, verb, delayMs, reason);

@@ -22,6 +22,17 @@ internal sealed record ReceiverOptions
     /// <summary>How many records are leased before anybody asks for them.</summary>
     public int Prefetch { get; init; }
 
+    /// <summary>The consumer's priority; null for single requests, which do not compete by priority.</summary>
+    public int? Priority { get; init; }
+
+    /// <summary>
+    /// Whether the caller uses <see cref="Receiver.ReportNoCredit"/>. If not, it has credit while it wants records.
+    /// </summary>
+    public bool ReportsCredit { get; init; }
+
+    /// <summary>The broker session that the leases end with; 0 for none.</summary>
+    public long Session { get; init; }
+
     /// <summary>Whether the caller runs suspected poison records alone.</summary>
     public bool Isolates { get; init; }
 

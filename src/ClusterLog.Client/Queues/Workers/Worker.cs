@@ -37,6 +37,7 @@ public sealed class Worker : IWorker
             // Key batches are not buffered, so only one leader is asked at a time.
             Mode = options.KeyBatches ? ReceiveMode.Consumer : ReceiveMode.Worker,
             KeyBatches = options.KeyBatches,
+            Priority = options.Priority,
             Lease = options.Lease,
             BytesMax = options.ReceiveBytesMax,
             InFlightMax = options.InFlightMax,

@@ -76,6 +76,12 @@ public sealed record WorkerOptions
     /// </summary>
     public bool KeyBatches { get; init; }
 
+    /// <summary>
+    /// The worker gets records only while no consumer of a higher priority has room for them; default 0, and may be
+    /// negative. Brokers up to release 0.2.0 ignore it.
+    /// </summary>
+    public int Priority { get; init; }
+
     /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
     internal bool IsForHandlers { get; init; }
 

@@ -10,7 +10,16 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="TimeoutMs">How long to wait for the commit.</param>
 [WireRequest<AttachQueueResponse>(67, Quota = ApiQuota.Essential)]
 internal sealed partial record AttachQueueRequest(
-    string Queue, long QueueId, long AttachmentId, AttachmentRole Role, int HeartbeatTimeoutMs, int TimeoutMs);
+    string Queue, long QueueId, long AttachmentId, AttachmentRole Role, int HeartbeatTimeoutMs, int TimeoutMs)
+{
+    /// <summary>For gateways: the broker session that the attachment ends with. Needs feature level 24.</summary>
+    [WireOptional]
+    public long Session { get; init; }
+
+    /// <summary>The consumer's priority, which is stored with the attachment from feature level 24.</summary>
+    [WireOptional]
+    public int Priority { get; init; }
+}
 
 /// <summary>The attachment is as requested.</summary>
 [WireRecord]

@@ -23,7 +23,12 @@ internal sealed partial record CreateQueueRequest(
     IReadOnlyList<KeyValuePair<string, string>> Settings,
     IReadOnlyList<CatalogChange> Changes,
     int OwnerTimeoutMs,
-    int TimeoutMs);
+    int TimeoutMs)
+{
+    /// <summary>For gateways: the broker session that the owner ends with. Needs feature level 24.</summary>
+    [WireOptional]
+    public long OwnerSession { get; init; }
+}
 
 /// <summary>The queue exists, and its partitions have leaders.</summary>
 [WireRecord]

@@ -41,6 +41,23 @@ internal sealed partial record ReceiveRequest(
     /// </summary>
     [WireOptional]
     public bool KeyBatches { get; init; }
+
+    /// <summary>
+    /// Identifies a consumer across its requests; random. To say that it has no credit, send no partitions and no wait.
+    /// A request with neither an id nor a wait ignores consumer priorities.
+    /// </summary>
+    [WireOptional]
+    public long ConsumerId { get; init; }
+
+    /// <summary>
+    /// The request gets no records while a consumer of a higher priority has credit at this broker.
+    /// </summary>
+    [WireOptional]
+    public int Priority { get; init; }
+
+    /// <summary>For gateways: the broker session that the leases end with. Needs feature level 24.</summary>
+    [WireOptional]
+    public long Session { get; init; }
 }
 
 /// <summary>Leased records of one partition.</summary>
@@ -60,4 +77,11 @@ internal sealed partial record ReceiveResponse(
     /// <summary>The topic's id. Needs <c>wantsIds</c>.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>
+    /// Consumers of a lower priority wait up to 1 second for this one's next request. Send it, or say that the consumer
+    /// has no credit.
+    /// </summary>
+    [WireOptional]
+    public bool IsReserved { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
 
     /// <summary>The catalog without redrive jobs. A restore must not start to deliver dead letters by itself.</summary>
     public IEnumerable<CatalogEntry> Definitions =>
-        Source.Catalog.Entries.Where(static entry => entry.Key.Kind != StoredRedrive.Kind)
+        Source.Catalog.Entries.Where(static entry => entry.Key.Kind is not (StoredRedrive.Kind or LiveSessions.Kind))
             .Where(static entry => !BackupSecrets.IsNote(entry))
             .UnionBy(BackupSecrets.DetachedQueues(Source), static entry => entry.Key);
 

@@ -1,0 +1,73 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Queues;
+
+/// <summary>
+/// On a partition's leader, requeues the records that are leased in a broker session that has ended. Owned by the
+/// shard of the partition.
+/// </summary>
+internal sealed class SessionLeases(IQueueHost partition)
+{
+    private readonly Dictionary<LogIndex, SettleWork> _releasing = [];
+
+    /// <summary>Starts to release a queue's abandoned leases, before any lease that is requested later.</summary>
+    /// <returns>Whether a release is under way.</returns>
+    public bool Release(LogIndex id)
+    {
+        if (partition.Queues.Table.Find(id) is not { } queue
+            || !HasAbandoned(queue)
+            || partition.Address.FindSubscription(id) is not { } subscription)
+        {
+            _releasing.Remove(id);
+            return false;
+        }
+
+        if (_releasing.GetValueOrDefault(id) is not { IsAnswered: false })
+        {
+            if (ListAbandoned(queue, subscription) is not { Count: > 0 } items)
+            {
+                // An open transaction holds the acks of the rest.
+                return false;
+            }
+
+            var work = new SettleWork(partition.Address, subscription, items, random: null)
+            {
+                DeadlineMilliseconds = partition.Replica.NowMilliseconds + QueueWork.CommitMilliseconds,
+                EndsUndelivered = true,
+            };
+            _releasing[id] = work;
+            partition.Queues.Add(work);
+        }
+
+        return true;
+    }
+
+    private bool HasAbandoned(PartitionQueue queue)
+    {
+        foreach (var session in queue.Runs.Sessions)
+        {
+            if (partition.Queues.HasEnded(session))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private List<SettledItem> ListAbandoned(PartitionQueue queue, SubscriptionInfo subscription)
+    {
+        // Without crash isolation every lost lease is a failure, so that a delivery limit counts it.
+        var verb = subscription.Settings.Policy.SkipsIsolation is true ? SettleVerb.Fail : SettleVerb.Release;
+        return
+        [
+            .. queue.Runs.InOrder
+                .Where(run => partition.Queues.HasEnded(run.Session) && run.At != HeldAck.Until)
+                .Take(PartitionQueues.ChangesMax)
+                .Select(run => new SettledItem(run.First, (int)run.Count, run.Token, verb, DelayMs: 0, Reason: "")),
+        ];
+    }
+}
