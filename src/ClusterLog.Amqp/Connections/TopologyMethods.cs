@@ -100,7 +100,7 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
     {
         var name = ReadName(ref reader);
         var (isPassive, isDurable, isExclusive, autoDelete, noWait) = reader.Bits();
-        var arguments = new Arguments(reader.Table());
+        var arguments = reader.Table();
         if (name.StartsWith(Queue.ReplyTo, StringComparison.Ordinal))
         {
             // A responder declares the reply address to learn whether its requester is still there.
@@ -124,13 +124,14 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         var queue = queues.Get(_lastDeclared = name);
-        var (messages, consumers) = (await queues.CountAsync(queue, connection.Closing), host.Broker.Catalog.CountConsumers(queue.Subscription));
+        var (messages, consumers) = (await queues.CountAsync(queue, connection.Closing), queues.Streams.CountConsumers(queue));
         connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
     }
 
     private async Task PurgeQueueAsync(FieldReader reader)
     {
         var (queue, noWait) = (queues.Get(ReadQueue(ref reader)), reader.Bit());
+        queues.Streams.RequireNoStream(queue, "queue.purge");
         await host.ResolveAsync(queue, connection.Closing);
         var count = await host.Admin.Queues.PurgeAsync(queue.Subscription, connection.Closing);
         connection.Reply(noWait, channel, Method.QueuePurgeOk, writer => writer.Long(int.CreateSaturating(count)));

@@ -51,8 +51,8 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
 
         // RabbitMQ ignores no-local, and EasyNetQ always sets it.
         var (_, noAck, isExclusive, noWait, _) = reader.Bits();
-        var arguments = new Arguments(reader.Table());
-        arguments.Integer("x-priority", 0, 0);
+        var arguments = reader.Table();
+        new Arguments(arguments).Integer("x-priority", 0, 0);
         foreach (var ended in _consumers.Where(static pair => pair.Value.HasEnded).ToList())
         {
             await CancelAsync(ended.Key);
@@ -65,6 +65,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         }
 
         var queue = await ResolveAsync(name == Queue.ReplyTo ? await DeclareReplyQueueAsync(noAck) : name);
+        queue = await queues.Streams.OpenAsync(queue, arguments, connection.Closing);
         var source = await OpenAsync(queue);
         await DrainOthersAsync(source);
         var attachment = await host.Admin.Queues.AttachAsync(queue.Subscription, isExclusive, connection.Closing);
@@ -91,7 +92,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
 
     public async Task GetAsync(string name, bool noAck)
     {
-        var queue = await ResolveAsync(name);
+        var queue = queues.Streams.RequireNoStream(await ResolveAsync(name), "basic.get");
         var source = _getSources[queue.Id] = _getSources.GetValueOrDefault(queue.Id) ?? await OpenAsync(queue);
         if (Deliveries.Room <= 0 || connection.Budget.IsFull)
         {

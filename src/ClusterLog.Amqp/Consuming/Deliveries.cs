@@ -46,14 +46,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         QueueSource source, in LeasedRecord leased, Credit? credit, string? consumerTag, int messagesLeft = 0)
     {
         var message = MessageRecords.ToMessage(leased.Record, source.Queue.Name);
-
-        // A queue without a type may be a quorum queue of release 0.2.0.
-        var count = source.Queue.Definition.Type == QueueDefinition.Classic ? leased.Failures : leased.Deliveries - 1;
-        if (count > 0)
-        {
-            (message.Headers ??= [])["x-delivery-count"] = Field.Of(count);
-        }
-
+        AddQueueHeaders(message, source.Queue.Definition, leased);
         var writer = consumerTag is null ? connection.Outbox.Begin(channel, Method.BasicGetOk) : connection.Outbox.Begin(channel, Method.BasicDeliver).Text(consumerTag);
         writer.LongLong(++_lastTag).Bit(leased.Deliveries > 1).Text(message.Exchange).Text(message.RoutingKey);
         message.WriteContent((consumerTag is null ? writer.Long(messagesLeft) : writer).End(), channel, connection.FrameBytesMax);
@@ -101,9 +94,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         for (var i = from; i < _decided.Count; i++)
         {
             var entry = _decided[i];
-            var isCounted = entry.Verb == SettleVerb.Release
-                && entry.Source.Queue.Definition.CountsRequeue(entry.Leased.Deliveries);
-            AddUnsent(entry.Source, entry.Leased, isCounted ? SettleVerb.Fail : entry.Verb);
+            AddUnsent(entry.Source, entry.Leased, VerbOf(entry));
             Count(entry, -1);
         }
 
@@ -135,6 +126,28 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         _credited?.SetResult();
         _credited = null;
     }
+
+    private static void AddQueueHeaders(Message message, QueueDefinition queue, in LeasedRecord leased)
+    {
+        // A queue without a type may be a quorum queue of release 0.2.0.
+        var count = queue.Type == QueueDefinition.Classic ? leased.Failures : leased.Deliveries - 1;
+        if (queue.IsStream)
+        {
+            (message.Headers ??= [])[StreamReaders.Offset] = Field.Of(leased.Record.Offset.Value);
+        }
+        else if (count > 0)
+        {
+            (message.Headers ??= [])["x-delivery-count"] = Field.Of(count);
+        }
+    }
+
+    /// <summary>A stream never delivers a message to the same consumer again, whatever the answer.</summary>
+    private static SettleVerb VerbOf(Entry entry) => entry.Source.Queue.Definition switch
+    {
+        { IsStream: true } => SettleVerb.Ack,
+        var queue when entry.Verb == SettleVerb.Release && queue.CountsRequeue(entry.Leased.Deliveries) => SettleVerb.Fail,
+        _ => entry.Verb,
+    };
 
     private void Count(Entry entry, int change)
     {

@@ -5,17 +5,6 @@ namespace ClusterLog.Amqp.Topology;
 /// <summary>Reads and validates a method's optional arguments. Unknown ones are no error, as in RabbitMQ.</summary>
 internal sealed class Arguments(FieldTable table)
 {
-    public FieldTable Table => table;
-
-    /// <summary>Exchanges do not store their arguments yet.</summary>
-    public void RejectRest()
-    {
-        if (table.Keys.FirstOrDefault(static name => name != "alternate-exchange") is { } unknown)
-        {
-            throw AmqpException.Precondition($"unsupported arg '{unknown}'");
-        }
-    }
-
     public long? Integer(string name, long min, long max) => ArgumentRule.Integer(min, max).Read(table, name).Integer;
 
     public string? Name(string name) => ArgumentRule.Name.Read(table, name).Text;

@@ -11,6 +11,10 @@ internal sealed record QueueArgument(string Name, ArgumentRule Rule)
     /// <summary>Chooses between the declared value and a policy's. Null if policies cannot set it.</summary>
     public Func<QueueDefinition, Field, Field, Field>? Merge { get; init; }
 
+    public bool IsForQueues { get; init; } = true;
+
+    public bool IsForStreams { get; init; }
+
     /// <summary>Whether a redeclaration must repeat it.</summary>
     public bool IsCompared { get; init; } = true;
 

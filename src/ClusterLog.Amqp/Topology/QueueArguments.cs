@@ -15,12 +15,15 @@ internal static class QueueArguments
     /// <summary>The most replicas that a partition can have.</summary>
     private const int ReplicasMax = 7;
 
-    /// <summary>In the order of application. The type is first, because other arguments depend on it.</summary>
     public static IReadOnlyList<QueueArgument> All { get; } =
     [
-        new(QueueType, Choice("classic", "quorum", "undefined"))
+        new(QueueType, Choice("classic", "quorum", "stream", "undefined"))
         {
-            // Releases did not store the type, and let a redeclaration switch between classic and quorum.
+            // QueueDefinition.With applies it, because a policy must not give a type to a queue of release 0.2.0.
+            Apply = static (queue, _) => queue,
+            IsForStreams = true,
+
+            // That release let a redeclaration switch between classic and quorum.
             Normalize = Ignore("classic", "quorum", "undefined"),
         },
         new("x-message-ttl", Integer(0, QueueDefinition.TtlMsMax))
@@ -44,10 +47,11 @@ internal static class QueueArguments
         {
             Apply = static (queue, value) => queue with { MaxLengthBytes = value.Integer },
             Merge = Lower,
+            IsForStreams = true,
         },
-        new("x-overflow", Choice("drop-head", "reject-publish"))
+        new("x-overflow", Choice("drop-head", "reject-publish", "reject-publish-dlx"))
         {
-            Apply = static (queue, value) => queue with { RejectsPublish = value.Text == "reject-publish" },
+            Apply = ApplyOverflow,
             Merge = static (queue, declared, policy) => queue.Type == QueueDefinition.Quorum ? policy : declared,
             Normalize = static text => text ?? "drop-head",
         },
@@ -74,11 +78,16 @@ internal static class QueueArguments
         {
             Apply = static (queue, value) => queue with { ConsumerTimeout = value.Integer > 0 ? value.Integer : null },
             Merge = Lower,
+            IsForStreams = true,
             IsCompared = false,
         },
-        new("x-quorum-initial-group-size", Integer(1))
+        new("x-quorum-initial-group-size", Integer(1)) { Apply = ApplyReplicas },
+        new("x-initial-cluster-size", Integer(1)) { Apply = ApplyReplicas, IsForQueues = false, IsForStreams = true },
+        new("x-max-age", new(StreamAge.Expected, static value => StreamAge.Parse(value.Text) is not null))
         {
-            Apply = static (queue, value) => queue with { Replicas = (int)Math.Min(value.Integer ?? 0, ReplicasMax) },
+            Apply = static (queue, value) => queue with { MaxAge = StreamAge.Parse(value.Text) },
+            IsForQueues = false,
+            IsForStreams = true,
         },
         new(DeadLetterExchange, Name)
         {
@@ -100,15 +109,23 @@ internal static class QueueArguments
         new("x-queue-master-locator", Any),
         new("x-queue-leader-locator", Choice("balanced", "client-local", "random", "least-leaders", "min-masters"))
         {
+            IsForStreams = true,
             Normalize = Ignore("balanced"),
         },
+        new("x-stream-max-segment-size-bytes", Integer(0)) { IsForQueues = false, IsForStreams = true },
     ];
 
-    public static void Validate(FieldTable arguments)
+    /// <summary>Classic and quorum queues take each other's arguments, as in earlier releases.</summary>
+    public static void Validate(FieldTable arguments, string type)
     {
-        var given = All.Where(argument => argument.Rule.Read(arguments, argument.Name).Type != default)
-            .Select(static argument => argument.Name)
-            .ToList();
+        List<string> given = [];
+        foreach (var argument in All.Where(one => one.Rule.Read(arguments, one.Name).Type != default))
+        {
+            given.Add((type == QueueDefinition.Stream ? argument.IsForStreams : argument.IsForQueues)
+                ? argument.Name
+                : throw AmqpException.Precondition($"invalid arg '{argument.Name}' for queue type {type}"));
+        }
+
         if (given.Contains(DeadLetterRoutingKey) && !given.Contains(DeadLetterExchange))
         {
             throw AmqpException.Precondition($"'{DeadLetterRoutingKey}' needs '{DeadLetterExchange}'");
@@ -155,6 +172,21 @@ internal static class QueueArguments
         AmqpException Inequivalent(string name, string? one, string? another) => AmqpException.Precondition(
             $"inequivalent arg '{name}' for {what}: received {Quote(one)} but current is {Quote(another)}");
     }
+
+    /// <summary>RabbitMQ's quorum queues take <c>reject-publish-dlx</c> for <c>drop-head</c>.</summary>
+    private static QueueDefinition ApplyOverflow(QueueDefinition queue, Field value)
+    {
+        var deadLetters = value.Text == "reject-publish-dlx" && queue.Type != QueueDefinition.Quorum;
+        return queue with
+        {
+            RejectsPublish = deadLetters || value.Text == "reject-publish",
+            DeadLettersRejected = deadLetters,
+        };
+    }
+
+    /// <summary>No policy sets it, so it needs no reset.</summary>
+    private static QueueDefinition ApplyReplicas(QueueDefinition queue, Field value) =>
+        value.Integer is { } count ? queue with { Replicas = (int)Math.Min(count, ReplicasMax) } : queue;
 
     /// <summary>Values that count as no value, because releases accepted a redeclaration without them.</summary>
     private static Func<string?, string?> Ignore(params string[] values) => text => values.Contains(text) ? null : text;

@@ -15,6 +15,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
     private readonly Dictionary<string, QueueAttachment> _owned = [];
 
+    public StreamReaders Streams { get; } = new(host);
+
     /// <summary>Whether the connection has declared an exclusive queue.</summary>
     public bool OwnsAny => _owned.Count > 0;
 
@@ -42,7 +44,9 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
             if (definition.Exclusive != queue.Definition.Exclusive)
             {
-                throw new AmqpException(ReplyCode.ResourceLocked, $"the exclusive flag differs from that of {host.Describe("queue", name)}");
+                throw new AmqpException(
+                    ReplyCode.ResourceLocked,
+                    $"cannot obtain exclusive access to locked {host.Describe("queue", name)}. The exclusive flag differs.");
             }
 
             var current = ReferenceEquals(queue.Definition, QueueDefinition.Native)
@@ -72,11 +76,12 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         try
         {
             var count = await CountAsync(queue, cancellationToken);
-            if ((ifEmpty && count > 0) || (ifUnused && host.Broker.Catalog.CountConsumers(queue.Subscription) > 0))
+            if ((ifEmpty && count > 0) || (ifUnused && Streams.CountConsumers(queue) > 0))
             {
                 throw AmqpException.Precondition($"{host.Describe("queue", name)} {(ifEmpty && count > 0 ? "not empty" : "in use")}");
             }
 
+            await Streams.DeleteAsync(queue, cancellationToken);
             await host.Admin.Queues.DeleteAsync(queue.Subscription, cancellationToken);
             return count;
         }
@@ -155,6 +160,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         var options = new QueueOptions
         {
             Replicas = definition.Replicas,
+            TopicConfig = QueueSettings.OfTopic(definition),
             Settings = definition.ToSettings(),
             Entries =
             [

@@ -1,5 +1,4 @@
 using ClusterLog.Amqp.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
@@ -19,9 +18,10 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public const string Classic = "classic";
     public const string Quorum = "quorum";
+    public const string Stream = "stream";
 
     /// <summary>The highest limit that the subscription setting <c>failures.max</c> can express.</summary>
-    private const long CountedDeliveriesMax = 999;
+    public const long CountedDeliveriesMax = 999;
 
     /// <summary>Stands in for a subscription that was not declared through AMQP.</summary>
     public static QueueDefinition Native { get; } = new(Durable: true, Exclusive: false, AutoDelete: false);
@@ -49,6 +49,12 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public bool RejectsPublish { get; init; }
 
+    /// <summary>Whether a message that <see cref="RejectsPublish"/> refuses is dead-lettered too.</summary>
+    public bool DeadLettersRejected { get; init; }
+
+    /// <summary>How long a stream keeps its messages.</summary>
+    public long? MaxAge { get; init; }
+
     public long MaxPriority { get; init; }
 
     public long? DeliveryLimit { get; init; }
@@ -69,6 +75,8 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>The internal queue that holds dead letters until they are forwarded.</summary>
     public string? DeadLetterBuffer { get; init; }
 
+    public bool IsStream => Type == Stream;
+
     public bool NeedsDeadLetterBuffer => DeadLetterExchange is not null || DeliveryLimit is not null;
 
     /// <summary>Whether a length limit of 0 lets a message reach only a waiting consumer.</summary>
@@ -76,18 +84,22 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public static CatalogKey KeyOf(string subscription) => new("amqp.queue", AclResourceType.Subscription, subscription);
 
-    public QueueDefinition With(Arguments arguments) => With(arguments.Table);
-
     /// <summary>Validates, stores and applies the arguments of a declaration.</summary>
     public QueueDefinition With(FieldTable arguments)
     {
-        QueueArguments.Validate(arguments);
         var type = arguments.Find(QueueArguments.QueueType).Text is { } given and not "undefined" ? given : Classic;
+        QueueArguments.Validate(arguments, type);
+        if (type == Stream && (!Durable || Exclusive || AutoDelete))
+        {
+            throw AmqpException.Precondition("a stream must be durable, and neither exclusive nor auto-delete");
+        }
+
         return (this with { Type = type }).Apply(arguments, policy: []);
     }
 
     /// <summary>Applies a policy's definition, whose keys lack the <c>x-</c>, instead of any earlier one.</summary>
-    public QueueDefinition WithPolicy(FieldTable policy) => Apply(DeclaredArguments(), policy);
+    /// <remarks>Policies do not change streams.</remarks>
+    public QueueDefinition WithPolicy(FieldTable policy) => Apply(DeclaredArguments(), IsStream ? [] : policy);
 
     /// <summary>Returns a new table with every argument of the declaration.</summary>
     public FieldTable DeclaredArguments()
@@ -103,21 +115,12 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// </summary>
     public bool CountsRequeue(int deliveries) => deliveries > DeliveryLimit - CountedDeliveriesMax;
 
-    public Dictionary<string, string> ToSettings() => new (string Name, object? Value)[]
-    {
-        (SubscriptionSetting.Requeue, "offset"),
-        (SubscriptionSetting.Backoff, 0),
-        (SubscriptionSetting.CrashIsolation, "false"),
-        (SubscriptionSetting.FailuresMax, DeliveryLimit is { } limit ? Math.Min(limit, CountedDeliveriesMax) + 1 : 0),
-        (SubscriptionSetting.AutoDelete, AutoDelete ? "true" : null),
-        (SubscriptionSetting.Ttl, WaitMax() is { } ttl ? $"{ttl}ms" : null),
-        (SubscriptionSetting.IdleTimeout, Expires is null ? null : $"{Expires}ms"),
-        (SubscriptionSetting.DepthRecords, MaxLength == 0 ? null : MaxLength),
-        (SubscriptionSetting.DepthBytes, MaxLengthBytes == 0 ? null : MaxLengthBytes),
-        (SubscriptionSetting.Overflow, !RejectsPublish && (MaxLength > 0 || MaxLengthBytes > 0) ? "drop-oldest" : null),
-        (SubscriptionSetting.DeadLetterTopic, DeadLetterBuffer),
-        (SubscriptionSetting.Discards, DeadLetterExchange is null ? null : "dead-letter"),
-    }.Where(static setting => setting.Value is not null).ToDictionary(static setting => setting.Name, static setting => $"{setting.Value}");
+    /// <summary>How long a message with this <c>expiration</c> may wait here; null for no limit.</summary>
+    public long? TtlOf(long? expiration) =>
+        IsStream ? null : expiration is null || MessageTtl < expiration ? MessageTtl : expiration;
+
+    /// <summary>The settings of the queue's subscription.</summary>
+    public Dictionary<string, string> ToSettings() => QueueSettings.OfSubscription(this);
 
     private static void ReplaceNames(FieldTable arguments, string? exchange, string? routingKey)
     {
@@ -132,8 +135,6 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
             }
         }
     }
-
-    private long? WaitMax() => HasNoRoom && !RejectsPublish ? Math.Min(MessageTtl ?? ZeroTtlMs, ZeroTtlMs) : MessageTtl;
 
     private QueueDefinition Apply(FieldTable arguments, FieldTable policy)
     {

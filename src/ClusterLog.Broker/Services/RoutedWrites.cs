@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services;
@@ -71,9 +72,25 @@ internal sealed class RoutedWrites
         _topics[topic] = (source, time.GetTimestamp());
     }
 
-    private static string? FindSource(ServiceRequest request, string topic) =>
-        RouteGrants.Of(request.Services.Metadata.Snapshot).SourcesOf(topic)
-            .FirstOrDefault(source => request.Access.Allows(AclResourceType.Topic, source, AclOperation.Write));
+    private static string? FindSource(ServiceRequest request, string topic)
+    {
+        var snapshot = request.Services.Metadata.Snapshot;
+        var grants = RouteGrants.Of(snapshot);
+        IEnumerable<string> sources = QueueOfBuffer(snapshot, topic) is { } queue
+            ? grants.SourcesOf(queue.Topic).Prepend(queue.Topic)
+            : grants.SourcesOf(topic);
+        return sources.FirstOrDefault(
+            source => request.Access.Allows(AclResourceType.Topic, source, AclOperation.Write));
+    }
+
+    /// <summary>A gateway dead-letters what a full queue refuses, for whoever may publish to that queue.</summary>
+    private static SubscriptionInfo? QueueOfBuffer(MetadataSnapshot snapshot, string topic) =>
+        LetterQueues.IsBuffer(snapshot, topic)
+        && topic[..topic.LastIndexOf(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)] is var name
+        && snapshot.Subscriptions.GetValueOrDefault(name) is { } queue
+        && queue.Settings.DeadLetterTopic == topic
+            ? queue
+            : null;
 
     private static BrokerException NotYet(string topic) =>
         new(ErrorCode.MetadataNotAvailable, $"This broker knows no route of the caller to topic '{topic}'.", RetryMs);

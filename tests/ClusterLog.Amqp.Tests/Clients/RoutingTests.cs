@@ -71,7 +71,7 @@ public sealed class RoutingTests(SharedCluster shared) : AmqpTest(shared)
             (403, static channel => channel.QueueBindAsync("q", "", "k")),
             (404, static channel => channel.SendAsync("q", "", exchange: "missing")),
             (406, static channel => channel.DeclareAsync("q", ("x-message-ttl", 5))),
-            (406, static channel => channel.DeclareAsync("p", ("x-queue-type", "stream"))),
+            (406, static channel => channel.DeclareAsync("p", ("x-queue-type", "heap"))),
             (406, static channel => channel.DeclareAsync("p", ("x-max-priority", 256))),
             (406, static channel => channel.ExchangeDeclareAsync("x", "x-delayed-message")),
             (406, static channel => channel.SendAsync("q", "", new() { Expiration = "soon" })),

@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// </summary>
 internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long MaxPriority, long? MessageTtl)
 {
+    /// <summary>Its <c>x-queue-type</c>, if that is known.</summary>
+    public string? Type { get; init; }
+
     /// <summary>Whether its messages expire and are then dead-lettered, as in a retry queue.</summary>
     public bool PassesOn { get; init; }
 
@@ -21,6 +24,7 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
         var declared = FindArguments(queue.Name, catalog);
         return new(queue.Name, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl)
         {
+            Type = declared?.Type,
             PassesOn = queue.Settings.Policy is { TtlMs: > 0, DeadLettersDiscards: true },
             IsTemporary = declared is { Exclusive: true } or { AutoDelete: true },
         };
@@ -41,5 +45,5 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
         }
     }
 
-    internal sealed record Arguments(long MaxPriority, long? MessageTtl, bool Exclusive, bool AutoDelete);
+    internal sealed record Arguments(long MaxPriority, long? MessageTtl, bool Exclusive, bool AutoDelete, string? Type);
 }

@@ -60,7 +60,7 @@ internal sealed class RoutedLetter : IRoutedMessage
         var dueAt = unixNow + delay;
         var delivery = _record.Delivery.OfCopy() with
         {
-            Priority = (byte)Math.Clamp(target.MaxPriority, 0, Math.Min(priority, DeliveryAttributes.PriorityMax)),
+            Priority = AmqpPriority.LevelOf(priority, target.MaxPriority, target.Type),
             NotBefore = delay > 0 ? dueAt : 0,
             ExpiresAt = target.MessageTtl is { } ms
                 ? dueAt + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - dueAt)
