@@ -36,6 +36,7 @@ public sealed class RouteAdmin
             .. from entry in catalog.Entries
                let route = Find(catalog, entry.Key)
                where route is not null
+               where route is not ExchangeDefinition { IsBuiltIn: true }
                select route with { NeedsRepair = entry.CheckedTargets == CatalogEntry.NoAccess },
         ];
     }
@@ -149,7 +150,9 @@ public sealed class RouteAdmin
                     ?? throw Missing($"SNS topic '{subscription.Topic}'");
                 return [[CatalogChange.Check(topic.Key, topic.Version), put]];
             default:
-                return existing is null or ExchangeDefinition { AlternateExchange.Length: > 0 } ? [[put]] : [];
+                return existing is null or ExchangeDefinition { AlternateExchange.Length: > 0, AlternatePolicy: null }
+                    ? [[put]]
+                    : [];
         }
     }
 
@@ -157,7 +160,7 @@ public sealed class RouteAdmin
     private static bool IsSatisfiedBy(RouteDefinition wanted, RouteDefinition existing) => (wanted, existing) switch
     {
         (ExchangeDefinition a, ExchangeDefinition b) =>
-            a == b with { Name = a.Name, VirtualHost = a.VirtualHost, StoredKey = null },
+            a.AsDeclared() == b.AsDeclared() with { Name = a.Name, VirtualHost = a.VirtualHost, StoredKey = null },
         (SnsTopicDefinition a, SnsTopicDefinition b) =>
             !a.Attributes.Except(b.Attributes).Any() && !a.Tags.Except(b.Tags).Any(),
         (SnsSubscriptionDefinition a, SnsSubscriptionDefinition b) => !a.Attributes.Except(b.Attributes).Any(),

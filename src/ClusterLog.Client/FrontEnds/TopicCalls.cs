@@ -1,6 +1,7 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.FrontEnds;
@@ -12,6 +13,21 @@ internal static class TopicCalls
     public static Task<T> RetryAsync<T>(
         this ClusterLogClient client, Func<CancellationToken, Task<T>> attempt, CancellationToken cancellationToken) =>
         client.Access.RetryAsync(attempt, cancellationToken);
+
+    /// <summary>Changes a queue's settings and catalog entries in one commit. Needs feature level 24.</summary>
+    public static Task AlterQueueAsync(
+        this ClusterLogClient client,
+        string queue,
+        IReadOnlyDictionary<string, string> settings,
+        IReadOnlyList<CatalogChange> changes,
+        CancellationToken cancellationToken)
+    {
+        var access = client.Access;
+        var request = new AlterSubscriptionRequest(queue, [.. settings], access.BrokerTimeoutMs) { Changes = changes };
+        return access.RetryAsync(
+            token => access.CallAnyOnceAsync<AlterSubscriptionRequest, AlterSubscriptionResponse>(request, token),
+            cancellationToken);
+    }
 
     /// <summary>The cluster's unique id; 0 before the client has fetched metadata.</summary>
     public static long GetClusterId(this ClusterLogClient client) => client.Access.Metadata.ClusterUniqueId;

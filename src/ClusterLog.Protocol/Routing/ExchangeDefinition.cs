@@ -58,6 +58,15 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     internal string RoutingType =>
         Type == ExchangeTypes.Delayed ? ArgumentTable.TextOf(ExchangeTypes.DelayedTypeArgument) ?? Type : Type;
 
+    /// <summary>The policy that set <see cref="AlternateExchange"/>; null if the declaration did.</summary>
+    internal string? AlternatePolicy { get; init; }
+
+    /// <summary>Every virtual host has them. One has a catalog entry only while a policy gives it an alternate.</summary>
+    internal static IReadOnlyList<string> BuiltInNames { get; } =
+        ["amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match"];
+
+    internal bool IsBuiltIn => BuiltInNames.Contains(Name);
+
     internal override CatalogKey Key => KeyOf(QueueNames.Of(Name, VirtualHost));
 
     internal static CatalogKey KeyOf(string resource) => new(Kind, AclResourceType.Topic, resource);
@@ -71,13 +80,23 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     internal static ExchangeDefinition? Find(CatalogSnapshot catalog, string resource)
     {
         var (host, name) = AmqpValues.Split(resource);
-        return name switch
+        var stored = (ExchangeDefinition?)Of(catalog.Find(KeyOf(resource)));
+        if (!BuiltInNames.Contains(name))
         {
-            "amq.direct" or "amq.fanout" or "amq.topic" or "amq.headers" => new(name, name[4..]) { VirtualHost = host },
-            "amq.match" => new(name, "headers") { VirtualHost = host },
-            _ => IsAbandoned(catalog, resource) ? null : (ExchangeDefinition?)Of(catalog.Find(KeyOf(resource))),
+            return IsAbandoned(catalog, resource) ? null : stored;
+        }
+
+        return new(name, name == "amq.match" ? "headers" : name[4..])
+        {
+            VirtualHost = host,
+            AlternateExchange = stored?.AlternatePolicy is null ? null : stored.AlternateExchange,
+            AlternatePolicy = stored?.AlternatePolicy,
         };
     }
+
+    /// <summary>Without what a policy has added.</summary>
+    internal ExchangeDefinition AsDeclared() =>
+        AlternatePolicy is null ? this : this with { AlternateExchange = null, AlternatePolicy = null };
 
     internal static bool IsAbandoned(CatalogSnapshot catalog, string resource) =>
         catalog.Find(BoundKeyOf(resource)) is not null && !BindingDefinition.From(catalog, resource).Any();
@@ -96,6 +115,7 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
             AutoDelete = value.AutoDelete,
             Internal = value.Internal,
             AlternateExchange = value.AlternateExchange,
+            AlternatePolicy = value.AlternatePolicy,
             ArgumentTable = BindingArguments.Decode(value.Arguments),
         };
     }
@@ -104,6 +124,7 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     {
         var (key, value) = (Key, new Value(Type, Durable, AutoDelete, Internal, AlternateExchange));
         value = ArgumentTable.Bytes.IsEmpty ? value : value with { Arguments = ArgumentTable.Bytes.ToArray() };
+        value = value with { AlternatePolicy = AlternatePolicy };
         var isHashed = AmqpValues.Split(key.Resource) != (VirtualHost, Name);
         return new(key, AmqpValues.Encode(isHashed ? value with { VirtualHost = VirtualHost, Name = Name } : value));
     }
@@ -117,7 +138,10 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
 
         Require(Name.Length > 0 && AmqpValues.IsShort(Name), "the name of an exchange must have 1 to 255 bytes");
         Require(VirtualHost.Length > 0 && AmqpValues.IsShort(VirtualHost), "a virtual host must have 1 to 255 bytes");
-        Require(!Name.StartsWith("amq.", StringComparison.Ordinal), "the prefix 'amq.' is reserved");
+        Require(
+            !Name.StartsWith("amq.", StringComparison.Ordinal)
+                || (AlternatePolicy is not null && BuiltInNames.Contains(Name)),
+            "the prefix 'amq.' is reserved");
         Require(AmqpValues.IsShort(AlternateExchange ?? ""), "an alternate exchange can have at most 255 bytes");
     }
 
@@ -129,5 +153,6 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
         string? AlternateExchange = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? VirtualHost = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Name = null,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Arguments = null);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Arguments = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? AlternatePolicy = null);
 }

@@ -59,7 +59,7 @@ internal sealed class CatalogService(ClientServices services)
         }
 
         var catalog = request.Services.Metadata.Snapshot.Catalog;
-        var stamped = changes.Select(
+        var stamped = PolicyRules.Admit(request, changes).Select(
             change => change with { Entry = Stamp(request, RedriveRules.KeepDestination(catalog, change.Entry)) });
         return RouteRules.Admit(request, [.. stamped]);
     }

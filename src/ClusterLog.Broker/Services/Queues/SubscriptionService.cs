@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -45,7 +47,11 @@ internal sealed class SubscriptionService(ClientServices services)
     }
 
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> AlterAsync(
-        ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> changes, int timeoutMs)
+        ServiceRequest request,
+        string name,
+        IReadOnlyList<KeyValuePair<string, string>> changes,
+        int timeoutMs,
+        IReadOnlyList<CatalogChange>? entries = null)
     {
         request.Access.Subscription(name, AclOperation.Alter);
 
@@ -64,7 +70,10 @@ internal sealed class SubscriptionService(ClientServices services)
             QueueService.AuthorizeDeletion(request, services.Metadata.Snapshot, name);
         }
 
-        var settings = await services.MetadataService.AlterSubscriptionAsync(name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+        var settings = entries is [_, ..]
+            ? await AlterQueueAsync(request, new(name, change, CatalogService.Admit(request, entries)), timeoutMs)
+            : await services.MetadataService.AlterSubscriptionAsync(
+                name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed);
         return SubscriptionFilter.ApplyToSettings(
             request.Access.Names, name, SubscriptionSettingsText.Format(settings));
     }
@@ -139,6 +148,15 @@ internal sealed class SubscriptionService(ClientServices services)
         }
 
         return starts.ToImmutable();
+    }
+
+    private async Task<SubscriptionSettings> AlterQueueAsync(
+        ServiceRequest request, AlterQueueCommand command, int timeoutMs)
+    {
+        await new CatalogService(services).CommitAsync(request, command, timeoutMs);
+        return services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(command.Name)?.Settings
+            ?? throw new BrokerException(
+                ErrorCode.UnknownSubscription, $"Subscription '{command.Name}' was altered, and then deleted.");
     }
 }
 

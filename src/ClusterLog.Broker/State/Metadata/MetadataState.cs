@@ -89,6 +89,7 @@ internal sealed class MetadataState
 
         AlterCatalogCommand alter => CatalogRules.Alter(before, alter),
         CreateQueueCommand create => QueueRules.Create(before, create),
+        AlterQueueCommand alter => QueueRules.Alter(before, alter),
         AttachQueueCommand attach => QueueRules.Attach(before, attach),
         DeleteQueueCommand delete => QueueRules.Delete(before, delete),
 

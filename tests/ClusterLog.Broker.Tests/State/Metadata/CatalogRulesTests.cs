@@ -17,6 +17,7 @@ public sealed class CatalogRulesTests
         new CreateQueueCommand(new("q", 1, 1, 7, [[1]]), new("q", "q", 7, [], new() { Policy = new(1, true, true, true, 2, true) }), []),
         new CreateQueueCommand(null, new("q", "q", 7, [], new()), [CatalogChange.Put(Entry)]),
         new AttachQueueCommand(new LogIndex(4), new Attachment("q", 7, AttachmentRole.Consumer, 1_000).ToEntry()),
+        new AlterQueueCommand("q", SettingChanges.OfSubscription("ttl=1s"), [CatalogChange.Put(Entry, 3)]),
         new DeleteQueueCommand("q", new LogIndex(4), IfIdle: true),
         new AlterSubscriptionCommand("q", SettingChanges.OfSubscription("ttl=none")),
     ];
@@ -50,6 +51,23 @@ public sealed class CatalogRulesTests
         var (after, result) = CatalogRules.Alter(deleted.Snapshot, put);
 
         Assert.Equal((5, 0), (result.Payload, after.Catalog.SizeBytes));
+    }
+
+    [Theory]
+    [InlineData("ttl=1s", CatalogChange.Absent, ErrorCode.None)]
+    [InlineData("ttl=1s", 3, ErrorCode.CatalogConflict)]
+    [InlineData("discards=dead-letter", CatalogChange.Absent, ErrorCode.InvalidArgument)]
+    public void AlterQueue_ChangesSettingsAndEntriesOrNeither(string setting, long expected, ErrorCode error)
+    {
+        var queue = new SubscriptionInfo("q", "q", new LogIndex(4), 7, 1, [], new() { FailuresMax = 0 });
+        var before = Start.With(Start.Subscriptions.Add("q", queue));
+        var change = SettingChanges.OfSubscription(setting);
+
+        var (after, result) = QueueRules.Alter(before, new("q", change, [CatalogChange.Put(Entry, expected)]));
+
+        Assert.Equal(error, result.Error);
+        Assert.Equal(result.IsOk, after.Subscriptions["q"].Settings != queue.Settings);
+        Assert.Equal(result.IsOk, after.Catalog.Find(Entry.Key) is not null);
     }
 
     [Fact]

@@ -47,6 +47,7 @@ public sealed class MetadataCommandFormatTests
             "18 FinishRestore",
             "19 AlterCatalog AttachQueue CreateQueue DeleteQueue",
             "23 AlterTenant",
+            "24 AlterQueue",
         ];
         Assert.Equal(expected, gated);
     }

@@ -32,6 +32,7 @@ internal static class MetadataCommandSamples
         .With<CreateQueueCommand>("Subscription", static s => Plain(s.Next<CreateSubscriptionCommand>()))
         .With<AlterCatalogCommand>("Guard", static _ => null)
         .With<CreateQueueCommand>("Guard", static _ => null)
+        .With<AlterQueueCommand>("Guard", static _ => null)
         .With<AttachQueueCommand>("Guard", static _ => null)
         .With<DeleteQueueCommand>("Guard", static _ => null)
         .With<AlterSecurityCommand>("Guard", static _ => null)

@@ -30,6 +30,17 @@ internal sealed partial record CreateQueueCommand(
     CreateSubscriptionCommand Subscription,
     IReadOnlyList<CatalogChange> Changes) : CatalogCommand;
 
+/// <summary>Applies the changes and alters a subscription: all or nothing.</summary>
+[Command(135, Level = FeatureLevel.Compatibility, Feature = "altering a queue together with its definition")]
+internal sealed partial record AlterQueueCommand(
+    string Name,
+    [WireCodec(typeof(SubscriptionCodec), Read = nameof(SubscriptionCodec.ReadChange))]
+    SubscriptionSettingsChange Change,
+    IReadOnlyList<CatalogChange> Changes) : CatalogCommand
+{
+    public override (int Level, string What) NeededByValues() => SettingsGate.Needed(Change);
+}
+
 /// <summary>Adds or removes the <see cref="Attachment"/> that an entry encodes. A queue id of zero matches any queue of the name.</summary>
 [Command(92, Level = FeatureLevel.Gateways, Feature = Feature)]
 internal sealed partial record AttachQueueCommand(LogIndex QueueId, CatalogEntry Entry) : CatalogCommand;

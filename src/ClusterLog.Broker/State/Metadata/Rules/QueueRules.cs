@@ -60,6 +60,13 @@ internal static class QueueRules
         return applied.Result.IsOk ? Applied.Done(applied.Snapshot, (long)queue.Id.Value) : applied;
     }
 
+    public static Applied Alter(MetadataSnapshot before, AlterQueueCommand command)
+    {
+        var step = CatalogRules.Change(before, command.Changes);
+        step = step.Result.IsOk ? SubscriptionRules.Alter(step.Snapshot, new(command.Name, command.Change)) : step;
+        return step.Result.IsOk ? step : step with { Snapshot = before };
+    }
+
     /// <summary>Succeeds if the queue is gone already, so that it can be retried.</summary>
     public static Applied Delete(MetadataSnapshot before, DeleteQueueCommand command) =>
         Find(before, command.Name, command.QueueId) is not { } queue ? Applied.Done(before)

@@ -49,6 +49,7 @@ internal static class TenantLimitRules
                 .Concat(Charged(before, create.Changes)),
             AttachQueueCommand attach when before.Catalog.Find(attach.Entry.Key) is null =>
                 [tenants.Of(attach.Entry.Key.Resource)],
+            AlterQueueCommand alter => Charged(before, alter.Changes),
             AlterCatalogCommand alter => Charged(before, alter.Changes),
             AlterSecurityCommand { Change.Action: SecurityAction.AddAcls } alter =>
                 alter.Change.Acls.Select(acl => tenants.Of(acl.ResourceName)),
