@@ -137,7 +137,7 @@ internal sealed class ApiTable
         ApiRoute.Command<CreateSubscriptionRequest, CreateSubscriptionResponse>((request, body) =>
             subscriptions.CreateAsync(request, new(body.Name, body.Topic, body.Starts, body.TopicStarts, body.Settings), body.TimeoutMs)),
         ApiRoute.Async<AlterSubscriptionRequest>(async (request, body) => request.Succeed(new AlterSubscriptionResponse(
-            await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs)))),
+            await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs, body.Changes)))),
         ApiRoute.Command<DeleteSubscriptionRequest, DeleteSubscriptionResponse>((request, body) =>
             body.WithTopic ? queues.DeleteAsync(request, body.Name, body.TimeoutMs) : subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
     ];
