@@ -21,40 +21,55 @@ internal sealed class GatewayListeners(BrokerParts parts)
     private readonly BrokerOptions _options = parts.Options;
     private readonly IPEndPoint[] _amqp = [.. parts.Options.Amqp.Addresses.Select(static one => one.ToEndPoint())];
     private readonly IPEndPoint[] _aws = [.. parts.Options.Aws.Addresses.Select(static one => one.ToEndPoint())];
+    private readonly IPEndPoint[] _management =
+        [.. parts.Options.Amqp.Management.Addresses.Select(static one => one.ToEndPoint())];
 
-    public EndPoint[] EndPoints => [.. _amqp, .. _aws];
+    public EndPoint[] EndPoints => [.. _amqp, .. _management, .. _aws];
 
     public void Configure(KestrelServerOptions kestrel)
     {
         Listen(kestrel, "Amqp", _options.Amqp, _amqp, AmqpTlsRequired, _ => _options.Gateways.AmqpHandler!(kestrel.ApplicationServices));
-        Listen(kestrel, "Aws", _options.Aws, _aws, null, http => connection =>
-        {
-            connection.Features.Set(this);
-            return http(connection);
-        });
+        Listen(kestrel, "Amqp.Management", _options.Amqp.Management, _management, null, Mark(_options.Amqp.Management));
+        Listen(kestrel, "Aws", _options.Aws, _aws, null, Mark(_options.Aws));
     }
 
-    /// <summary>Takes the AWS listener's requests out of the HTTP pipeline, so that neither port serves the other's routes. Call it first.</summary>
+    /// <summary>
+    /// Takes the requests of the gateways' HTTP listeners out of the HTTP pipeline, so that no port serves another's
+    /// routes. Call it first.
+    /// </summary>
     public void Map(WebApplication application)
     {
-        if (_aws.Length == 0)
+        if (_aws.Length == 0 && _management.Length == 0)
         {
             return;
         }
 
-        var handler = _options.Gateways.AwsHandler!(application.Services);
+        var aws = _options.Gateways.AwsHandler?.Invoke(application.Services);
+        var management = _options.Gateways.ManagementHandler?.Invoke(application.Services);
         application.Use(next => context =>
         {
-            if (context.Features.Get<GatewayListeners>() is null)
+            if (context.Features.Get<GatewayListenerOptions>() is not { } listener)
             {
                 return next(context);
             }
 
+            if (listener == _options.Amqp.Management)
+            {
+                return management!(context);
+            }
+
             context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = AwsBodyBytesMax;
-            return handler(context);
+            return aws!(context);
         });
         application.UseRouting();
     }
+
+    private static Func<ConnectionDelegate, ConnectionDelegate> Mark(GatewayListenerOptions listener) =>
+        http => connection =>
+        {
+            connection.Features.Set(listener);
+            return http(connection);
+        };
 
     private void Listen(
         KestrelServerOptions kestrel,
@@ -64,7 +79,9 @@ internal sealed class GatewayListeners(BrokerParts parts)
         byte[]? tlsRequired,
         Func<ConnectionDelegate, ConnectionDelegate> serve)
     {
-        var limit = HttpListenerSetup.Limit(section.ToUpperInvariant(), $"{section}.ConnectionsMax", () => listener.ConnectionsMax, parts.ClientConnections.Refusals);
+        var name = listener == _options.Amqp.Management ? "RabbitMQ management" : section.ToUpperInvariant();
+        var limit = HttpListenerSetup.Limit(
+            name, $"{section}.ConnectionsMax", () => listener.ConnectionsMax, parts.ClientConnections.Refusals);
         Array.ForEach(endPoints, endPoint => kestrel.Listen(endPoint, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;

@@ -14,6 +14,7 @@ internal static class GatewayRules
             o => o.Amqp.MessageBytesMax ?? AmqpSettings.DefaultMessageBytesMax,
             1024,
             AmqpSettings.DefaultMessageBytesMax),
+        .. Listener("Amqp.Management", o => o.Amqp.Management),
         .. Listener("Aws", o => o.Aws),
         new("Aws.Region", o => $"\"{o.Aws.Region}\"", _ => "1 to 32 letters, digits and hyphens",
             o => o.Aws.Region.Length is > 0 and <= 32 && o.Aws.Region.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')),

@@ -30,5 +30,6 @@ internal static class StartFailure
         $"clients {options.ClientListen}, peers {options.PeerListen}, HTTP {options.HttpListen}"
         + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "")
         + (options.Amqp.Listen is { } amqp ? $", AMQP {amqp}" : "")
+        + (options.Amqp.Management.Listen is { } management ? $", RabbitMQ management {management}" : "")
         + (options.Aws.Listen is { } aws ? $", SQS and SNS {aws}" : "");
 }

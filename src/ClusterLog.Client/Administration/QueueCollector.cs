@@ -88,6 +88,7 @@ internal static class QueueCollector
         return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
         {
             Unanswered = queue.Unanswered,
+            Partitions = queue.Partitions,
         };
     }
 }

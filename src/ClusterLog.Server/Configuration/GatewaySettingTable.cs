@@ -13,6 +13,12 @@ internal static class GatewaySettingTable
             "Maximum size of a message's body, as RabbitMQ's max_message_size. A larger one closes its channel. "
             + "Unless it is set, a Limits.RecordBytesMax below 1 MiB or above 16 MiB applies instead.",
             o => o.Amqp.EffectiveMessageBytesMax(o.Limits), (o, v) => o.Amqp.MessageBytesMax = v),
+        Setting.Address("Amqp.Management.Listen", "--amqp-management-listen",
+            "Listen address for RabbitMQ's management HTTP API. Clients expect port 15672, or 15671 with TLS.",
+            o => o.Amqp.Management.Listen, (o, v) => o.Amqp.Management.Listen = v) with { DefaultText = "no listener" },
+        Setting.Number("Amqp.Management.ConnectionsMax", null,
+            "Maximum connections to RabbitMQ's management API. Further ones are closed.",
+            o => o.Amqp.Management.ConnectionsMax, (o, v) => o.Amqp.Management.ConnectionsMax = v),
         Setting.Address("Aws.Listen", "--aws-listen", "Listen address for SQS and SNS clients. Set it on every broker.",
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
         Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",

@@ -21,7 +21,11 @@ internal static class OpenListeners
             (options.HttpListen, !hasApi || options.Authentication.Mode == AuthenticationMode.Required, "Authentication.Mode=required"),
             (options.HttpListen, !hasApi || options.Authorization.Mode == AuthorizationMode.Enforce, "Authorization.Mode=enforce"),
         ];
-        ListenAddress?[] others = [options.Kafka.Listen, options.Amqp.Listen, options.Aws.Listen, .. options.External.Enabled.Select(static one => one.Listen)];
+        ListenAddress?[] others =
+        [
+            options.Kafka.Listen, options.Amqp.Listen, options.Amqp.Management.Listen, options.Aws.Listen,
+            .. options.External.Enabled.Select(static one => one.Listen),
+        ];
         foreach (var address in others.OfType<ListenAddress>())
         {
             protections = [.. protections, .. protections.Where(one => one.Address == options.ClientListen).Select(one => one with { Address = address })];

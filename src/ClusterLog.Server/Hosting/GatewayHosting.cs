@@ -12,7 +12,8 @@ internal static class GatewayHosting
 {
     public static void AddTo(BrokerOptions options)
     {
-        if (options.Amqp.Listen is not null || options.Aws.Listen is not null || options.Push.AllowedDestinations.Length > 0)
+        var hasAmqp = (options.Amqp.Listen ?? options.Amqp.Management.Listen) is not null;
+        if (hasAmqp || options.Aws.Listen is not null || options.Push.AllowedDestinations.Length > 0)
         {
             options.AddHttpServices += services => GatewaySetup.AddServices(
                 services.AddSingleton<ILocalBroker, LocalBroker>(),
@@ -21,12 +22,13 @@ internal static class GatewayHosting
                 options.Push.CaFile);
         }
 
-        if (options.Amqp.Listen is not null)
+        if (hasAmqp)
         {
             options.AddHttpServices += services => AmqpSetup.AddServices(services, new(options.Limits.RecordBytesMax, options.Limits.BytesBufferedMax / 2));
             options.Gateways.AmqpHandler = static services => AmqpSetup.CreateHandler(services);
         }
 
+        ManagementHosting.AddTo(options);
         if (options.Aws is { Listen: not null } aws)
         {
             options.AddHttpServices += services =>

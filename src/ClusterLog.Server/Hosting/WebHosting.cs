@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Web;
@@ -20,17 +21,20 @@ internal static class WebHosting
 
     public static string UrlOf(BrokerOptions options) => $"{(options.Tls.HttpMode == TlsMode.Off ? "http" : "https")}://{options.HttpListen}";
 
+    /// <summary>The names that the Host header of a request to a listener may have.</summary>
+    public static string[] AllowedHostsOf(BrokerOptions options, ListenAddress listener) =>
+    [
+        "localhost", listener.Host, (options.ClientAdvertised ?? options.ClientListen).Host,
+        .. options.Web.AllowedHosts.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+    ];
+
     private static WebOptions ToWebOptions(BrokerOptions options) => new(GatewayHosting.ToGatewayOptions(options))
     {
         Section = "Web",
         Producer = ("http", TimeSpan.FromMilliseconds(2)),
         CookieSuffix = $"{options.BrokerId}-{options.HttpListen.Port}",
         HasConsole = options.Web.Mode == WebMode.Console,
-        AllowedHosts =
-        [
-            "localhost", options.HttpListen.Host, (options.ClientAdvertised ?? options.ClientListen).Host,
-            .. options.Web.AllowedHosts.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
-        ],
+        AllowedHosts = AllowedHostsOf(options, options.HttpListen),
         ConnectionsMax = options.Limits.HttpConnectionsMax * 3 / 4,
         ClientsMax = options.Web.ClientsMax,
         BodyBytesMax = options.Web.BodyBytesMax,

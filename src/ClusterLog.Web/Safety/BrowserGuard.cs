@@ -1,5 +1,4 @@
-using System.Net;
-using ClusterLog.Protocol.Text;
+using ClusterLog.Gateways;
 
 namespace ClusterLog.Web.Safety;
 
@@ -18,11 +17,9 @@ internal sealed class BrowserGuard(RequestDelegate next, WebOptions options)
         headers.XFrameOptions = "DENY";
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (!IsAllowedHost(new HostString($"{request.Headers.Host}").Host.TrimEnd('.')))
+        if (BrowserRules.FindHostRefusal(request, options.AllowedHosts) is { } refusal)
         {
-            throw Forbidden(
-                $"The host '{PrintableText.Shorten(request.Headers.Host.ToString())}' is not allowed. Add its name to "
-                + "the setting Web.AllowedHosts.");
+            throw Forbidden(refusal);
         }
 
         return IsSameOrigin(request) ? next(context) : throw Forbidden("Requests from other web sites are not allowed.");
@@ -44,9 +41,4 @@ internal sealed class BrowserGuard(RequestDelegate next, WebOptions options)
 
         bool HasOrigin(string scheme) => string.Equals(headers.Origin, $"{scheme}://{headers.Host}", StringComparison.OrdinalIgnoreCase);
     }
-
-    // DNS rebinding needs a name, so IP addresses are safe.
-    private bool IsAllowedHost(string host) => IPAddress.TryParse(host, out _) || options.AllowedHosts.Any(allowed => allowed is ['*', ..]
-        ? host.EndsWith(allowed[1..], StringComparison.OrdinalIgnoreCase)
-        : host.Equals(allowed, StringComparison.OrdinalIgnoreCase));
 }

@@ -70,7 +70,11 @@ internal sealed class GatewayCluster : IAsyncDisposable
             Topics = { PartitionsDefault = 1 },
             Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
             Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },
-            Amqp = { Listen = new(Host, cluster.ReservePort()) },
+            Amqp =
+            {
+                Listen = new(Host, cluster.ReservePort()),
+                Management = { Listen = new(Host, cluster.ReservePort()) },
+            },
             Aws = { Listen = new(Host, cluster.ReservePort()) },
         });
         if (isSecure)
@@ -110,6 +114,9 @@ internal sealed class GatewayCluster : IAsyncDisposable
     }
 
     public int AmqpPort(int broker = 1) => Brokers[broker - 1].Options.Amqp.Listen!.Port;
+
+    public string ManagementUrl(int broker = 1) =>
+        $"{(CaFile is null ? "http" : "https")}://{Brokers[broker - 1].Options.Amqp.Management.Listen}";
 
     public string AwsUrl(int broker = 1) => $"{(CaFile is null ? "http" : "https")}://{Brokers[broker - 1].Options.Aws.Listen}";
 

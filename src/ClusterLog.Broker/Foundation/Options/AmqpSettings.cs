@@ -11,6 +11,9 @@ internal sealed class AmqpSettings : GatewayListenerOptions
     /// <summary>The maximum body size; null for the default. A larger message closes its channel.</summary>
     public int? MessageBytesMax { get; set; }
 
+    /// <summary>The listener for RabbitMQ's management HTTP API.</summary>
+    public GatewayListenerOptions Management { get; } = new() { ConnectionsMax = 256 };
+
     /// <summary>By default, a broker limit that was lowered, or raised above 16 MiB, applies to AMQP too.</summary>
     public int EffectiveMessageBytesMax(LimitOptions limits) => MessageBytesMax
         ?? (limits.RecordBytesMax is < ProtocolLimits.RecordBytesMax or > DefaultMessageBytesMax

@@ -15,6 +15,9 @@ internal sealed class GatewaySettings
     /// <summary>Serves AMQP connections, after TLS. The hosting process sets it; not a setting.</summary>
     internal Func<IServiceProvider, ConnectionDelegate>? AmqpHandler { get; set; }
 
+    /// <summary>Serves RabbitMQ's management API. The hosting process sets it; not a setting.</summary>
+    internal Func<IServiceProvider, RequestDelegate>? ManagementHandler { get; set; }
+
     /// <summary>Serves SQS and SNS requests. The hosting process sets it; not a setting.</summary>
     internal Func<IServiceProvider, RequestDelegate>? AwsHandler { get; set; }
 }

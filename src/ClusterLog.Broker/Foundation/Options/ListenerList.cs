@@ -13,6 +13,7 @@ internal static class ListenerList
         ("external clients", options.External.Client.Listen),
         ("external Kafka clients", options.External.Kafka.Listen),
         ("AMQP clients", options.Amqp.Listen),
+        ("RabbitMQ management clients", options.Amqp.Management.Listen),
         ("SQS and SNS clients", options.Aws.Listen),
     ];
 

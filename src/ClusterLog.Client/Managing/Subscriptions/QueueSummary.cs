@@ -23,4 +23,7 @@ public sealed record QueueSummary(
 {
     /// <summary>The partitions whose leaders did not answer. <see cref="Depth"/> leaves them out.</summary>
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
+
+    /// <summary>The progress in the other partitions.</summary>
+    internal IReadOnlyList<SubscriptionProgress> Partitions { get; init; } = [];
 }

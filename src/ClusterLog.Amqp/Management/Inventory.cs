@@ -1,0 +1,46 @@
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
+
+namespace ClusterLog.Amqp.Management;
+
+/// <summary>Lists what the caller may describe in the virtual hosts of a route. The brokers filter the lists.</summary>
+internal static class Inventory
+{
+    public static async Task<IReadOnlyList<QueueSummary>> QueuesAsync(ManagementCall call) =>
+    [
+        .. from queue in await call.Admin.Queues.ListAsync(call.Aborted)
+           where call.Covers(queue.VirtualHost) && !queue.Name.StartsWith(Queue.ReplyTo, StringComparison.Ordinal)
+           select queue,
+    ];
+
+    /// <summary>The declared exchanges and bindings, without the built-in ones.</summary>
+    public static async Task<IReadOnlyList<RouteDefinition>> RoutesAsync(ManagementCall call) =>
+    [
+        .. from route in await call.Admin.Routes.ListAsync(call.Aborted)
+           where VirtualHostOf(route) is { } host && call.Covers(host)
+           select route,
+    ];
+
+    public static async Task<IReadOnlyList<string>> VirtualHostsAsync(ManagementCall call) =>
+        VirtualHostsOf(call, await QueuesAsync(call), await RoutesAsync(call));
+
+    /// <summary>The default virtual host or that of the route, and those that hold something.</summary>
+    public static IReadOnlyList<string> VirtualHostsOf(
+        ManagementCall call, IEnumerable<QueueSummary> queues, IEnumerable<RouteDefinition> routes) =>
+    [
+        .. queues.Select(static queue => queue.VirtualHost)
+            .Concat(routes.Select(VirtualHostOf).OfType<string>())
+            .Append(call.VirtualHostName ?? QueueNames.DefaultVirtualHost)
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
+
+    private static string? VirtualHostOf(RouteDefinition route) => route switch
+    {
+        ExchangeDefinition exchange => exchange.VirtualHost,
+        BindingDefinition binding => binding.VirtualHost,
+        _ => null,
+    };
+}

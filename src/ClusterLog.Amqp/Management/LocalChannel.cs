@@ -1,0 +1,132 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using ClusterLog.Amqp.Connections;
+using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Wire;
+
+namespace ClusterLog.Amqp.Management;
+
+/// <summary>
+/// An AMQP channel without a socket, so that messages take exactly the path of an AMQP client's. Disposing it requeues
+/// the unacknowledged messages. One call at a time.
+/// </summary>
+internal sealed class LocalChannel : IAsyncDisposable
+{
+    private const int Number = 1;
+
+    private readonly Pipe _replies = new(new(pauseWriterThreshold: 0, useSynchronizationContext: false));
+    private readonly ConnectionState _state;
+    private readonly ChannelTable _channels;
+    private readonly CancellationTokenRegistration _aborted;
+    private readonly ITimer _deadline;
+    private readonly Task _writing;
+    private bool _isOpen;
+
+    public LocalChannel(ManagementCall call)
+    {
+        var (gateway, host) = (call.Gateway, call.Host);
+        _state = new(gateway.Options, gateway.Budget, gateway.Time) { User = call.User };
+        _channels = new(_state, host, Number);
+        _aborted = call.Aborted.Register(() => _state.Close(new(ReplyCode.ConnectionForced, "the request has ended")));
+
+        // A publish to a full disk would wait without end.
+        _deadline = gateway.Time.CreateTimer(
+            _ => _state.Close(new(ReplyCode.ConnectionForced, "the request timed out")),
+            null,
+            2 * host.Client.Options.RequestTimeout,
+            Timeout.InfiniteTimeSpan);
+        _writing = _state.Outbox.RunAsync(_replies.Writer, _state.Charge, gateway.Time, CancellationToken.None);
+    }
+
+    /// <summary>Sends a method, and returns the next one that the server sends.</summary>
+    public async Task<(Method Method, FieldReader Fields)> CallAsync(
+        Method method, Action<FrameWriter>? fields = null, Message? content = null)
+    {
+        if (!_isOpen)
+        {
+            _isOpen = true;
+            await CallAsync(Method.ChannelOpen);
+        }
+
+        await SendAsync(method, fields, content);
+        return await ReadMethodAsync();
+    }
+
+    public async Task SendAsync(Method method, Action<FrameWriter>? fields = null, Message? content = null)
+    {
+        var writer = new FrameWriter().Begin(Number, method);
+        fields?.Invoke(writer);
+        writer.End();
+        content?.WriteContent(writer, Number, Frame.BytesMax);
+        var frames = new ReadOnlySequence<byte>(writer.Written);
+        while (Frame.TryRead(ref frames, Frame.BytesMax, out var frame))
+        {
+            var reader = new FieldReader(frame.Payload);
+            await _channels.HandleAsync(frame, frame.Type == Frame.MethodType ? (Method)reader.Long() : method, reader);
+        }
+
+        _channels.Flush();
+    }
+
+    /// <summary>Skips content. Throws the reason if the server closes the channel.</summary>
+    public async Task<(Method Method, FieldReader Fields)> ReadMethodAsync()
+    {
+        var frame = await ReadFrameAsync();
+        while (frame.Type != Frame.MethodType)
+        {
+            frame = await ReadFrameAsync();
+        }
+
+        var fields = new FieldReader(frame.Payload);
+        var method = (Method)fields.Long();
+        return method == Method.ChannelClose
+            ? throw new AmqpException((ReplyCode)fields.Short(), fields.Text().Split(" - ", 2)[^1])
+            : (method, fields);
+    }
+
+    /// <summary>Reads the properties and the body that follow a method.</summary>
+    public async Task ReadContentAsync(Message message)
+    {
+        var body = new byte[message.ReadHeader((await ReadFrameAsync()).Payload.Span)];
+        for (var received = 0; received < body.Length;)
+        {
+            var part = (await ReadFrameAsync()).Payload;
+            part.CopyTo(body.AsMemory(received));
+            received += part.Length;
+        }
+
+        message.Body = body;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _channels.DisposeAsync();
+        await _aborted.DisposeAsync();
+        await _deadline.DisposeAsync();
+        lock (_state.Gate)
+        {
+            _state.Outbox.Complete();
+        }
+
+        await _writing;
+        await _state.Cancelled;
+        _state.Dispose();
+        await _replies.Writer.CompleteAsync();
+        await _replies.Reader.CompleteAsync();
+    }
+
+    private async Task<Frame> ReadFrameAsync()
+    {
+        while (true)
+        {
+            var buffer = (await _replies.Reader.ReadAsync(_state.Closing)).Buffer;
+            var isComplete = Frame.TryRead(ref buffer, int.MaxValue, out var frame);
+            frame = frame with { Payload = frame.Payload.ToArray() };
+            _replies.Reader.AdvanceTo(buffer.Start, isComplete ? buffer.Start : buffer.End);
+            if (isComplete && frame.Channel == Number)
+            {
+                return frame;
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Net;
+using System.Text.Json;
+using System.Threading.RateLimiting;
+using ClusterLog.Amqp.Connections;
+using ClusterLog.Client;
+using ClusterLog.Gateways;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Amqp.Management;
+
+/// <summary>Serves one HTTP request: checks its origin, logs the caller in, runs the route and answers.</summary>
+internal sealed class ManagementEndpoint(
+    ManagementOptions options, AmqpGateway gateway, ILogger<ManagementEndpoint> logger) : IDisposable
+{
+    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = options.BufferedBytesMax });
+
+    public async Task HandleAsync(HttpContext context)
+    {
+        var path = ManagementRoutes.Split(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        ManagementRoute? route = null;
+        ManagementReply reply;
+        try
+        {
+            CheckOrigin(context.Request);
+            var (caller, user) = await LogInAsync(context);
+            using var counted = HttpConnectionQuota.Admit(context, gateway.Broker, caller.Session.User);
+            route = ManagementRoutes.Find(context.Request.Method, path);
+            reply = await RunAsync(context, route, path, caller, user);
+        }
+        catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            if (ManagementException.From(failure) is not { } error)
+            {
+                logger.RequestFailed(failure, route?.Name);
+                error = new(500, "internal_server_error", "The broker's log has the cause.");
+            }
+
+            reply = error.ToReply();
+        }
+
+        await WriteAsync(context, reply, path);
+    }
+
+    public void Dispose() => _memory.Dispose();
+
+    private void CheckOrigin(HttpRequest request)
+    {
+        var refusal = BrowserRules.FindHostRefusal(request, options.AllowedHosts)
+            ?? (BrowserRules.IsFromPage(request) ? "Requests from web pages are not allowed." : null);
+        if (refusal is not null)
+        {
+            throw new ManagementException(403, "forbidden", refusal);
+        }
+    }
+
+    private async Task<(GatewayCaller Caller, string User)> LogInAsync(HttpContext context)
+    {
+        if (!gateway.Broker.IsServing)
+        {
+            throw ManagementException.Unavailable("The broker is starting or stopping.");
+        }
+
+        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (context.Request.Headers.Authorization is not [{ } header, ..])
+        {
+            return (gateway.Callers.Anonymous(address), SecurityNames.Anonymous);
+        }
+
+        var (user, secret) = HttpCredentials.Parse(header) ?? throw new ClusterLogException(
+            ErrorCode.AuthenticationFailed,
+            "The Authorization header must be 'Basic base64(user:password)' or 'Bearer token'.");
+        user = user is "" ? null : user;
+        var caller = await gateway.Callers.LogInAsync(address, user, secret, context.RequestAborted);
+        var known = caller.Session.User;
+        return (caller, known == SecurityNames.Anonymous ? user ?? known : known);
+    }
+
+    private async Task<ManagementReply> RunAsync(
+        HttpContext context, ManagementRoute route, string[] path, GatewayCaller caller, string user)
+    {
+        var query = new ListQuery(context.Request.Query);
+        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = route.BodyBytesMax;
+        var body = await RequestBody.ReadAsync(context, bytes => Reserve(context, bytes));
+
+        // Requests reach different brokers, and each must see what the one before it changed.
+        if (!route.IsLocal && !await gateway.Broker.TrySyncAsync())
+        {
+            throw ManagementException.Unavailable("This broker cannot reach the controller.");
+        }
+
+        using var lease = await gateway.Callers.RentAsync(caller, context.RequestAborted);
+        using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
+        var call = new ManagementCall(route.ParametersOf(path), context)
+        {
+            Options = options,
+            Gateway = gateway,
+            Lease = lease,
+            User = user,
+            BodyBytes = body,
+            Reserve = bytes => Reserve(context, bytes),
+            Aborted = aborted.Token,
+        };
+        try
+        {
+            return query.Apply(await route.HandleAsync(call));
+        }
+        catch (ClusterLogException error) when (!error.IsTransient && !Backpressure.Is(error.Code))
+        {
+            throw call.Explain(error);
+        }
+    }
+
+    private void Reserve(HttpContext context, int bytes) => context.Response.RegisterForDispose(
+        _memory.AttemptAcquire(Math.Min(bytes, options.BufferedBytesMax)) is { IsAcquired: true } share
+            ? share
+            : throw ManagementException.Unavailable(
+                $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again."));
+
+    private static async Task WriteAsync(HttpContext context, ManagementReply reply, string[] path)
+    {
+        var (response, headers) = (context.Response, context.Response.Headers);
+        response.StatusCode = reply.Status;
+        headers.CacheControl = "no-store";
+        headers.XContentTypeOptions = "nosniff";
+        headers.ContentSecurityPolicy = "default-src 'none'; frame-ancestors 'none'";
+        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        headers.Location = reply.Location;
+
+        // .NET clients, such as NServiceBus, send their credentials only after this challenge.
+        headers.WWWAuthenticate = reply.Status == 401 ? "Basic realm=\"RabbitMQ Management\", charset=\"UTF-8\"" : null;
+        headers.Allow = reply.Status == 405 ? ManagementRoutes.MethodsOf(path) : null;
+        if (reply.Body is not null)
+        {
+            var output = JsonSerializer.SerializeToUtf8Bytes(reply.Body);
+            response.ContentType = "application/json";
+            response.ContentLength = output.Length;
+            await response.Body.WriteAsync(output, context.RequestAborted);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Wire;
+
+namespace ClusterLog.Amqp.Management;
+
+/// <summary>Publishes and gets messages.</summary>
+internal static class MessageResource
+{
+    /// <summary>A request for more messages gets this many.</summary>
+    public const int GetCountMax = 1_000;
+
+    /// <summary>A request gets no further message once it has this many bytes.</summary>
+    public const int GetBytesMax = 16 << 20;
+
+    /// <summary>Answers when every copy is committed.</summary>
+    public static async Task<ManagementReply> PublishAsync(ManagementCall call)
+    {
+        var message = MessageJson.Read(ExchangeResource.NameOf(call, "exchange")!, call.Body);
+        await using var channel = new LocalChannel(call);
+        await channel.CallAsync(Method.ConfirmSelect, static fields => fields.Bit(false));
+        var (answer, _) = await channel.CallAsync(
+            Method.BasicPublish,
+            fields => fields.Short(0).Text(message.Exchange).Text(message.RoutingKey).Bit(true),
+            message);
+        return answer == Method.BasicNack
+            ? throw ManagementException.BadRequest("Unable to publish message. Check queue limits.")
+            : ManagementReply.Json(new JsonObject { ["routed"] = answer != Method.BasicReturn });
+    }
+
+    /// <summary>Settles the messages only when all have arrived, so a failure before that loses none.</summary>
+    public static async Task<ManagementReply> GetAsync(ManagementCall call)
+    {
+        var (body, queue) = (call.Body, call.FindName("queue")!);
+        var (settle, requeues) = body.RequiredText("ackmode") switch
+        {
+            "ack_requeue_false" => (Method.BasicAck, false),
+            "reject_requeue_false" => (Method.BasicReject, false),
+            "ack_requeue_true" or "reject_requeue_true" => (Method.BasicReject, true),
+            _ => throw JsonBody.Invalid(
+                "ackmode", "ack_requeue_true, ack_requeue_false, reject_requeue_true or reject_requeue_false"),
+        };
+        var count = Math.Min(NotNegative(body, "count") ?? throw JsonBody.Missing("count"), GetCountMax);
+        var truncate = NotNegative(body, "truncate") ?? long.MaxValue;
+        var prefersText = body.RequiredText("encoding") switch
+        {
+            "auto" => true,
+            "base64" => false,
+            _ => throw JsonBody.Invalid("encoding", "auto or base64"),
+        };
+
+        await using var channel = new LocalChannel(call);
+        await channel.CallAsync(Method.TxSelect);
+        var (messages, tags) = (new JsonArray(), new List<long>());
+        for (var bytes = 0; messages.Count < count && bytes < GetBytesMax;)
+        {
+            var (answer, fields) =
+                await channel.CallAsync(Method.BasicGet, writer => writer.Short(0).Text(queue).Bit(false));
+            if (answer != Method.BasicGetOk)
+            {
+                break;
+            }
+
+            tags.Add(fields.LongLong());
+            var isRedelivered = fields.Bit();
+            var message = new Message(fields.Text(), fields.Text());
+            await channel.ReadContentAsync(message);
+            var size = message.Body.Length + (message.Headers?.Encode().Length ?? 0);
+            call.Reserve(size);
+            bytes += size;
+            var json = MessageJson.Write(message, prefersText, truncate);
+            (json["redelivered"], json["message_count"]) = (isRedelivered, fields.Long());
+            messages.Add(json);
+        }
+
+        foreach (var tag in tags)
+        {
+            await channel.SendAsync(settle, writer => writer.LongLong(tag).Bit(requeues));
+        }
+
+        await channel.CallAsync(Method.TxCommit);
+        return ManagementReply.Json(messages);
+    }
+
+    private static long? NotNegative(JsonBody body, string name) =>
+        body.Integer(name) is var value && value < 0 ? throw JsonBody.Invalid(name, "at least 0") : value;
+}
