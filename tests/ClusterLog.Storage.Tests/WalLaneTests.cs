@@ -47,14 +47,17 @@ public sealed class WalLaneTests
     }
 
     [Fact]
-    public void RunOnce_EntryThatNoFileHolds_FailsInWords()
+    public void RunOnce_EntriesLargerThanTheFiles_GetLargerFilesAndAreRecovered()
     {
         var machine = Start();
-        machine.Engine.Submit(Submissions.Of(machine.Completion, 1, Entries.Make(1, 1, 0, bytes: 70_000)));
+        int[] sizes = [70_000, 10, 300_000, 70_000];
+        var entries = sizes.Select(static (bytes, i) => Entries.Make((ulong)i + 1, 1, i, bytes: bytes)).ToArray();
+        machine.Engine.OpenLog(new GroupId(1)).Append(entries);
+        machine.Engine.Submit(Submissions.Of(machine.Completion, 1, entries));
         machine.RunAll();
-        Assert.Equal(StorageState.Failed, machine.Engine.State);
-        var (_, error) = Assert.Single(machine.Completion.Failed);
-        Assert.Contains("does not fit into an empty WAL file of 65536 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Single(machine.Completion.Durable);
+        machine.Restart(powerLost: true);
+        Entries.AssertSame(entries, ModelGroup.ReadAll(machine.Engine.OpenLog(new GroupId(1))));
     }
 
     [Theory]

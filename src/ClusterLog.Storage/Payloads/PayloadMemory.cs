@@ -16,6 +16,10 @@ internal sealed class PayloadMemory
     /// <summary>What blocks are filled with when they come back, where that is asked for.</summary>
     public const byte Poison = 0xDB;
 
+    // A payload above this, up to LargeSizes times as much, has a block of its own: the next multiple of it.
+    private const int LargeStepBytes = DefaultBlockBytes / 2;
+    private const int LargeSizes = 9;
+
     // Slices begin at multiples of it.
     private const int Alignment = 16;
 
@@ -30,6 +34,9 @@ internal sealed class PayloadMemory
 
     // Those beyond what is kept.
     private readonly SurplusBlocks<PayloadBlock> _surplus = new(static block => block.ReleasePages());
+
+    // The pools of large blocks, by size; made on first use. Whoever admits large payloads bounds them.
+    private readonly PayloadMemory?[] _large = new PayloadMemory?[LargeSizes];
     private readonly long _bytesMax;
     private readonly int _freeBlocksMax;
     private readonly bool _poisons;
@@ -62,7 +69,7 @@ internal sealed class PayloadMemory
     public int BlockBytes { get; }
 
     /// <summary>Bytes of blocks that hold payloads, also where few of them are left.</summary>
-    public long UsedBytes => Interlocked.Read(ref _blocksInUse) * BlockBytes;
+    public long UsedBytes => SharedBytes + _large.Sum(static pool => pool?.UsedBytes ?? 0);
 
     /// <summary>Bytes of blocks that wait to be used again.</summary>
     public long FreeBytes
@@ -77,15 +84,23 @@ internal sealed class PayloadMemory
     }
 
     /// <summary>Counter: bytes of blocks that never came back, for somebody has forgotten a slice; the collector has them.</summary>
-    public long LostBytes => Interlocked.Read(ref _blocksLost) * BlockBytes;
+    public long LostBytes =>
+        (Interlocked.Read(ref _blocksLost) * BlockBytes) + _large.Sum(static pool => pool?.LostBytes ?? 0);
 
     /// <summary>Much of what may be in use is: whoever would take a payload along for long should copy it.</summary>
-    public bool IsCrowded => UsedBytes > _bytesMax / 4 * 3;
+    public bool IsCrowded => SharedBytes > _bytesMax / 4 * 3;
 
-    /// <summary>The memory of one payload, with anything in it. An array of its own where it is long, or blocks are used up.</summary>
+    private long SharedBytes => Interlocked.Read(ref _blocksInUse) * BlockBytes;
+
+    /// <summary>The memory of one payload, with anything in it. An array of its own where it is huge, or blocks are used up.</summary>
     /// <param name="isForFollower">Followers fill separate blocks, so that what a leader holds for a slow peer does not pin their bytes too.</param>
     public Memory<byte> Rent(int bytes, bool isForFollower = false)
     {
+        if (bytes is > LargeStepBytes and <= LargeSizes * LargeStepBytes)
+        {
+            return RentLarge(bytes);
+        }
+
         if (bytes > 0 && bytes <= BlockBytes / 2)
         {
             lock (_gate)
@@ -105,7 +120,7 @@ internal sealed class PayloadMemory
 
     /// <summary>Gives the system the pages of surplus blocks that were not needed since the last call. To be called now and then.</summary>
     /// <returns>Their bytes.</returns>
-    public long Trim() => (long)_surplus.Trim() * BlockBytes;
+    public long Trim() => ((long)_surplus.Trim() * BlockBytes) + _large.Sum(static pool => pool?.Trim() ?? 0);
 
     /// <summary>All slices of a block have ended, and no more are cut from it. Whoever calls has it for himself.</summary>
     internal void Return(PayloadBlock block)
@@ -136,6 +151,25 @@ internal sealed class PayloadMemory
         Interlocked.Increment(ref _blocksLost);
     }
 
+    private Memory<byte> RentLarge(int bytes)
+    {
+        var size = (bytes - 1) / LargeStepBytes;
+        PayloadMemory pool;
+        lock (_gate)
+        {
+            pool = _large[size] ??= new(long.MaxValue, freeBytesMax: 0, (size + 1) * LargeStepBytes, _poisons);
+        }
+
+        lock (pool._gate)
+        {
+            OpenBlock open = default;
+            pool.TryOpen(ref open);
+            var slice = open.Block!.Cut(0, bytes);
+            open.Block.Leave();
+            return slice.Memory;
+        }
+    }
+
     private bool TryOpen(ref OpenBlock open)
     {
         var full = open.Block;
@@ -143,7 +177,7 @@ internal sealed class PayloadMemory
         full?.Leave();
         if (TakeFree() is not { } block)
         {
-            if (UsedBytes + BlockBytes > _bytesMax)
+            if (SharedBytes + BlockBytes > _bytesMax)
             {
                 return false;
             }

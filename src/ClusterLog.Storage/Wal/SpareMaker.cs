@@ -16,6 +16,14 @@ internal sealed class SpareMaker(
     private volatile bool _isFull;
     private volatile bool _isUrgent;
     private int _made;
+    private long _fileBytes = options.WalFileBytes;
+
+    /// <summary>The size of new files. It only grows, and on the lane's thread.</summary>
+    public long FileBytes
+    {
+        get => Volatile.Read(ref _fileBytes);
+        set => Volatile.Write(ref _fileBytes, value);
+    }
 
     /// <summary>The last attempt found no space. Thread-safe.</summary>
     public bool IsFull => _isFull;
@@ -66,6 +74,22 @@ internal sealed class SpareMaker(
         return (free, isOnlyReserved);
     }
 
+    /// <summary>Deletes a spare that was made before the files grew; false if it has the size.</summary>
+    public bool DeleteIfSmaller(string spare, long fileBytes)
+    {
+        using (var file = disk.Open(spare, FileUse.Read))
+        {
+            if (file.Length == fileBytes)
+            {
+                return false;
+            }
+        }
+
+        disk.Delete(spare);
+        disk.SyncDirectory(StorageLayout.WalFolder);
+        return true;
+    }
+
     /// <summary>Makes no attempt for this long.</summary>
     public void Pause(int seconds) => _nextAttemptAt = time.GetTimestamp() + (seconds * time.TimestampFrequency);
 
@@ -83,18 +107,19 @@ internal sealed class SpareMaker(
 
     private bool Create(string path, bool mayReserve, long keptBytes)
     {
-        if (disk.FreeBytes - options.WalFileBytes < keptBytes)
+        var fileBytes = FileBytes;
+        if (disk.FreeBytes - fileBytes < keptBytes)
         {
             throw new DiskFullException(
-                $"{disk.FreeBytes} bytes are free, but a WAL file needs {options.WalFileBytes} and {keptBytes} must "
+                $"{disk.FreeBytes} bytes are free, but a WAL file needs {fileBytes} and {keptBytes} must "
                 + "stay free.");
         }
 
         using var file = disk.Open(path, FileUse.Create);
-        var isOnlyReserved = mayReserve && file.TryReserve(options.WalFileBytes);
+        var isOnlyReserved = mayReserve && file.TryReserve(fileBytes);
         if (!isOnlyReserved)
         {
-            filler.Fill(file, options.WalFileBytes);
+            filler.Fill(file, fileBytes);
         }
 
         file.Sync();

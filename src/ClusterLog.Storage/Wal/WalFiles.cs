@@ -62,7 +62,7 @@ internal sealed class WalFiles
     /// <summary>There is no next file, and no space to make one.</summary>
     public bool IsOutOfFiles => _isOutOfFiles;
 
-    public long FileBytes => _options.WalFileBytes;
+    public long FileBytes => Maker.FileBytes;
 
     /// <summary>Whether the lane's writes are so long that new files are better not filled by writing. Any thread.</summary>
     public bool AreWritesLong
@@ -83,6 +83,9 @@ internal sealed class WalFiles
 
     /// <summary>Called when a next file is ready.</summary>
     public Action Ready { get; set; } = () => { };
+
+    /// <summary>Makes later files at least this large, until the next start. The lane's thread.</summary>
+    public void GrowTo(long fileBytes) => Maker.FileBytes = Math.Max(FileBytes, fileBytes);
 
     /// <summary>Hands out the next file, open and with its header on disk; null when it is not ready.</summary>
     public WalFile? TryTakeNext()
@@ -192,7 +195,7 @@ internal sealed class WalFiles
         var free = Maker.NewName("free");
         _disk.Rename(file.Path, free);
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        if (file.FileBytes == _options.WalFileBytes && file.BytesKept == long.MaxValue)
+        if (file.FileBytes == FileBytes && file.BytesKept == long.MaxValue)
         {
             _spares.Enqueue(free);
         }
@@ -247,10 +250,17 @@ internal sealed class WalFiles
 
     private void Prepare(string spare)
     {
+        var fileBytes = FileBytes;
+        if (fileBytes > _options.WalFileBytes && Maker.DeleteIfSmaller(spare, fileBytes))
+        {
+            _onlyReserved.Remove(spare);
+            return;
+        }
+
         _demand.Add();
         var epoch = _nextEpoch++;
         var page = new byte[WalFileHeader.PageBytes];
-        new WalFileHeader(epoch, _options.WalFileBytes).Write(page);
+        new WalFileHeader(epoch, fileBytes).Write(page);
         using (var file = _disk.Open(spare, FileUse.Write))
         {
             file.WriteAt(0, page);
@@ -260,9 +270,9 @@ internal sealed class WalFiles
         var path = WalPaths.PathOf(epoch);
         _disk.Rename(spare, path);
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        var next = new WalFile(epoch, _options.WalFileBytes, _disk.Open(path, FileUse.WalDirect))
+        var next = new WalFile(epoch, fileBytes, _disk.Open(path, FileUse.WalDirect))
         {
-            Reserved = _onlyReserved.Remove(spare) ? new ReservedRoom(_options.WalFileBytes) : null,
+            Reserved = _onlyReserved.Remove(spare) ? new ReservedRoom(fileBytes) : null,
         };
         lock (_gate)
         {

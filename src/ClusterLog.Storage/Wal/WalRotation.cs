@@ -41,6 +41,7 @@ internal sealed class WalRotation(
     /// <summary>Goes on in the next file; false when there is none yet.</summary>
     public bool TryRoll(bool hasHeldWork)
     {
+        files.GrowTo(writer.FileBytesNeeded);
         var next = files.TryTakeNext();
         _waitingSince ??= Stopwatch.GetTimestamp();
         if (next is null)
@@ -84,7 +85,7 @@ internal sealed class WalRotation(
         }
 
         var headBytes = WalBlockHeader.SizeBytes + groups.HeadBytesMax + FileListRecord.RecordBytes(_sealed.Count);
-        if (newest.FileBytes != files.FileBytes
+        if (newest.FileBytes < files.FileBytes
             || newest.Position + AlignedBuffer.RoundUp(headBytes) > newest.FileBytes)
         {
             return false;

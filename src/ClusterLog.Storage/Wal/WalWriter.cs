@@ -45,6 +45,9 @@ internal sealed class WalWriter(
 
     public ulong NextSequence { get; private set; } = nextSequence;
 
+    /// <summary>The size that later files need, after a record was too large for the current one; else 0.</summary>
+    public long FileBytesNeeded { get; private set; }
+
     /// <summary>The longest that the lane's thread may wait before it calls <see cref="WalLane.RunOnce"/> again.</summary>
     public TimeSpan IdleWait
     {
@@ -92,11 +95,14 @@ internal sealed class WalWriter(
         var end = Current!.FileBytes - (ReserveBytes(Current) / (freesSpace ? 2 : 1));
         if (Current.Position + AlignedBuffer.RoundUp(length) > end)
         {
-            // The next file is no larger: rolling on would never end.
-            return _afterHead + AlignedBuffer.RoundUp(WalBlockHeader.SizeBytes + bytes) <= end
-                ? Fit.NotInFile
-                : throw new InvalidOperationException(
-                    $"A record of {bytes} bytes does not fit into an empty WAL file of {Current.FileBytes} bytes.");
+            var needed = _afterHead + AlignedBuffer.RoundUp(WalBlockHeader.SizeBytes + bytes);
+            if (needed > end)
+            {
+                // Not even an empty file of this size holds it. The larger ones hold two such records.
+                FileBytesNeeded = AlignedBuffer.RoundUp((2 * needed) + (needed / 4));
+            }
+
+            return Fit.NotInFile;
         }
 
         return length > BlockBytesMax && Block.RecordCount > 0 ? Fit.NotInBlock : Fit.Yes;
