@@ -36,6 +36,9 @@ public static class ProtocolLimits
     /// </summary>
     public const int ProduceOverheadBytesMax = 512;
 
+    /// <summary>Above this size, frames wait for a broker's budget, and a record has a batch of its own.</summary>
+    internal const int LargeBytesMin = 2 * 1024 * 1024;
+
     /// <summary>Maximum records that a peek without batches lists.</summary>
     internal const int PeekedOffsetsMax = 100_000;
 

@@ -37,7 +37,8 @@ public static class TopicSetting
     public const string TombstoneGrace = "tombstone.grace";
 
     /// <summary>
-    /// Maximum encoded record size, up to the broker's <c>Limits.RecordBytesMax</c>; <c>-1</c> uses that limit. A
+    /// Maximum encoded record size; <c>-1</c> uses the broker's <c>Limits.RecordBytesMax</c>. It can exceed that limit,
+    /// up to 17 MiB, which takes effect at feature level 24. A
     /// larger record fails its batch with <c>RecordTooLarge</c>, and the .NET producer resends the rest. The limit
     /// does not apply to dead letters or to records that are already stored.
     /// </summary>

@@ -81,6 +81,12 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
         {
             output.Write(_fields.AsSpan(copied, position - copied));
             copied = position;
+            if (output is FrameBuffer other)
+            {
+                other.AppendBulk(bytes);
+                continue;
+            }
+
             foreach (var segment in bytes)
             {
                 if (output is TransportWriter transport)
@@ -95,6 +101,31 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
         }
 
         output.Write(_fields.AsSpan(copied, _written - copied));
+    }
+
+    /// <summary>The frame's bytes in pieces of at most this size, without a copy. Valid until it changes.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Split(int pieceBytes)
+    {
+        List<ReadOnlyMemory<byte>> segments = [];
+        var copied = 0;
+        foreach (var (position, bytes) in _bulks)
+        {
+            segments.Add(_fields.AsMemory(copied, position - copied));
+            copied = position;
+            foreach (var segment in bytes)
+            {
+                segments.Add(segment);
+            }
+        }
+
+        segments.Add(_fields.AsMemory(copied, _written - copied));
+        foreach (var segment in segments)
+        {
+            for (var start = 0; start < segment.Length; start += pieceBytes)
+            {
+                yield return segment.Slice(start, Math.Min(pieceBytes, segment.Length - start));
+            }
+        }
     }
 
     /// <summary>Adds the checksum (CRC32C, little-endian) of the frame's bytes so far behind them.</summary>

@@ -33,7 +33,7 @@ internal static class FrameReader
             return FrameStatus.NeedMoreData;
         }
 
-        var length = isBigEndian ? BinaryPrimitives.ReverseEndianness(ReadPrefix(buffer)) : ReadPrefix(buffer);
+        var length = PeekLength(buffer, isBigEndian);
         if (length == 0)
         {
             return FrameStatus.Malformed;
@@ -53,6 +53,11 @@ internal static class FrameReader
         buffer = buffer.Slice(frame.End);
         return FrameStatus.Complete;
     }
+
+    /// <summary>The length of the frame with which a buffer begins; 0 while its prefix is incomplete.</summary>
+    public static uint PeekLength(in ReadOnlySequence<byte> buffer, bool isBigEndian) => buffer.Length < PrefixBytes ? 0
+        : isBigEndian ? BinaryPrimitives.ReverseEndianness(ReadPrefix(buffer))
+        : ReadPrefix(buffer);
 
     private static uint ReadPrefix(in ReadOnlySequence<byte> buffer)
     {

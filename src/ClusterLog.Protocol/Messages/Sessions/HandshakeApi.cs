@@ -17,6 +17,13 @@ internal sealed partial record HandshakeRequest(string ClientName, string Client
     /// </summary>
     [WireOptional]
     public bool WantsIds { get; init; }
+
+    /// <summary>
+    /// The largest frame that the client accepts. Setting it enables
+    /// <see href="docs/reference/protocol/README.md#large-records">large records</see>.
+    /// </summary>
+    [WireOptional]
+    public int ResponseBytesMax { get; init; }
 }
 
 /// <summary>Identifies the broker, its limits and its APIs.</summary>
@@ -45,6 +52,15 @@ internal sealed partial record HandshakeResponse(
     /// </summary>
     [WireOptional]
     public int LargeBatches { get; init; }
+
+    /// <summary>Maximum size of a request frame that holds one record. Needs <c>responseBytesMax</c>.</summary>
+    [WireOptional]
+    public int LargeFrameBytesMax { get; init; }
+
+    /// <summary>The size above which a batch of this many records must not be sent.</summary>
+    public int FrameBytesMaxFor(int records) => records == 1
+        ? Math.Max(FrameBytesMax, LargeFrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax)
+        : FrameBytesMax;
 
     /// <summary>Whether the broker withholds its identity until the client logs in and repeats the handshake.</summary>
     public bool NeedsLogin => BrokerId == 0;

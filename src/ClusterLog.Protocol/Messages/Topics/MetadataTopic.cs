@@ -17,4 +17,8 @@ internal sealed partial record MetadataTopic(
     /// <summary>The topic's id. Needs <c>wantsIds</c>.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>The topic's record size limit if it has one above 1 MiB, else 0. Needs <c>responseBytesMax</c>.</summary>
+    [WireOptional]
+    public int RecordBytesMax { get; init; }
 }
