@@ -17,4 +17,27 @@ internal readonly record struct OutboundFrame(GroupId Group, object Content, lon
         message is AppendRequest append && append.Entries.CopyCrowded() is { } copies
             ? new OutboundFrame(group, append with { Entries = copies }, sizeBytes)
             : new OutboundFrame(group, message, sizeBytes);
+
+    /// <summary>Takes a share of each payload, in the turn of the shard that sends it.</summary>
+    /// <exception cref="InvalidOperationException">A payload is gone.</exception>
+    public void Retain()
+    {
+        var entries = Entries;
+        for (var i = 0; i < entries.Count; i++)
+        {
+            PayloadSlice.Share(entries[i]);
+        }
+    }
+
+    /// <summary>Gives back those shares, and the message. Once.</summary>
+    public void Release()
+    {
+        var entries = Entries;
+        for (var i = 0; i < entries.Count; i++)
+        {
+            PayloadSlice.Of(entries[i].Payload)?.GiveBack();
+        }
+
+        (Content as RaftMessage)?.GiveBack();
+    }
 }

@@ -1,6 +1,3 @@
-using ClusterLog.Raft;
-using ClusterLog.Storage.Payloads;
-
 namespace ClusterLog.Broker.Replication.Peers;
 
 /// <summary>
@@ -22,12 +19,7 @@ internal sealed class OutboundFrames
     /// <exception cref="InvalidOperationException">A payload is gone.</exception>
     public void Add(in OutboundFrame frame)
     {
-        var entries = frame.Entries;
-        for (var i = 0; i < entries.Count; i++)
-        {
-            PayloadSlice.Share(entries[i]);
-        }
-
+        frame.Retain();
         _frames.Add(frame);
     }
 
@@ -36,14 +28,7 @@ internal sealed class OutboundFrames
     {
         while (_firstHeld < position)
         {
-            var frame = _frames[_firstHeld++];
-            var entries = frame.Entries;
-            for (var i = 0; i < entries.Count; i++)
-            {
-                PayloadSlice.Of(entries[i].Payload)?.GiveBack();
-            }
-
-            (frame.Content as RaftMessage)?.GiveBack();
+            _frames[_firstHeld++].Release();
         }
     }
 

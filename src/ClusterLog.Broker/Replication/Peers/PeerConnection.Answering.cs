@@ -47,7 +47,7 @@ internal sealed partial class PeerConnection
 
     private void Respond(PeerResponse response)
     {
-        if (PeerFrameWriter.SizeBound(response) > _mesh.Options.PeerFrameBytesMax)
+        if (!Fits(response))
         {
             var error = $"the response of {response.Body.Length} bytes exceeds the maximum frame size";
             response = response with { Error = error, Body = default };

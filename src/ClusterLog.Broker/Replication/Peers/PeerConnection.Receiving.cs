@@ -20,6 +20,7 @@ internal sealed partial class PeerConnection
     private readonly SocketFairness _fairness;
     private readonly SpareMessages _spares = new();
     private readonly SnapshotJoiner _joiner = new();
+    private readonly FrameJoiner _frameJoiner;
 
     private async Task RunReceivingAsync()
     {
@@ -127,7 +128,20 @@ internal sealed partial class PeerConnection
             return "a frame was corrupted in transit: checksum mismatch";
         }
 
+        return Handle(frame, isJoined: false);
+    }
+
+    private string? Handle(ReadOnlySequence<byte> frame, bool isJoined)
+    {
         var content = PeerFrameReader.Read(frame, Peer, _self, out var group, out var error, _spares);
+        if (content is FramePart piece)
+        {
+            ReadOnlyMemory<byte> whole = default;
+            var fault = isJoined ? "the peer sent a frame part within a frame part" : _frameJoiner.Add(piece, out whole);
+            PayloadSlice.Discard(frame.First);
+            return whole.IsEmpty ? fault : Handle(new(whole), isJoined: true);
+        }
+
         if (content is not AppendRequest append || !HoldsData(append))
         {
             // Nothing refers to it any more.

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -8,6 +9,22 @@ internal sealed partial class PeerConnection
     // What is encoded before the socket gets it: large enough that heartbeats of many groups leave in one write, small
     // enough that the first bytes are on their way while the next are encoded.
     private const long FlushBytes = 1 << 20;
+
+    private bool IsSentInParts(GroupId group, object content, long size) =>
+        Hello.Levels.Highest >= FeatureLevel.Compatibility && size <= FrameJoiner.FrameBytesMax
+        && _large.Takes(group, content, size);
+
+    private bool Fits(object content) => PeerFrameWriter.SizeBound(content) is var size
+        && (size <= _mesh.Options.PeerFrameBytesMax || IsSentInParts(default, content, size));
+
+    private bool TrySendInParts(in OutboundFrame frame)
+    {
+        var added = _large.TryAdd(frame);
+
+        // Wakes the send loop, which then takes the parts one by one.
+        TrySendControl(PeerPing.Instance);
+        return added;
+    }
 
     private async Task RunSendingAsync()
     {
@@ -50,6 +67,7 @@ internal sealed partial class PeerConnection
 
                 frames.Clear();
                 _splitter.QueueNext();
+                _large.QueueNext();
             }
         }
         finally

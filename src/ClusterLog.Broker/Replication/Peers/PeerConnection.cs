@@ -22,6 +22,7 @@ internal sealed partial class PeerConnection : IDisposable
     private readonly bool _hasChecksums;
     private readonly PeerOutbound _outbound;
     private readonly SnapshotSplitter _splitter;
+    private readonly FrameSplitter _large;
     private readonly PeerRequestTable _requests;
     private readonly PeerFailureDetector _detector;
     private readonly CancellationTokenSource _ending = new();
@@ -44,6 +45,8 @@ internal sealed partial class PeerConnection : IDisposable
         _name = $"broker {Peer}";
         _outbound = new PeerOutbound(mesh.Options.OutboundBytesMax, mesh.Options.ControlBytesMax);
         _splitter = new SnapshotSplitter(_outbound, mesh.Options.PeerFrameBytesMax);
+        _large = new FrameSplitter(_outbound, mesh.Options.OutboundBytesMax);
+        _frameJoiner = new FrameJoiner(mesh.Payloads);
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
         _fairness = new SocketFairness(mesh.Time);
@@ -62,7 +65,7 @@ internal sealed partial class PeerConnection : IDisposable
     public string RemoteEndPoint => _context.RemoteEndPoint?.ToString() ?? "unknown";
 
     /// <summary>The bytes that wait to be sent.</summary>
-    public long OutboundBytes => _outbound.Bytes;
+    public long OutboundBytes => _outbound.Bytes + _large.Bytes;
 
     /// <summary>Why it ended; null while it lives.</summary>
     public string? EndReason => Volatile.Read(ref _endReason);
@@ -91,6 +94,8 @@ internal sealed partial class PeerConnection : IDisposable
         {
             Abort("the connection has ended");
             await sending;
+            _large.Dispose();
+            _frameJoiner.Abandon();
             await _ending.CancelAsync();
             await FinishAnswersAsync();
             _requests.Close(_name, EndReason!);
@@ -131,6 +136,7 @@ internal sealed partial class PeerConnection : IDisposable
     public void Dispose()
     {
         _detector.Dispose();
+        _large.Dispose();
         _ending.Dispose();
     }
 
@@ -138,7 +144,14 @@ internal sealed partial class PeerConnection : IDisposable
     public void Send(GroupId group, RaftMessage message)
     {
         var size = PeerFrameWriter.SizeBound(message);
-        if (size > _mesh.Options.PeerFrameBytesMax && size <= SnapshotJoiner.StateBytesMax
+        if (IsSentInParts(group, message, size))
+        {
+            if (!TrySendInParts(OutboundFrame.Of(group, message, size)))
+            {
+                _counters.CountDroppedOutboundFull();
+            }
+        }
+        else if (size > _mesh.Options.PeerFrameBytesMax && size <= SnapshotJoiner.StateBytesMax
             && message is InstallSnapshotRequest install && Hello.Levels.Highest >= FeatureLevel.Resilience)
         {
             _splitter.Add(group, install);
@@ -200,7 +213,7 @@ internal sealed partial class PeerConnection : IDisposable
         try
         {
             var request = new PeerRequest(id, body);
-            if (PeerFrameWriter.SizeBound(request) > _mesh.Options.PeerFrameBytesMax || !TrySendControl(request))
+            if (!Fits(request) || !TrySendControl(request))
             {
                 throw new PeerUnavailableException(
                     $"The send queue to {_name} is too full for a request of {body.Length} bytes.",
@@ -252,6 +265,11 @@ internal sealed partial class PeerConnection : IDisposable
     private bool TrySendControl(object content)
     {
         var frame = new OutboundFrame(default, content, PeerFrameWriter.SizeBound(content));
+        if (IsSentInParts(default, content, frame.SizeBytes))
+        {
+            return TrySendInParts(frame);
+        }
+
         var added = _outbound.TryAdd(frame, isControl: true);
         _outbound.Flush();
         return added;

@@ -22,6 +22,9 @@ internal sealed record PeerResponse(uint CorrelationId, string? Error, ReadOnlyM
 /// <summary>A part of the state of a snapshot that exceeds a frame.</summary>
 internal sealed record SnapshotPart(int TotalBytes, int Position, ReadOnlyMemory<byte> Bytes);
 
+/// <summary>A part of a large frame. The parts of one frame are sent in order, with other frames in between.</summary>
+internal sealed record FramePart(int TotalBytes, int Position, ReadOnlyMemory<byte> Bytes);
+
 /// <summary>The sender will not talk to the receiver, and closes.</summary>
 internal sealed record PeerRefused(string Reason)
 {

@@ -73,7 +73,7 @@ internal sealed class PeerFrameAssembler
         // Short appends carry no batch: most only tell how far the leader has committed.
         var inPlace = type == PeerFrameType.AppendRequest
             ? length < RaftMessageReader.SlicedBytesMin
-            : type is not (PeerFrameType.InstallSnapshot or PeerFrameType.SnapshotPart
+            : type is not (PeerFrameType.InstallSnapshot or PeerFrameType.SnapshotPart or PeerFrameType.FramePart
                 or PeerFrameType.Request or PeerFrameType.Response);
         if (inPlace && buffer.Length - _prefixBytes >= length)
         {
@@ -87,7 +87,7 @@ internal sealed class PeerFrameAssembler
             return FrameStatus.NeedMoreData;
         }
 
-        _partial = type == PeerFrameType.AppendRequest && _payloads is not null
+        _partial = type is PeerFrameType.AppendRequest or PeerFrameType.FramePart && _payloads is not null
             ? _payloads.Rent((int)length, isForFollower: true)
             : GC.AllocateUninitializedArray<byte>((int)length);
         (_isFilling, _filled) = (true, 0);

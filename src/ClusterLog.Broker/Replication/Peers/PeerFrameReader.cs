@@ -75,7 +75,7 @@ internal static class PeerFrameReader
         PeerFrameType.Join => 12,
         PeerFrameType.Joined => 5,
         PeerFrameType.FenceQuery => 4,
-        PeerFrameType.SnapshotPart => 4,
+        PeerFrameType.SnapshotPart or PeerFrameType.FramePart => 4,
         _ => 0,
     };
 
@@ -165,6 +165,7 @@ internal static class PeerFrameReader
             reader.ReadUInt32(), reader.ReadStringOrNil(), reader.ReadBinary().First),
         PeerFrameType.SnapshotPart => new SnapshotPart(
             reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
+        PeerFrameType.FramePart => new FramePart(reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
         _ => PeerPing.Instance,
     };
 

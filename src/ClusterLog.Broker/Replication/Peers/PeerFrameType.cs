@@ -18,6 +18,7 @@ namespace ClusterLog.Broker.Replication.Peers;
 ///  7 Joined           [7, clusterId, incarnation, founderIds "1,2,3", members "1=host:port,..."]
 ///  8 FenceQuery       [8, brokerId, clusterId, directoryId]          instead of Hello; answered by Refused
 ///  9 SnapshotPart     [9, totalBytes, position, bytes bin]           the state of the next InstallSnapshot without one
+/// 10 FramePart        [10, totalBytes, position, bytes bin]          of a large frame, without length and checksums
 /// 16 PreVoteRequest   [16, raft.., lastIndex, lastTerm]
 /// 17 PreVoteResponse  [17, raft.., granted]
 /// 18 VoteRequest      [18, raft.., lastIndex, lastTerm, isTransfer]
@@ -47,6 +48,7 @@ internal enum PeerFrameType : byte
     Joined = 7,
     FenceQuery = 8,
     SnapshotPart = 9,
+    FramePart = 10,
     PreVoteRequest = 16,
     PreVoteResponse = 17,
     VoteRequest = 18,

@@ -33,6 +33,7 @@ internal sealed class PeerFrameWriter : IDisposable
         AppendRequest append => SizeBound(append),
         InstallSnapshotRequest install => SizeBound(install.Snapshot),
         SnapshotPart part => FixedBytesMax + (long)part.Bytes.Length,
+        FramePart part => FixedBytesMax + (long)part.Bytes.Length,
         PeerLeaders leaders => FixedBytesMax + ((long)LeaderBytesMax * leaders.Leaders.Count),
         PeerRequest request => FixedBytesMax + (long)request.Body.Length,
         PeerResponse response => FixedBytesMax + (long)response.Body.Length + (3L * (response.Error?.Length ?? 0)),
@@ -53,10 +54,10 @@ internal sealed class PeerFrameWriter : IDisposable
                 WriteInstallSnapshot(ref writer, group, install);
                 break;
             case SnapshotPart part:
-                WriteHeader(ref writer, 4, PeerFrameType.SnapshotPart);
-                writer.Write(part.TotalBytes);
-                writer.Write(part.Position);
-                WriteBody(ref writer, part.Bytes);
+                WritePart(ref writer, PeerFrameType.SnapshotPart, part.TotalBytes, part.Position, part.Bytes);
+                break;
+            case FramePart part:
+                WritePart(ref writer, PeerFrameType.FramePart, part.TotalBytes, part.Position, part.Bytes);
                 break;
             case RaftMessage message:
                 RaftMessageWriter.Write(ref writer, group, message);
@@ -130,6 +131,14 @@ internal sealed class PeerFrameWriter : IDisposable
         }
 
         WriteBody(ref writer, snapshot.State);
+    }
+
+    private void WritePart(ref WireWriter writer, PeerFrameType type, int total, int position, ReadOnlyMemory<byte> bytes)
+    {
+        WriteHeader(ref writer, 4, type);
+        writer.Write(total);
+        writer.Write(position);
+        WriteBody(ref writer, bytes);
     }
 
     private void WriteControl(ref WireWriter writer, object content)
