@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.Connections;
 /// <summary>
 /// One client's connection, of any protocol with length-prefixed frames. Dispatches frames in order, and applies backpressure and timeouts.
 /// </summary>
-internal abstract class FramedConnection
+internal abstract partial class FramedConnection
 {
     private readonly ConnectionContext _transport;
     private readonly bool _isBigEndian;
@@ -164,7 +164,20 @@ internal abstract class FramedConnection
             }
 
             var (takenBytes, partialBytes) = (read.Buffer.Length - buffer.Length, buffer.Length);
-            input.AdvanceTo(buffer.Start, buffer.End);
+            var nextBytes = FrameReader.PeekLength(buffer, _isBigEndian);
+            if (nextBytes > ProtocolLimits.LargeBytesMin && !read.IsCompleted)
+            {
+                input.AdvanceTo(buffer.GetPosition(FrameReader.PrefixBytes));
+                (takenBytes, partialBytes) = (takenBytes + nextBytes, 0);
+                if (!await TakeLargeFrameAsync(input, (int)nextBytes))
+                {
+                    return;
+                }
+            }
+            else
+            {
+                input.AdvanceTo(buffer.Start, buffer.End);
+            }
 
             // Between frames, before the time of the next one counts.
             await (takenBytes > 0 ? Caller.ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
@@ -185,10 +198,7 @@ internal abstract class FramedConnection
         goesOn = true;
         while (goesOn)
         {
-            var frameBytesMax = IsEstablished
-                ? Services.Options.Limits.FrameBytesMax
-                : Services.Options.Limits.HandshakeFrameBytesMax;
-            var rest = buffer;
+            var (frameBytesMax, rest) = (FrameBytesMax, buffer);
             var status = FrameReader.TryReadFrame(ref rest, frameBytesMax, out var frame, _isBigEndian);
             if (status == FrameStatus.NeedMoreData)
             {
@@ -254,20 +264,6 @@ internal abstract class FramedConnection
 
         _partialFrameBytes = bytes;
         return true;
-    }
-
-    /// <summary>What follows a frame that cannot be taken cannot be found: says why, and the connection ends.</summary>
-    private void Refuse(FrameStatus status, int frameBytesMax)
-    {
-        var (code, message) = status == FrameStatus.TooLarge
-            ? (
-                ErrorCode.FrameTooLarge,
-                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
-                $"The frame is too large: a frame has at most {frameBytesMax} bytes"
-                + (IsEstablished ? "." : HasShakenHands ? " before login." : " before the handshake."))
-            : (ErrorCode.MalformedRequest, "The frame length is 0; a request has at least 1 byte.");
-        Services.Metrics.ConnectionClosedByBroker(status == FrameStatus.TooLarge ? "frame_too_large" : "malformed");
-        Refuse(code, message);
     }
 
     private bool IsOver(long now, long since, TimeSpan limit) =>

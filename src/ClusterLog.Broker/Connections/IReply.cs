@@ -6,6 +6,9 @@ namespace ClusterLog.Broker.Connections;
 /// <summary>A response that waits to be written.</summary>
 internal interface IReply
 {
+    /// <summary>Whether it is written in pieces, so that the transport never buffers a copy of all of it.</summary>
+    bool IsLarge => false;
+
     void Write(IBufferWriter<byte> output, FrameBuffer scratch);
 
     /// <summary>Called once, when it is sent or dropped. Releases its memory and its place in the window.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
@@ -84,6 +85,16 @@ internal sealed class ReplyWriter
             isLast = _isComplete;
             while (_replies.Reader.TryRead(out var reply))
             {
+                if (reply.IsLarge)
+                {
+                    if (!await WriteInPiecesAsync(reply, scratch))
+                    {
+                        return;
+                    }
+
+                    continue;
+                }
+
                 _written.Add(reply);
                 reply.Write(_output, scratch);
                 if (_output.UnflushedBytes >= FlushBytes && !await FlushAsync())
@@ -96,6 +107,30 @@ internal sealed class ReplyWriter
             {
                 return;
             }
+        }
+    }
+
+    private async Task<bool> WriteInPiecesAsync(IReply reply, FrameBuffer scratch)
+    {
+        try
+        {
+            using var whole = new FrameBuffer();
+            reply.Write(whole, scratch);
+            foreach (var piece in whole.Split(FlushBytes))
+            {
+                _output.Write(piece.Span);
+                if (!await FlushAsync())
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+        finally
+        {
+            scratch.Reset();
+            reply.Leave(_window);
         }
     }
 

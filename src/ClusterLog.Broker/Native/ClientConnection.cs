@@ -14,6 +14,8 @@ internal sealed class ClientConnection(ConnectionContext transport, RequestDispa
     /// <summary>Requests of this connection whose replies have been written.</summary>
     public Spares<ClientRequest> SpareRequests { get; } = new(services.Options.Limits.RequestsInFlightPerConnectionMax);
 
+    protected override bool SendsLargeFrames => Caller.KnowsLargeRecords;
+
     protected override bool Dispatch(in ReadOnlySequence<byte> frame) => dispatcher.Dispatch(this, frame);
 
     protected override void Refuse(ErrorCode code, string message)

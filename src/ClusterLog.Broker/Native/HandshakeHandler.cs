@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
@@ -30,6 +31,13 @@ internal sealed class HandshakeHandler(ClientServices services)
         request.Caller.WantsIds = body.WantsIds;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
+
+        // A client that does not say what it accepts is taken to match the broker, as it had to before it could say.
+        request.Caller.KnowsLargeRecords = body.ResponseBytesMax > 0;
+        var responseBytesMax = body.ResponseBytesMax > 0
+            ? body.ResponseBytesMax
+            : Math.Max(options.Limits.FrameBytesMax, ProtocolLimits.FrameBytesMax);
+        request.Caller.BatchBytesMax = responseBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
         if (request.Connection.Login is { IsPending: true })
         {
             // The APIs are listed so that clients without login support get as far as AuthenticationRequired.
@@ -48,6 +56,7 @@ internal sealed class HandshakeHandler(ClientServices services)
         {
             TimeMs = time?.UnixMs ?? 0,
             LargeBatches = body.WantsIds && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Distance ? LargeBatches.Remembered : 0,
+            LargeFrameBytesMax = request.Caller.KnowsLargeRecords ? options.Limits.LargeFrameBytesMax : 0,
         });
     }
 }

@@ -12,6 +12,8 @@ internal abstract class Reply(ClientRequest request) : IReply
 {
     public ClientRequest Request { get; } = request;
 
+    public bool IsLarge => Request.HoldsLargeResponse;
+
     public abstract void Write(IBufferWriter<byte> output, FrameBuffer scratch);
 
     public void Leave(RequestWindow window)

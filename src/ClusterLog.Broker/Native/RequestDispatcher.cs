@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
@@ -32,7 +33,7 @@ internal sealed class RequestDispatcher : IClientProtocol
         _limits = new WireLimits
         {
             StringBytesMax = StringBytesMax,
-            BinaryBytesMax = services.Options.Limits.FrameBytesMax,
+            BinaryBytesMax = services.Options.Limits.LargeFrameBytesMax,
             CollectionCountMax = CollectionCountMax,
         };
         _apis = new ApiTable(services);
@@ -96,8 +97,19 @@ internal sealed class RequestDispatcher : IClientProtocol
         return StartWithinQuota(ref reader, request, frame.Length);
     }
 
+    // A produce request is held to its topic's limit, which waits for the level too.
+    private bool CarriesLargeRecords(ApiKey api) => api == ApiKey.Produce
+        || (api == ApiKey.ImportPartition && _services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility);
+
     private bool StartWithinQuota(ref WireReader reader, ClientRequest request, long bytes)
     {
+        var frameBytesMax = _services.Options.Limits.FrameBytesMax;
+        if (bytes > frameBytesMax && !CarriesLargeRecords(request.Header.Api))
+        {
+            request.Fail(ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes; found {bytes}.");
+            return true;
+        }
+
         if (ApiQuotas.ClassOf(request.Header.Api) is { } kind)
         {
             if (!request.Caller.Quota.TryConnect(request))

@@ -37,6 +37,12 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Whether responses carry cluster and topic ids.</summary>
     public bool WantsIds { get; set; }
 
+    /// <summary>Whether a native client's handshake has enabled large records.</summary>
+    public bool KnowsLargeRecords { get; set; }
+
+    /// <summary>The largest batch that fits into a frame which the client accepts.</summary>
+    public int BatchBytesMax { get; set; } = int.MaxValue;
+
     /// <summary>What the client has called itself.</summary>
     public string ClientName { get; set => (field, ForwardedHost) = (value, GatewayName.CallerOf(value)); } = string.Empty;
 

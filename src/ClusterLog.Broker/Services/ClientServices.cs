@@ -73,6 +73,9 @@ internal sealed class ClientServices
     /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
     public required ByteBudget BytesBuffered { get; init; }
 
+    public LargeBudgets Large =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Options.Limits, Time));
+
     public LoginTickets Tickets => LazyInitializer.EnsureInitialized(
         ref field, () => new(Options.BrokerId, Peers, () => Metadata.Snapshot.Brokers.Keys, Time));
 

@@ -20,6 +20,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 
     private ProduceResult _response;
     private int _bytes;
+    private int _largeBytes;
     private ProduceShare.Entry _inWindow;
     private TopicTraffic? _traffic;
 
@@ -34,6 +35,10 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     {
         (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false, Backlog: null, Offsets: []));
         _inWindow = request.Caller.ProduceShare.Enter(bytes);
+        if (bytes > ProtocolLimits.LargeBytesMin)
+        {
+            Services.Large.Commits.Add(_largeBytes = bytes);
+        }
     }
 
     public void Succeed(long baseOffset, bool isDuplicate)
@@ -52,7 +57,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 
     public void Hold()
     {
-        request.Caller.ProduceShare.Leave(ref _inWindow);
+        LeaveWindows();
         request.Shelve();
     }
 
@@ -79,7 +84,17 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     private void EndWait()
     {
         Services.BytesWaiting.Give(_bytes);
+        LeaveWindows();
+    }
+
+    private void LeaveWindows()
+    {
         request.Caller.ProduceShare.Leave(ref _inWindow);
+        if (_largeBytes > 0)
+        {
+            Services.Large.Commits.Give(_largeBytes);
+            _largeBytes = 0;
+        }
     }
 
     private static int RetryAfterMs(ErrorCode code) => code switch

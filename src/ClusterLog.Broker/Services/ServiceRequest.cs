@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -16,7 +17,11 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>What a client is told to wait when replies hold as many bytes as they may.</summary>
     private const int BusyRetryMs = 50;
 
+    /// <summary>Short enough for the client not to time out.</summary>
+    private static readonly TimeSpan LargeWaitMax = TimeSpan.FromSeconds(5);
+
     private long _heldBytes;
+    private long _largeBytes;
     private IDisposable? _held;
     private (string Resource, string Detail)? _change;
 
@@ -51,6 +56,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
 
     /// <summary>Its span in the trace that it names; null where there is none.</summary>
     public Activity? Span { get; protected set; }
+
+    /// <summary>Whether it has taken of the budget for large responses.</summary>
+    public bool HoldsLargeResponse => _largeBytes > 0;
 
     /// <summary>Time spent in long polls, which does not count as latency.</summary>
     protected TimeSpan Waited { get; private set; }
@@ -96,6 +104,60 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
         caller.Quota.ChargeFetch(bytes);
     }
 
+    /// <summary>
+    /// False if a response of this size has to wait for the budget of large ones. The caller then frees what it has
+    /// read, calls <see cref="ReserveLargeAsync"/>, and reads again.
+    /// </summary>
+    public bool TryReserveLarge(long bytes)
+    {
+        if (HoldsLargeResponse || bytes <= Math.Max(services.Options.Limits.FetchBytesMax, ProtocolLimits.LargeBytesMin))
+        {
+            return true;
+        }
+
+        _largeBytes = services.Large.Responses.TryTake(bytes) ? bytes : 0;
+        return HoldsLargeResponse;
+    }
+
+    /// <summary>Waits for the budget of large responses, for a few seconds or <paramref name="waitMax"/>.</summary>
+    /// <exception cref="BrokerException">TooManyRequests: its turn has not come.</exception>
+    public async Task ReserveLargeAsync(long bytes, TimeSpan? waitMax = null)
+    {
+        var gate = services.Large.Responses;
+        _largeBytes = await gate.TakeAsync(bytes, waitMax < LargeWaitMax ? waitMax.Value : LargeWaitMax, caller.Closed)
+            ? bytes
+            : throw new BrokerException(
+                ErrorCode.TooManyRequests,
+                $"The broker is sending {gate.Taken} bytes of large records to other clients.",
+                BusyRetryMs);
+    }
+
+    /// <summary>Gives back the budget of large responses, if it has taken any.</summary>
+    public void ReleaseLarge()
+    {
+        if (HoldsLargeResponse)
+        {
+            services.Large.Responses.Give(_largeBytes);
+            _largeBytes = 0;
+        }
+    }
+
+    /// <summary>The largest batch that the client can be sent, if it has asked for so many bytes.</summary>
+    public int BatchBytesMax(int askedBytes) => Math.Max(caller.BatchBytesMax, askedBytes);
+
+    /// <summary>Refuses a response that would make the client close its connection.</summary>
+    /// <exception cref="BrokerException">FrameTooLarge.</exception>
+    public void RequireDeliverable(PartitionInfo partition, long bytes, int askedBytes = 0)
+    {
+        if (bytes > BatchBytesMax(askedBytes))
+        {
+            throw new BrokerException(
+                ErrorCode.FrameTooLarge,
+                $"A record of {partition} has {bytes} bytes, but this client accepts {BatchBytesMax(askedBytes)}. "
+                + "Upgrade the client, or raise its FrameBytesMax.");
+        }
+    }
+
     /// <summary>Keeps the memory that the reply is made of until that is sent. Once.</summary>
     public void Hold(IDisposable memory) => _held = memory;
 
@@ -104,6 +166,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     {
         services.BytesBuffered.Give(_heldBytes);
         _held?.Dispose();
+        ReleaseLarge();
         (_held, _heldBytes, Waited) = (null, 0, TimeSpan.Zero);
     }
 

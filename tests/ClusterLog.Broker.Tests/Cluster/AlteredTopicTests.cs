@@ -104,11 +104,11 @@ public sealed class AlteredTopicTests
         Assert.Equal("-1", await SettingAsync(client, "max.record.bytes"));
         Assert.Equal(8, (await ReadAsync(client)).Count);
 
-        foreach (var tooMuch in new[] { "65537", "1GiB" })
+        foreach (var tooMuch in new[] { "17825793", "1GiB" })
         {
             var error = await Assert.ThrowsAsync<ClusterLogException>(() => AlterAsync(client, "max.record.bytes", tooMuch));
             Assert.Equal(ErrorCode.InvalidArgument, error.Code);
-            Assert.Contains("must be at most 65536 bytes", error.Message, StringComparison.Ordinal);
+            Assert.Contains("must be at most 17825792 bytes", error.Message, StringComparison.Ordinal);
             error = await Assert.ThrowsAsync<ClusterLogException>(
                 () => client.Admin.CreateTopicAsync("u", Options(1, ("max.record.bytes", tooMuch)), Cancelled));
             Assert.Equal(ErrorCode.InvalidArgument, error.Code);

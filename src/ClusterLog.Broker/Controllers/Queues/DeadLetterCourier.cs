@@ -164,13 +164,14 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         // The topic may have been deleted, or replaced, since the record was found.
         var topicId = _metadata().Topics.GetValueOrDefault(dead.Partition.Topic) is { } topic
             && topic.CreatedAt <= dead.Partition.CreatedAt ? topic.Id : Guid.Empty;
+        var bytesMax = _box.BytesMaxFor(dead.Partition, read.SizeBytes);
         var (letter, content) = LetterForms.Of(read.Batches[0].First, offset)
             .Select(form => (
                 Letter: DeadLetter.Build(
                     form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now,
                     form.Compression, topicId),
                 form.Record))
-            .First(built => built.Letter.Length <= _box.BytesMax);
+            .First(built => built.Letter.Length <= bytesMax);
         if (content.Headers is [{ Key: DeadLetter.ContentHeader }])
         {
             _logger.LetterSubstituted(offset, dead.Partition, dead.Subscription.Name);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -27,6 +28,13 @@ internal sealed class LetterBox(
 
     /// <summary>Called after a letter is committed.</summary>
     public Action<PartitionInfo>? OnAppended { get; set; }
+
+    /// <summary>As <see cref="BytesMax"/>, with room for a large record, even if its topic takes no more of them.</summary>
+    public int BytesMaxFor(PartitionInfo source, long storedBytes) =>
+        (source.Config.AllowsLargeRecords || storedBytes + DeadLetter.HeaderBytesMax > BytesMax)
+        && metadata().FeatureLevel >= FeatureLevel.Compatibility
+            ? Math.Max(BytesMax, ProtocolLimits.LargeFrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax)
+            : BytesMax;
 
     /// <summary>Appends a letter, and waits for its commit.</summary>
     /// <param name="group">The partition's.</param>

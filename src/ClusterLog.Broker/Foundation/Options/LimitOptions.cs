@@ -1,3 +1,5 @@
+using ClusterLog.Protocol;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
@@ -11,6 +13,9 @@ internal sealed class LimitOptions
     /// </summary>
     public int FrameBytesMax { get; set; } = 8 << 20;
 
+    /// <summary>The maximum size of a frame that holds one large record. Not a setting.</summary>
+    internal int LargeFrameBytesMax => Math.Max(FrameBytesMax, ProtocolLimits.LargeFrameBytesMax);
+
     /// <summary>
     /// Most bytes of a frame before the handshake; default 64 KiB; 1 KiB to 1 MiB. More: connection closed.
     /// </summary>
@@ -18,6 +23,7 @@ internal sealed class LimitOptions
 
     /// <summary>
     /// Most bytes of one record; default 1 MiB; 1 KiB to <see cref="FrameBytesMax"/> less 4 KiB. More: RecordTooLarge.
+    /// A topic's max.record.bytes can allow more.
     /// </summary>
     public int RecordBytesMax { get; set; } = 1 << 20;
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
@@ -110,6 +111,11 @@ internal sealed class DiscoveryService(ClientServices services)
         })])
         {
             TopicId = request.Caller.WantsIds ? topic.Id : Guid.Empty,
+            RecordBytesMax = request.Caller.KnowsLargeRecords && topic.Config.AllowsLargeRecords
+                ? Math.Min(
+                    topic.Config.RecordBytesMax(services.Options.Limits),
+                    RecordLimit.Of(topic.Config, services.Options.Limits, services.Metadata.Snapshot))
+                : 0,
         };
 
     private static bool CanSee(ServiceRequest request, string topic) => request.Access.CanSee(AclResourceType.Topic, topic);

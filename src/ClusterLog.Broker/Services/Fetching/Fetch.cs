@@ -222,6 +222,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         }
 
         ClearAnswer();
+        request.ReleaseLarge();
         (_step, _restingSince) = (Step.AskAgain, _services.Time.GetTimestamp());
         _waiter.Rest(this, left, request.Caller.Closed);
     }
@@ -229,10 +230,34 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     private void Answer(ServiceRequest request)
     {
         _waiter.End();
+        if (!request.TryReserveLarge(_answer.Bytes))
+        {
+            // The request's place in its connection's window stands for the task.
+            _ = AskInTurnAsync(request, _answer.Bytes);
+            return;
+        }
+
         request.Hold(this);
         request.HoldRecords(_answer.Bytes);
         _answer.Report(_services, request.ApiName);
         request.Complete(_answer.Partitions);
+    }
+
+    private async Task AskInTurnAsync(ServiceRequest request, long bytes)
+    {
+        try
+        {
+            ClearAnswer();
+            (_step, _restingSince) = (Step.AskAgain, _services.Time.GetTimestamp());
+            await request.ReserveLargeAsync(bytes);
+        }
+        catch (Exception exception)
+        {
+            request.FailWith(exception);
+            return;
+        }
+
+        Execute();
     }
 
     private void ClearAnswer()

@@ -39,6 +39,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private PartitionRead _read;
     private Exception? _failure;
     private bool _keepsMarkers;
+    private int _batchBytesMax;
 
     /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
     public bool IsCold => _read.Cold is not null || _read.Remote is not null;
@@ -54,6 +55,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ConsumerRack rack, ServiceRequest request)
     {
         (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
+        _batchBytesMax = request.ReadsForBackup ? int.MaxValue : request.BatchBytesMax(bytesMax);
         if (partition is null)
         {
             var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
@@ -139,13 +141,23 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 continue;
             }
 
+            var batch = _keepsMarkers && TransactionMarker.Is(entry.Payload.Span)
+                ? entry.Payload
+                : _read.Aborted.Hide(entry);
+            if (batch.Length > _batchBytesMax)
+            {
+                // The client gets the records before it first. Its other partitions go on.
+                _read = _batches.Count == 0 ? _read with { Code = ErrorCode.FrameTooLarge } : _read;
+                break;
+            }
+
             bytesLeft -= entry.Payload.Length;
             if (bytesLeft < 0 && !(isFirst && _batches.Count == 0))
             {
                 break;
             }
 
-            _batches.Add(new ReadOnlySequence<byte>(_keepsMarkers && TransactionMarker.Is(entry.Payload.Span) ? entry.Payload : _read.Aborted.Hide(entry)));
+            _batches.Add(new ReadOnlySequence<byte>(batch));
         }
 
         return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)

@@ -36,6 +36,7 @@ internal sealed class KeyService(ClientServices services)
             }
 
             var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value);
+            request.RequireDeliverable(partition, batch?.Length ?? 0);
             if (batch is not null && request.TryHold(batch.Length))
             {
                 request.Caller.Quota.ChargeFetch(batch.Length);

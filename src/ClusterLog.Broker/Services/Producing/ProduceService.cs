@@ -96,11 +96,19 @@ internal sealed class ProduceService(ClientServices services)
     /// <summary>What is wrong with a batch, as such and for this partition.</summary>
     private BatchValidation Check(ServiceRequest request, PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
     {
-        var (metadata, recordBytesMax) = (services.Metadata.Snapshot, services.Options.Limits.RecordBytesMax);
+        var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
+        var recordBytesMax = RecordLimit.Of(partition.Config, limits, metadata);
         var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {
             return validation;
+        }
+
+        if (batch.Length > limits.FrameBytesMax && header.RecordCount > 1)
+        {
+            return new(
+                ErrorCode.RecordTooLarge,
+                $"a batch above {limits.FrameBytesMax} bytes must hold one record; found {header.RecordCount}");
         }
 
         // Hashed as another user, a retry would be stored twice. This is transient while brokers turn authentication on.

@@ -52,6 +52,7 @@ internal sealed class PeekService(ClientServices services)
         try
         {
             var read = await _reader.ReadAsync(found.Partition, [.. leases], bytesMax, memory);
+            request.RequireDeliverable(found.Partition, read.SizeBytes, bytesMax);
             request.HoldRecords(read.SizeBytes);
             request.Hold(memory);
             isHeld = true;

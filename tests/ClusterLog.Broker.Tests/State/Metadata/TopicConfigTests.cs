@@ -228,10 +228,10 @@ public sealed class TopicConfigTests
         static void Require(long bytes) => TopicConfigText.RequireSupported(
             new() { MaxRecordBytes = bytes }, new() { Limits = { RecordBytesMax = 1000 } });
         Require(-1);
-        Require(1000);
-        var error = Assert.Throws<BrokerException>(() => Require(1001));
+        Require(17 << 20);
+        var error = Assert.Throws<BrokerException>(() => Require((17 << 20) + 1));
         Assert.Equal(ErrorCode.InvalidArgument, error.Code);
-        Assert.Contains("max.record.bytes must be at most 1000 bytes", error.Message, StringComparison.Ordinal);
+        Assert.Contains("max.record.bytes must be at most 17825792 bytes", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -83,6 +83,9 @@ internal sealed record TopicConfig
     public bool HasRetention =>
         Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
 
+    /// <summary>Whether its record size limit is above the default.</summary>
+    public bool AllowsLargeRecords => MaxRecordBytes > ProtocolLimits.RecordBytesMax;
+
     /// <summary>The maximum size of an encoded record of the topic, on a broker with these limits.</summary>
     public int RecordBytesMax(LimitOptions limits) => MaxRecordBytes == Unlimited
         ? limits.RecordBytesMax

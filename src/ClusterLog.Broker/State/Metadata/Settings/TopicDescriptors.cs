@@ -80,10 +80,11 @@ internal static class TopicDescriptors
     {
         Level = FeatureLevel.Settings,
         Kafka = new("max.message.bytes") { Position = 6, Unlimited = limits => limits.RecordBytesMax },
-        BrokerRule = (value, options) => value > options.Limits.RecordBytesMax
-            ? $"max.record.bytes must be at most {options.Limits.RecordBytesMax} bytes, "
-                + $"the broker's Limits.RecordBytesMax; found {value} (Kafka clients call it max.message.bytes)"
-            : null,
+        BrokerRule = (value, options) =>
+            Math.Max(options.Limits.RecordBytesMax, ProtocolLimits.LargeRecordBytesMax) is var max && value > max
+                ? $"max.record.bytes must be at most {max} bytes, unless the broker's Limits.RecordBytesMax is "
+                    + $"higher; found {value} (Kafka clients call it max.message.bytes)"
+                : null,
     };
 
     public static readonly SettingDescriptor<TopicConfig>[] Depth = DepthDescriptors.For<TopicConfig>(
