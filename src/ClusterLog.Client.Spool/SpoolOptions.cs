@@ -16,7 +16,7 @@ public sealed record SpoolOptions
     public long BytesMax { get; init; } = 1L << 30;
 
     /// <summary>
-    /// The maximum size of one encoded record, in bytes, up to 8 MiB. Appending a larger record throws an exception.
+    /// The maximum size of one encoded record, in bytes, up to 17 MiB. Appending a larger record throws an exception.
     /// Default: 1 MiB.
     /// </summary>
     public int RecordBytesMax { get; init; } = ProtocolLimits.RecordBytesMax;
@@ -55,7 +55,7 @@ public sealed record SpoolOptions
         ArgumentException.ThrowIfNullOrWhiteSpace(Directory);
         ArgumentOutOfRangeException.ThrowIfLessThan(BytesMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(RejectedBytesMax, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(RecordBytesMax, ProtocolLimits.FrameBytesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(RecordBytesMax, ProtocolLimits.LargeRecordBytesMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(MissingTopicTimeout, TimeSpan.Zero);
         new ProducerOptions { Compression = Compression, RecordBytesMax = RecordBytesMax }.Validate();
     }

@@ -77,7 +77,7 @@ internal sealed class BatchSender(
         };
         try
         {
-            await CallLeaderAsync(request, cancellationToken).ConfigureAwait(false);
+            await CallLeaderAsync(request, indexes.Count, cancellationToken).ConfigureAwait(false);
             builder.Dispose();
         }
         catch (ClusterLogException error) when (builder.IsCompressed && error.Code == ErrorCode.UnsupportedCompression)
@@ -86,12 +86,13 @@ internal sealed class BatchSender(
         }
     }
 
-    private async Task CallLeaderAsync(ProduceRequest request, CancellationToken cancellationToken)
+    private async Task CallLeaderAsync(ProduceRequest request, int records, CancellationToken cancellationToken)
     {
         var snapshot = access.Metadata.Current;
         var leader = snapshot.FindLeader(partition) ?? throw snapshot.NoLeader(partition);
-        var connection = await access.Connections.GetAsync(leader.Address, Lane.Produce).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var bytesMax = connection.Handshake.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+        var lane = request.Batch.Length > ProtocolLimits.LargeBytesMin ? Lane.LargeProduce : Lane.Produce;
+        var connection = await access.Connections.GetAsync(leader.Address, lane).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var bytesMax = connection.Handshake.FrameBytesMaxFor(records) - ProtocolLimits.ProduceOverheadBytesMax;
         if (request.Batch.Length > bytesMax)
         {
             // A broker closes the connection on an oversized frame, so its FrameTooLarge says nothing about any one request.

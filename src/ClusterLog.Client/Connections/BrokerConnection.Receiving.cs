@@ -26,7 +26,7 @@ internal sealed partial class BrokerConnection
     {
         // Who starts this loop awaits it before it leaves a thread to the application.
         await Handoff.ToPool();
-        var receiver = new FrameReceiver(Address, _transport.Input, _options.FrameBytesMax);
+        var receiver = new FrameReceiver(Address, _transport.Input, _options.ResponseBytesMax);
         using var handoff = new Handoff();
         while (true)
         {

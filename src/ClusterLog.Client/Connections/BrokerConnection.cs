@@ -172,8 +172,12 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     private async Task ShakeHandsAsync(CancellationToken cancellationToken)
     {
         var version = typeof(BrokerConnection).Assembly.GetName().Version?.ToString(3) ?? "0";
-        _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
-            new HandshakeRequest(_options.ClientName, version) { WantsIds = true }, _options.ConnectTimeout, cancellationToken)
+        var hello = new HandshakeRequest(_options.ClientName, version)
+        {
+            WantsIds = true,
+            ResponseBytesMax = _options.ResponseBytesMax,
+        };
+        _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(hello, _options.ConnectTimeout, cancellationToken)
             .ConfigureAwait(false);
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });

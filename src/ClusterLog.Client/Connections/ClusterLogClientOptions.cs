@@ -54,9 +54,14 @@ public sealed class ClusterLogClientOptions
 
     /// <summary>
     /// The maximum size of a frame from a broker, in bytes; default 8 MiB, minimum 1 KiB. A larger frame closes the
-    /// connection.
+    /// connection. Unless this is below the default, a frame with one large record is accepted too.
     /// </summary>
     public int FrameBytesMax { get; set; } = ProtocolLimits.FrameBytesMax;
+
+    /// <summary>The largest frame that is accepted: beside a large record, a response lists its partitions.</summary>
+    internal int ResponseBytesMax => FrameBytesMax < ProtocolLimits.FrameBytesMax
+        ? FrameBytesMax
+        : Math.Max(FrameBytesMax, ProtocolLimits.LargeFrameBytesMax + ProtocolLimits.LargeBytesMin);
 
     /// <summary>
     /// The maximum number of in-flight requests per connection; default 256. Further requests wait. With 1, brokers

@@ -54,6 +54,18 @@ internal sealed class BatchAccumulator
     /// <summary>Whether a batch is collecting records.</summary>
     public bool HasOpenBatch => Volatile.Read(ref _open) is not null;
 
+    /// <summary>Whether the next batch to send holds a large record.</summary>
+    public bool IsNextLarge
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (_ready.TryPeek(out var next) ? next : _open) is { IsLarge: true };
+            }
+        }
+    }
+
     /// <summary>How batches are compressed that are closed from now on. Set by the partition's sender.</summary>
     public CompressionType Compression { get; set; }
 
@@ -224,7 +236,8 @@ internal sealed class BatchAccumulator
         }
 
         var sizeBytes = _open?.SizeBytesBefore(record) ?? RecordBatchHeader.Size;
-        if (_open is not null && sizeBytes + bytesMax > _batchBytesMax)
+        if (_open is not null
+            && (sizeBytes + bytesMax > _batchBytesMax || bytesMax > ProtocolLimits.LargeBytesMin || _open.IsLarge))
         {
             CloseLocked();
             mustWake = true;

@@ -23,6 +23,7 @@ internal sealed partial class PartitionSender
     private PartitionLeader? _lastLeader;
     private PartitionLeader? _staleLeader;
     private ClusterLogException? _lastError;
+    private Lane _lastLane;
     private long _pausedUntil;
     private int _failures;
     private long _failingSince;
@@ -35,6 +36,9 @@ internal sealed partial class PartitionSender
     private Guid? _topicId;
 
     private PartitionLeader? Leader => TopicId is null ? null : _route.LeaderIn(_observed!);
+
+    private Lane NextLane =>
+        Accumulator.IsNextLarge || _inFlight.Exists(static batch => batch.IsLarge) ? Lane.LargeProduce : Lane.Produce;
 
     /// <summary>Valid once a batch is due: the transaction cannot change while it has one.</summary>
     private bool IsInEarlierTransaction => _transaction != _identities.Transaction;
@@ -109,8 +113,8 @@ internal sealed partial class PartitionSender
 
         if (_connecting is null || !leader.Equals(_lastLeader))
         {
-            _lastLeader = leader;
-            _connecting = _access.Connections.GetAsync(leader.Address, Lane.Produce);
+            (_lastLeader, _lastLane) = (leader, NextLane);
+            _connecting = _access.Connections.GetAsync(leader.Address, _lastLane);
         }
 
         if (!_connecting.IsCompleted)
@@ -142,7 +146,8 @@ internal sealed partial class PartitionSender
     {
         connection = _lastConnection;
         return _failures == 0 && now >= _pausedUntil && _connecting is null && connection is { IsClosed: false }
-            && Leader is { } leader && leader == _lastLeader && leader.Address == connection.Address;
+            && Leader is { } leader && leader == _lastLeader && leader.Address == connection.Address
+            && _lastLane == NextLane;
     }
 
     private bool TryGetIdentity(long now, out long wakeAt)

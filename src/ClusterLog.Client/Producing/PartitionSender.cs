@@ -268,7 +268,7 @@ internal sealed partial class PartitionSender
             TopicId = _topicId!.Value,
             IsTransactional = _transaction is not null,
         };
-        var frameBytesMax = connection.Handshake.FrameBytesMax;
+        var frameBytesMax = connection.Handshake.FrameBytesMaxFor(batch.Count);
         if (batch.Bytes.Length > frameBytesMax)
         {
             // The broker would close the connection, which other partitions share.

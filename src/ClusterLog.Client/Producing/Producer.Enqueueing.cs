@@ -68,21 +68,31 @@ public sealed partial class Producer
 
         var headers = record.Headers is null ? [] : RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
         var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
-        if (bytesMax > Options.RecordBytesMax && !LetterHeaders.AreOfLetter(record.Headers))
+        var topic = _waiting.Contains(record.Topic, WaitingRecords.Unassigned) ? null : FindTopic(record.Topic);
+        if (!Fits(record, bytesMax, topic))
         {
-            throw new ClusterLogException(
-                ErrorCode.RecordTooLarge,
-                $"A record for topic '{PrintableText.Shorten(record.Topic)}' is too large: about {bytesMax} bytes "
-                + $"with its key, headers and overhead. The limit is {Options.RecordBytesMax} bytes.");
+            // It waits while its topic's limit is looked up.
+            topic = FollowsTopicLimits ? null : throw TooLarge(record, bytesMax, Options.RecordBytesMax);
         }
 
-        var topic = _waiting.Contains(record.Topic, WaitingRecords.Unassigned) ? null : FindTopic(record.Topic);
         var binding = topic?.GetBinding();
         var queue = topic is null ? WaitingRecords.Unassigned : Put(topic, WaitingRecords.Unassigned, record, headers, bytesMax, handler);
         return queue is null
             ? ValueTask.CompletedTask
             : new ValueTask(_waiting.AddAsync(queue.Value, new WaitingRecord(record, handler, cancellationToken) { RoutedFor = binding }));
     }
+
+    private bool FollowsTopicLimits => Options.RecordBytesMax == ProtocolLimits.RecordBytesMax;
+
+    private bool Fits(in ProducerRecord record, long bytesMax, TopicProducer? topic) =>
+        bytesMax <= Options.RecordBytesMax
+        || (FollowsTopicLimits && bytesMax <= topic?.RecordBytesMax)
+        || LetterHeaders.AreOfLetter(record.Headers);
+
+    private static ClusterLogException TooLarge(in ProducerRecord record, long bytesMax, int limit) => new(
+        ErrorCode.RecordTooLarge,
+        $"A record for topic '{PrintableText.Shorten(record.Topic)}' is too large: about {bytesMax} bytes "
+        + $"with its key, headers and overhead. The limit is {limit} bytes.");
 
     private TopicProducer? FindTopic(string name)
     {
@@ -146,6 +156,23 @@ public sealed partial class Producer
             return assigned;
         }
 
+        var headers = RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
+        var bytesMax = RecordHeaders.BytesMaxOf(record, headers);
+        if (assigned == WaitingRecords.Unassigned && !Fits(record, bytesMax, topic))
+        {
+            // The limit may have been raised since the last lookup.
+            if (_lookups.Poll(waiting, asksBroker: true, _stopping.Token) is not { } found)
+            {
+                return assigned;
+            }
+
+            topic.RecordBytesMax = found.RecordBytesMax;
+            if (!Fits(record, bytesMax, topic))
+            {
+                throw TooLarge(record, bytesMax, Math.Max(Options.RecordBytesMax, found.RecordBytesMax));
+            }
+        }
+
         if (assigned == WaitingRecords.Unassigned)
         {
             waiting.RoutedFor = topic.GetBinding();
@@ -156,15 +183,14 @@ public sealed partial class Producer
             record = record with { Partition = assigned };
         }
 
-        var headers = RecordHeaders.ToWire(record.Headers, Options.AllowDuplicateHeaders);
-        var queue = Put(topic, assigned, record, headers, RecordHeaders.BytesMaxOf(record, headers), waiting.Handler);
+        var queue = Put(topic, assigned, record, headers, bytesMax, waiting.Handler);
         _isShortOfRoom |= queue is not null;
         return queue;
     }
 
     private TopicProducer? TryAddTopic(WaitingRecord waiting)
     {
-        if (_lookups.Poll(waiting, _stopping.Token) is not { } found)
+        if (_lookups.Poll(waiting, asksBroker: false, _stopping.Token) is not { } found)
         {
             return null;
         }
@@ -182,6 +208,8 @@ public sealed partial class Producer
                 _loop.Add(sender);
                 return sender;
             });
+
+        topic.RecordBytesMax = found.RecordBytesMax;
 
         // Only the loop of the line adds topics, so nobody else has added this one meanwhile.
         _topics[name] = topic;

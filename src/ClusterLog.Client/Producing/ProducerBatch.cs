@@ -48,6 +48,8 @@ internal sealed class ProducerBatch(TimeProvider time)
     /// <summary>The most bytes that the batch has besides this record, if it is the next one.</summary>
     public int SizeBytesBefore(in ProducerRecord record) => _builder.SizeBytesBefore(record.Delivery);
 
+    public bool IsLarge => Count == 1 && SizeBytes > ProtocolLimits.LargeBytesMin;
+
     public bool IsCompressed => _builder.IsCompressed;
 
     /// <summary>What it took from the buffer's budget.</summary>

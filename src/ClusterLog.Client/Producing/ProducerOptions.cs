@@ -82,7 +82,8 @@ public sealed class ProducerOptions
     public bool WriteKeyHashes { get; set; }
 
     /// <summary>
-    /// The maximum size of an encoded record, in bytes; default 1 MiB. A larger record makes the call throw.
+    /// The maximum size of an encoded record, in bytes; default 1 MiB. A larger record makes the call throw. While
+    /// this has its default value, a topic whose <c>max.record.bytes</c> is higher takes records up to that size.
     /// </summary>
     public int RecordBytesMax { get; set; } = ProtocolLimits.RecordBytesMax;
 

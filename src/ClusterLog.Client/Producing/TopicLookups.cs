@@ -16,7 +16,8 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
     private readonly Dictionary<string, (WaitingRecord For, Task<MetadataTopic> Task)> _lookups = new(StringComparer.Ordinal);
 
     /// <summary>Returns the record's topic, or null while its lookup runs. Throws if the lookup failed.</summary>
-    public MetadataTopic? Poll(WaitingRecord waiting, CancellationToken cancellationToken)
+    /// <param name="asksBroker">Bypasses the cache, which does not follow a topic's settings.</param>
+    public MetadataTopic? Poll(WaitingRecord waiting, bool asksBroker, CancellationToken cancellationToken)
     {
         var name = waiting.Record.Topic;
 
@@ -24,7 +25,9 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
         // connections again, or callers with short deadlines would never get past a frozen leader.
         if (!_lookups.TryGetValue(name, out var lookup) || (lookup.For != waiting && lookup.Task.IsCompleted))
         {
-            _lookups[name] = lookup = (waiting, FindAsync(name, connects: lookup.Task?.IsCompletedSuccessfully != true, cancellationToken));
+            var connects = lookup.Task?.IsCompletedSuccessfully != true;
+            var task = asksBroker ? AskAsync(name, cancellationToken) : FindAsync(name, connects, cancellationToken);
+            _lookups[name] = lookup = (waiting, task);
             lookup.Task.ConfigureAwait(false).GetAwaiter().OnCompleted(onCompleted);
         }
 
@@ -43,6 +46,14 @@ internal sealed class TopicLookups(ClusterAccess access, Action onCompleted)
     /// <summary>Waits for the lookups that are left after cancellation.</summary>
     public async Task SettleAsync() =>
         await Task.WhenAll(_lookups.Values.Select(static lookup => (Task)lookup.Task)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task<MetadataTopic> AskAsync(string name, CancellationToken cancellationToken)
+    {
+        var response = await access.RetryAsync(
+            token => access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(new([name]), token),
+            cancellationToken).ConfigureAwait(false);
+        return response.Topics[0];
+    }
 
     private async Task<MetadataTopic> FindAsync(string name, bool connects, CancellationToken cancellationToken)
     {

@@ -46,6 +46,9 @@ internal sealed class TopicProducer
 
     public string Name { get; }
 
+    /// <summary>The topic's own record size limit as of the last lookup; 0 unless it is above the default.</summary>
+    public int RecordBytesMax { get; set; }
+
     /// <summary>Includes the senders of earlier topics of this name, whose failures a flush must wait for.</summary>
     public IReadOnlyList<PartitionSender> Senders => _allSenders;
 
