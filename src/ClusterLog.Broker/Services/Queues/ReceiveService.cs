@@ -27,7 +27,7 @@ internal sealed class ReceiveService(ClientServices services)
     private static readonly ReceiveResult Nothing = new(string.Empty, -1, 0, [], []);
 
     private readonly Dispatchers _dispatchers = new(services);
-    private readonly LeaseReader _reader = services.ColdFetches.Leases;
+    private readonly LargeLeases _large = new(services);
     private readonly UndeliveredLeases _undelivered = new(services.Shards, services.Clock, services.RandomOf);
 
     public async Task<ReceiveResult> ReceiveAsync(ServiceRequest request, ReceiveArguments body)
@@ -222,7 +222,7 @@ internal sealed class ReceiveService(ClientServices services)
     private async Task<ReceiveResult?> TryGiveAsync(
         ServiceRequest request, ReceiveArguments body, SubscribedPartition asked, Received received)
     {
-        var (memory, leases) = (_reader.NewBuffers(), received.Leases);
+        var (memory, leases) = (services.ColdFetches.NewBuffers(), received.Leases);
         var (isGiven, unread) = (false, leases);
         try
         {
@@ -240,10 +240,10 @@ internal sealed class ReceiveService(ClientServices services)
                 return null;
             }
 
-            var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
-            var read = await _reader.ReadAsync(asked.Partition, leases, body.MaxBytes, memory, ahead);
+            var leaseMs = LeaseMs(body, asked.Subscription);
+            var read = await _large.ReadAsync(request, asked, leases, body.MaxBytes, leaseMs, memory);
             read = _undelivered.RemoveExpired(asked, read, received.Expiry);
-            if (read.Leases.Count > 0)
+            if (read.Leases.Count > 0 && !_large.FailIfOversized(asked, read, request.BatchBytesMax(body.MaxBytes)))
             {
                 request.Caller.Closed.ThrowIfCancellationRequested();
                 request.HoldRecords(read.SizeBytes);
@@ -259,6 +259,7 @@ internal sealed class ReceiveService(ClientServices services)
             if (!isGiven)
             {
                 memory.Dispose();
+                request.ReleaseLarge();
             }
 
             _undelivered.Release(asked, unread);
