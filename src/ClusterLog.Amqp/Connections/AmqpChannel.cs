@@ -151,6 +151,10 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
             case Method.ChannelFlow:
                 connection.Send(number, Method.ChannelFlowOk, static frames => frames.Bit(true));
                 return;
+            case Method.AccessRequest:
+                // AMQP 0-9-1 dropped this method, but older client libraries still send it. The ticket means nothing.
+                connection.Send(number, Method.AccessRequestOk, static frames => frames.Short(1));
+                return;
             case Method.BasicRecover or Method.BasicRecoverAsync:
                 Update(static deliveries => deliveries.Recover());
                 break;
