@@ -38,6 +38,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
 
         QueueWriter.ExpirationOf(message);
+        Router.ValidateKeys(message);
     }
 
     public async ValueTask PublishAsync(Publication publication, bool isTransactional = false)

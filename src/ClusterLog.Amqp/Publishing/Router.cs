@@ -77,6 +77,13 @@ internal sealed class Router(VirtualHost host)
         && (message.Headers is not { } headers || (headers.Find("CC").Type == '\0' && headers.Find("BCC").Type == '\0'))
         && Route(message) is [_] queues ? queues : null;
 
+    /// <summary>Checks the CC and BCC headers at once, because a transaction routes only when it commits.</summary>
+    public static void ValidateKeys(Message message)
+    {
+        _ = KeysIn(message, "CC");
+        _ = KeysIn(message, "BCC");
+    }
+
     public static ClusterLogException UnknownRoute() =>
         new(ErrorCode.MetadataNotAvailable, "This broker cannot reach the controller, so it may not know the message's queues.");
 
@@ -114,16 +121,23 @@ internal sealed class Router(VirtualHost host)
     {
         _keys.Clear();
         _keys.Add(message.RoutingKey);
-        foreach (var name in (ReadOnlySpan<string>)["CC", "BCC"])
+        _keys.AddRange(KeysIn(message, "CC"));
+        _keys.AddRange(KeysIn(message, "BCC"));
+        message.Headers?.Remove("BCC");
+    }
+
+    /// <summary>As in RabbitMQ, items that are not strings are skipped.</summary>
+    private static string[] KeysIn(Message message, string header)
+    {
+        if (message.Headers?.Find(header) is not { Type: not '\0' } field)
         {
-            if (message.Headers?.Find(name) is { Type: not '\0' } field)
-            {
-                _keys.AddRange(field.Type == 'A' && field.Items().Count() <= KeysMax && field.Items().All(static key => key is { Type: 'S', Bytes.Length: <= 255 })
-                    ? field.Items().Select(static key => key.Text!)
-                    : throw AmqpException.Precondition($"the header '{name}' must be an array of up to {KeysMax} routing keys"));
-            }
+            return [];
         }
 
-        message.Headers?.Remove("BCC");
+        var keys = field.Items().Where(static key => key.Type == 'S').Take(KeysMax + 1).ToList();
+        return field.Type == 'A' && keys.Count <= KeysMax && keys.TrueForAll(static key => key.Bytes.Length <= 255)
+            ? [.. keys.Select(static key => key.Text!)]
+            : throw AmqpException.Precondition(
+                $"the header '{header}' must be an array of up to {KeysMax} routing keys");
     }
 }
