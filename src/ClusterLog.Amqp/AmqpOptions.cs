@@ -32,6 +32,9 @@ internal sealed record AmqpOptions(int MessageBytesMax, long MemoryBytesMax)
     /// <summary>Unsent bytes per connection at which reading pauses. Above the largest delivery, so that acks are always read.</summary>
     public int UnsentBytesMax => SmallBodyBytesMax + (4 * DeliveryBytesMax);
 
+    /// <summary>The consumer timeout of queues and consumers that set none; null for no timeout.</summary>
+    public long? ConsumerTimeoutMs { get; init; }
+
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long publishing must stand still for lack of memory before it is reported as blocked.</summary>

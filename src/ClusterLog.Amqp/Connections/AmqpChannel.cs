@@ -18,6 +18,9 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
     /// <inheritdoc cref="Confirms.CloseReason"/>
     public AmqpException? CloseReason => _publisher.Confirms.CloseReason;
 
+    /// <inheritdoc cref="AckTimeout.Failure"/>
+    public AmqpException? TimeoutReason => _consumers.Deliveries.Timeout.Failure;
+
     public ValueTask HandleContentAsync(in Frame frame)
     {
         if (frame.Type == Frame.BodyType)

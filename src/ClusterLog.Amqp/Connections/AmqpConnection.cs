@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 
@@ -177,6 +178,7 @@ internal sealed class AmqpConnection(
                 : _abandonedSince == 0 ? state.Time.GetTimestamp() : _abandonedSince;
             var failure = handshake.Lease is not { } lease ? (IsOver(_startedAt, state.Options.HandshakeTimeout) ? "the handshake timed out" : null)
                 : !gateway.Broker.IsServing ? "the broker is stopping"
+                : _channels is { HasLostSession: true } ? ConnectionSession.EndedReason
                 : !lease.Caller.Session.IsValid || lease.Ended.IsCancellationRequested ? "the login has expired or was revoked"
                 : seconds > 0 && IsOver(_readingSince, TimeSpan.FromSeconds(2 * seconds)) ? "missed heartbeats from client"
                 : isStalled && disconnected.IsCancellationRequested ? "the client has disconnected"

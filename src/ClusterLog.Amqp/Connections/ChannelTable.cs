@@ -19,6 +19,9 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
 
     public bool OwnsQueues => _queues.OwnsAny;
 
+    /// <inheritdoc cref="ConnectionSession.HasEnded"/>
+    public bool HasLostSession => host.Session.HasEnded;
+
     public async ValueTask HandleAsync(Frame frame, Method method, FieldReader reader)
     {
         var number = frame.Channel;
@@ -65,14 +68,18 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
         }
     }
 
-    /// <summary>Closes the channels that have a <see cref="AmqpChannel.CloseReason"/>.</summary>
+    /// <summary>Closes the channels that have failed to publish, or have exceeded a consumer timeout.</summary>
     public async Task CloseFailedAsync()
     {
-        foreach (var (number, channel) in _channels.Where(static one => one.Value?.CloseReason is not null).ToList())
+        foreach (var (number, channel) in _channels.ToList())
         {
-            _channels[number] = null;
-            await CloseAsync(channel);
-            SendClose(number, channel!.CloseReason!, Method.BasicPublish);
+            if ((channel?.CloseReason ?? channel?.TimeoutReason) is { } reason)
+            {
+                _channels[number] = null;
+                await CloseAsync(channel);
+                var failure = channel!.CloseReason;
+                SendClose(number, failure ?? reason, failure is null ? Method.None : Method.BasicPublish);
+            }
         }
     }
 

@@ -51,8 +51,8 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
 
         // RabbitMQ ignores no-local, and EasyNetQ always sets it.
         var (_, noAck, isExclusive, noWait, _) = reader.Bits();
-        var arguments = reader.Table();
-        new Arguments(arguments).Integer("x-priority", 0, 0);
+        var table = reader.Table();
+        var arguments = ConsumerArguments.Read(table);
         foreach (var ended in _consumers.Where(static pair => pair.Value.HasEnded).ToList())
         {
             await CancelAsync(ended.Key);
@@ -65,10 +65,11 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         }
 
         var queue = await ResolveAsync(name == Queue.ReplyTo ? await DeclareReplyQueueAsync(noAck) : name);
-        queue = await queues.Streams.OpenAsync(queue, arguments, connection.Closing);
-        var source = await OpenAsync(queue);
+        queue = await queues.Streams.OpenAsync(queue, table, connection.Closing);
+        var source = await OpenAsync(queue, arguments);
         await DrainOthersAsync(source);
-        var attachment = await host.Admin.Queues.AttachAsync(queue.Subscription, isExclusive, connection.Closing);
+        var attachment =
+            await Registration.AttachAsync(host, queue, isExclusive, arguments.Priority, connection.Closing);
         var consumer = _consumers[tag] = new(connection, host, Deliveries, source, attachment, tag, noAck ? null : new(_prefetch));
         connection.CountConsumers(1);
         connection.Reply(noWait, channel, Method.BasicConsumeOk, writer => writer.Text(tag));
@@ -141,6 +142,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         {
             Deliveries.Rollback();
             Deliveries.Recover();
+            Deliveries.Timeout.Dispose();
         }
 
         await Task.WhenAll(_sources.ToList().Select(CloseAsync));
@@ -170,8 +172,9 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     }
 
     /// <summary>Opens a source, and closes those that have neither a consumer nor unacknowledged messages.</summary>
-    private async Task<QueueSource> OpenAsync(Queue queue)
+    private async Task<QueueSource> OpenAsync(Queue queue, ConsumerArguments? arguments = null)
     {
+        var session = await host.Session.JoinAsync();
         List<QueueSource> unused;
         lock (connection.Gate)
         {
@@ -182,7 +185,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
 
         await Task.WhenAll(unused.Select(CloseAsync));
         connection.Charge(SourceBytes);
-        _sources.Add(new(host, queue));
+        _sources.Add(new(host, queue, session, arguments));
         return _sources[^1];
     }
 

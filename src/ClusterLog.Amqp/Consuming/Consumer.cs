@@ -1,16 +1,15 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Consuming;
 
 /// <summary>Pushes a queue's messages to a channel, leasing only as many as its credit allows. No credit means no-ack mode.</summary>
 internal sealed class Consumer(
     ConnectionState connection, VirtualHost host, Deliveries deliveries, QueueSource source,
-    QueueAttachment attachment, string tag, Credit? credit)
+    Registration registration, string tag, Credit? credit)
     : IAsyncDisposable
 {
     private const int BatchRecordsMax = 1_000;
@@ -21,7 +20,7 @@ internal sealed class Consumer(
     /// <summary>How long a queue that does not answer holds up the channel's other consumers.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
 
-    private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, attachment.Lost);
+    private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, registration.Lost);
     private CancellationTokenSource? _receiving;
     private IReadOnlyList<LeasedRecord> _batch = [];
     private int _sent;
@@ -57,25 +56,24 @@ internal sealed class Consumer(
         await StopAsync();
         _receiving?.Dispose();
         _stopping.Dispose();
-        await attachment.DisposeAsync();
+        await registration.DisposeAsync();
     }
 
     private async Task RunAsync()
     {
         try
         {
-            await ProcessAsync(_stopping.Token);
+            await (source.Queue.Definition.SingleActiveConsumer
+                ? registration.RunWhileActiveAsync(ProcessAsync, DrainAsync, _stopping.Token)
+                : ProcessAsync(_stopping.Token));
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException or ClusterLogException { Code: ErrorCode.UnknownSubscription })
         {
-            lock (connection.Gate)
-            {
-                if (!HasEnded && connection is { WantsCancels: true, CloseReason: null })
-                {
-                    HasEnded = true;
-                    connection.Outbox.Begin(deliveries.Channel, Method.BasicCancel).Text(tag).Bit(true).End();
-                }
-            }
+            await NotifyCancelledAsync();
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.LeaseLost)
+        {
+            connection.Close(ConnectionSession.Ended());
         }
         catch (Exception error)
         {
@@ -91,9 +89,32 @@ internal sealed class Consumer(
         ReturnUnsent();
     }
 
+    /// <summary>Clients recover their consumers after a lost connection, but not after a basic.cancel.</summary>
+    private async Task NotifyCancelledAsync()
+    {
+        if (!HasEnded && registration.Lost.IsCancellationRequested)
+        {
+            // Another broker may have refused the heartbeat because it knows that the session has ended.
+            await ((Task)host.Broker.TrySyncAsync()).WaitAsync(connection.Closing)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        lock (connection.Gate)
+        {
+            if (host.Session.HasEnded)
+            {
+                connection.Close(ConnectionSession.Ended());
+            }
+            else if (!HasEnded && connection is { WantsCancels: true, CloseReason: null })
+            {
+                HasEnded = true;
+                connection.Outbox.Begin(deliveries.Channel, Method.BasicCancel).Text(tag).Bit(true).End();
+            }
+        }
+    }
+
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        await WaitUntilActiveAsync(cancellationToken);
         if (credit is not null)
         {
             lock (connection.Gate)
@@ -120,15 +141,37 @@ internal sealed class Consumer(
             {
                 // The receiver gives back what its polls have leased. After a stop, the next wait throws.
             }
-
-            await WaitUntilActiveAsync(cancellationToken);
         }
     }
 
-    private Task WaitUntilActiveAsync(CancellationToken cancellationToken) =>
-        source.Queue.Definition.SingleActiveConsumer
-            ? host.UntilAsync(IsActive, cancellationToken)
-            : Task.CompletedTask;
+    /// <summary>A consumer of a higher priority becomes active only after this one has settled its messages.</summary>
+    private async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        ReturnUnsent();
+        while (true)
+        {
+            Task credited;
+            lock (connection.Gate)
+            {
+                deliveries.Turns.Remove(this);
+                if (credit is not { Used: > 0 } || !registration.IsOutranked)
+                {
+                    break;
+                }
+
+                credited = deliveries.Credited;
+            }
+
+            await WaitAsync(credited, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        await source.DrainAsync();
+    }
+
+    private ConfiguredTaskAwaitable WaitAsync(Task credited, CancellationToken cancellationToken) => credited
+        .WaitAsync(CheckInterval, connection.Time, cancellationToken)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async ValueTask<(int Wanted, bool HasTurn, CancellationToken Interrupted)> WaitForCreditAsync(
         CancellationToken cancellationToken)
@@ -164,7 +207,8 @@ internal sealed class Consumer(
                 credited = deliveries.Credited;
             }
 
-            await credited.WaitAsync(CheckInterval, connection.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            source.Receiver.ReportNoCredit();
+            await WaitAsync(credited, cancellationToken);
         }
 
         throw new ClusterLogException(ErrorCode.UnknownSubscription, "The queue was deleted.");
@@ -235,11 +279,6 @@ internal sealed class Consumer(
 
         SetBatch([]);
     }
-
-    /// <summary>The single active consumer is the one that attached first.</summary>
-    private bool IsActive() => !host.Exists(source.Queue) || attachment.Id == host.Broker.Catalog
-        .List(Attachment.Kind, AclResourceType.Subscription, source.Queue.Subscription)
-        .OrderBy(static entry => entry.Version).Select(Attachment.Of).FirstOrDefault(static one => one.Role != AttachmentRole.Owner)?.Id;
 
     private void SetBatch(IReadOnlyList<LeasedRecord> batch)
     {

@@ -36,6 +36,14 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
 
     public ConsumerTurns Turns => _turns ??= new(this);
 
+    public AckTimeout Timeout => field ??= new(connection, this);
+
+    public bool HasUnacked => _unacked.Count > 0 || _decided.Count > 0;
+
+    /// <summary>Oldest first, with the timestamps of their deliveries.</summary>
+    public IEnumerable<(QueueSource Source, long SentAt)> Unacked =>
+        _unacked.Select(static entry => (entry.Source, entry.SentAt));
+
     /// <summary>Completes when consumers may have more credit.</summary>
     public Task Credited => (_credited ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
@@ -56,7 +64,11 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
             return;
         }
 
-        var entry = new Entry(_lastTag, source, Receiver.WithoutPayload(leased), consumerTag is null ? null : credit);
+        var entry = new Entry(_lastTag, source, Receiver.WithoutPayload(leased), consumerTag is null ? null : credit)
+        {
+            SentAt = connection.Time.GetTimestamp(),
+        };
+        Timeout.Watch();
         _byTag[_lastTag] = _unacked.AddLast(entry);
         Count(entry, 1);
     }
@@ -164,6 +176,8 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
 
     private sealed record Entry(long Tag, QueueSource Source, LeasedRecord Leased, Credit? Credit)
     {
+        public long SentAt { get; init; }
+
         public SettleVerb Verb { get; set; }
     }
 }

@@ -5,7 +5,12 @@ using ClusterLog.Client.Queues;
 namespace ClusterLog.Amqp.Consuming;
 
 /// <summary>The receiver of one consumer, or of a channel's basic.get calls, with its queue.</summary>
-internal sealed class QueueSource(VirtualHost host, Queue queue) : IAsyncDisposable
+/// <param name="host">The connection's virtual host.</param>
+/// <param name="queue">The queue.</param>
+/// <param name="session">The broker session that the leases end with; 0 for none.</param>
+/// <param name="arguments">The consumer's; null for basic.get.</param>
+internal sealed class QueueSource(VirtualHost host, Queue queue, long session = 0, ConsumerArguments? arguments = null)
+    : IAsyncDisposable
 {
     /// <summary>
     /// How long a cancel or close waits for a leader to end a poll. After that it ends in the background.
@@ -16,7 +21,18 @@ internal sealed class QueueSource(VirtualHost host, Queue queue) : IAsyncDisposa
 
     public Receiver Receiver { get; } = host.Client.OpenReceiver(
         queue.Subscription,
-        new() { Topic = queue.Topic, DiscardsRejected = true, Exists = () => host.Exists(queue) });
+        new()
+        {
+            Topic = queue.Topic,
+            DiscardsRejected = true,
+            Exists = () => host.Exists(queue),
+            Session = session,
+            Priority = queue.Definition.SingleActiveConsumer ? null : arguments?.Priority,
+            ReportsCredit = true,
+        });
+
+    /// <summary>The consumer's timeout, or else the one that the queue's argument or policy sets now.</summary>
+    public long? TimeoutMs => arguments?.TimeoutMs ?? (host.FindQueue(queue.Name) ?? queue).Definition.ConsumerTimeout;
 
     public Task StopAsync() => WaitAsync(Receiver.StopReceivingAsync(), StopWaitMax);
 

@@ -176,6 +176,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
                 await owner.DisposeAsync();
             }
 
+            options = options with { OwnerSession = await host.Session.JoinAsync() };
             _owned[name] = await host.Admin.Queues.CreateTemporaryAsync(resource, options, cancellationToken);
         }
         else

@@ -26,6 +26,8 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
     /// <summary>Only for the code that handles the connection's frames.</summary>
     public MentionedNames Mentioned { get; } = new(name);
 
+    public ConnectionSession Session { get; } = new(broker);
+
     /// <summary>For names that the client did not send.</summary>
     public NameFilter Names => new((type, one) => broker.Allows(lease.Caller, type, one, AclOperation.Describe));
 

@@ -67,14 +67,16 @@ internal sealed class BrokerListeners : IAsyncDisposable
         BrokerDescriptors.AddTransports(
             builder.Services, [clientEndPoint, .. kafkaEndPoints, .. external.Values], peerEndPoint, httpEndPoint, gateways.EndPoints, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null, lastKafka = null;
-        builder.Services.AddSingleton(parts.Sessions);
         builder.Services.AddSingleton(new GatewayAccess(
             () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port },
             clients.HttpLogin,
             parts.Clients,
             parts.Certificates?.ClientDialer is { } dial
                 ? new GatewayDialer(dial, parts.Clients.Time, parts.Clients.Logger).ConnectAsync
-                : null));
+                : null)
+        {
+            Sessions = parts.Sessions,
+        });
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);

@@ -57,6 +57,15 @@ internal interface ILocalBroker
     /// <summary>Commits changes as the broker itself: without checking ACLs, and with no user as their writer.</summary>
     Task ChangeCatalogAsync(CatalogChange[] changes, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Returns the id of this broker's session, or 0 if it cannot open one now. Attachments and leases that name it are
+    /// released when the cluster declares this broker dead.
+    /// </summary>
+    Task<long> OpenSessionAsync();
+
+    /// <summary>Whether the cluster has ended a session of <see cref="OpenSessionAsync"/>.</summary>
+    bool HasSessionEnded(long id);
+
     (Guid Id, int Partitions)? FindTopic(string name);
 
     /// <summary>Whether a resource with this name belongs to a tenant.</summary>

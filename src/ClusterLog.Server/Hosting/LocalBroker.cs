@@ -77,6 +77,10 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         }
     }
 
+    public Task<long> OpenSessionAsync() => broker.Sessions.OpenAsync();
+
+    public bool HasSessionEnded(long id) => broker.Sessions.Live.HasEnded(id);
+
     public (Guid Id, int Partitions)? FindTopic(string name) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
 

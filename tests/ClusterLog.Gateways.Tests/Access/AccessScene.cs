@@ -130,7 +130,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
         [
             .. snapshot.Topics.Values.Select(static one => (one.Name, one.Id, one.Config, one.Partitions.Length)),
             .. snapshot.Subscriptions.Values.Select(static one => (one.Name, one.Id, one.Settings)),
-            .. snapshot.Catalog.Entries.Where(static one => one.Key.Kind != Attachment.Kind)
+            .. snapshot.Catalog.Entries.Where(static one => one.Key.Kind is not (Attachment.Kind or LiveSessions.Kind))
                 .Select(static one => (one.Key, one.Version)),
             .. snapshot.Brokers.Values.Select(static one => one.State),
             .. snapshot.Security.Users.Values.Select(static one => (one.Name, one.CredentialVersion, one.Roles.Length)),

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
@@ -10,4 +11,7 @@ namespace ClusterLog.Broker.Hosting.Http;
 /// <param name="Login">Null if authentication is off.</param>
 /// <param name="Dialer">Connects to the brokers' client ports with TLS; null if this broker's has none.</param>
 internal sealed record GatewayAccess(
-    Func<ListenAddress> ClientAddress, HttpLogin? Login, ClientServices Services, Dialer? Dialer);
+    Func<ListenAddress> ClientAddress, HttpLogin? Login, ClientServices Services, Dialer? Dialer)
+{
+    public required SessionKeeper Sessions { get; init; }
+}
