@@ -12,15 +12,22 @@ internal static class BrokerCommand
     private static readonly string[] Settings =
     [
         "Raft.AppendBytesMax=4 KiB",
-        "Limits.FrameBytesMax=1 MiB",
-        "Limits.RecordBytesMax=512 KiB",
-        "Storage.WalFileBytes=4 MiB",
-        "Storage.SegmentBytesMax=2 MiB",
         "Storage.SegmentFlushBytes=128 KiB",
         "Storage.SegmentFlushInterval=500 ms",
         "Storage.CheckpointEntries=2000",
         "Storage.ScrubInterval=10 s",
     ];
+
+    private static readonly string[] SmallSizes =
+    [
+        "Limits.FrameBytesMax=1 MiB",
+        "Limits.RecordBytesMax=512 KiB",
+        "Storage.WalFileBytes=4 MiB",
+        "Storage.SegmentBytesMax=2 MiB",
+    ];
+
+    // Acknowledged messages are deleted by the segment.
+    private static readonly string[] LargeSizes = ["Storage.SegmentBytesMax=64 MiB"];
 
     // Of what was not synced, this share reaches the disk all the same: nothing, or some of it, whole or torn.
     private static readonly string[] Reaching = ["0", "0.1", "0.5"];
@@ -56,6 +63,7 @@ internal static class BrokerCommand
             wayIn,
             .. cluster.HasKafka ? [$"Kafka.Listen={place.Kafka}", $"Kafka.Advertised={place.KafkaProxy}"] : Array.Empty<string>(),
             .. cluster.HasGateways ? [$"Amqp.Listen={place.Amqp}", $"Aws.Listen={place.Aws}"] : Array.Empty<string>(),
+            .. cluster.HasLargeMessages ? LargeSizes : cluster.IsReal ? [] : SmallSizes,
             .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];

@@ -17,5 +17,8 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
 
     public bool HasGateways { get; init; }
 
+    /// <summary>Keeps the default size limits, and bounds the disk space that consumed messages take.</summary>
+    public bool HasLargeMessages { get; init; }
+
     public ClusterSecurity Security { get; } = new(Folder);
 }

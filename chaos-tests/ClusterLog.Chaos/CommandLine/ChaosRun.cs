@@ -80,7 +80,7 @@ internal sealed class ChaosRun
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
-            + (_settings.HasGateways ? " --gateways" : "");
+            + (_settings.HasGateways ? " --gateways" : "") + (_settings.HasLargeMessages ? " --large" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
             : _settings.Scenario is { } scenario ? $"FAILED. To repeat: {verb} --scenario {scenario.Name} --seed {schedule.Seed}"
@@ -92,17 +92,7 @@ internal sealed class ChaosRun
     {
         var (scenario, acks) = (_settings.Scenario, new AckWindow());
         using var faults = new FaultLog(_folder);
-        await using var cluster = new Cluster(
-            new ClusterSettings(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
-            {
-                BrokersMax = scenario?.BrokersMax ?? schedule.Brokers,
-                HasKafka = _settings.HasKafka,
-                HasGateways = _settings.HasGateways,
-                IsReal = scenario is { IsTimed: true },
-            },
-            _clock,
-            _time,
-            OnExit);
+        await using var cluster = new Cluster(SettingsOf(schedule), _clock, _time, OnExit);
         if (_settings.IsSecure)
         {
             await cluster.Security.CreateFilesAsync();
@@ -113,6 +103,9 @@ internal sealed class ChaosRun
         Say("the cluster is up");
         await using var first = await StartLoadAsync(cluster, acks, PlaintextFolder ?? _folder, cancellationToken);
         var load = first;
+        var elections = _settings.HasLargeMessages || scenario is { ForbidsElections: true }
+            ? await ElectionCount.StartAsync(cluster.Admin, _time, cancellationToken)
+            : null;
         var run = new ScheduleRun(cluster, schedule, faults, _clock, _time, Say);
         var stage = new Stage(cluster, faults, _clock, _time, Say, cancellationToken)
         {
@@ -120,6 +113,7 @@ internal sealed class ChaosRun
             Acks = acks,
             Random = new(schedule.Seed),
             Rounds = _settings.Rounds,
+            Duration = _settings.Duration,
             ReplaceClientsAsync = async () =>
             {
                 load = await StartLoadAsync(cluster, acks, _folder, cancellationToken);
@@ -130,6 +124,11 @@ internal sealed class ChaosRun
         await using var second = load == first ? null : load;
         _complaints.AddRange(unrecovered);
         var patience = unrecovered.Count == 0 ? Patience : PatienceWithoutRecovery;
+        if (elections is not null && unrecovered.Count == 0)
+        {
+            ReportElections(load, await elections.ReadAsync(cancellationToken));
+        }
+
         Say("all faults are over; clients come to their end");
         await load.FinishAsync(patience, cancellationToken);
         if (acks.Failed > 0)
@@ -140,6 +139,26 @@ internal sealed class ChaosRun
         if (await ReplicaCheck.RunAsync(cluster.Admin, patience, _time, cancellationToken) is { } difference)
         {
             _complaints.Add(difference);
+        }
+    }
+
+    private ClusterSettings SettingsOf(Schedule schedule) =>
+        new(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
+        {
+            BrokersMax = _settings.Scenario?.BrokersMax ?? schedule.Brokers,
+            HasKafka = _settings.HasKafka,
+            HasGateways = _settings.HasGateways || _settings.HasLargeMessages,
+            HasLargeMessages = _settings.HasLargeMessages,
+            IsReal = _settings.Scenario is { IsTimed: true },
+        };
+
+    private void ReportElections(Load load, long count)
+    {
+        load.NoteElections(count);
+        Say($"{count} elections after start-up");
+        if (count > 0 && _settings.Scenario is { ForbidsElections: true })
+        {
+            _complaints.Add($"{count} elections without any fault");
         }
     }
 
@@ -154,6 +173,9 @@ internal sealed class ChaosRun
             HasQueue = _settings.Scenario?.HasQueue ?? true,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
             Gateways = _settings.HasGateways ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
+            LargeMessages = _settings.HasLargeMessages
+                ? await GatewayTargets.CreateAsync(cluster, cancellationToken)
+                : null,
             IsTransfers = _settings.IsTransfers,
             Prefix = usesTls ? "chaos.secure." : "chaos.",
             LogIn = options => usesTls ? cluster.Security.LogIn(options, ClusterSecurity.Workload) : options,

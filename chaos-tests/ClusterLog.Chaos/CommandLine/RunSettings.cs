@@ -15,6 +15,11 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
 
     public int Rounds { get; init; }
 
+    /// <summary>Of a scenario that has no rounds.</summary>
+    public TimeSpan Duration { get; init; }
+
+    public bool HasLargeMessages { get; init; }
+
     public bool HasKafka { get; init; }
 
     public bool HasGateways { get; init; }

@@ -58,6 +58,11 @@ internal static class RunVerb
 
     private static readonly Option<bool> Gateways = new("--gateways") { Description = "Add RabbitMQ.Client and AWSSDK.SQS senders and consumers" };
 
+    private static readonly Option<bool> Large = new("--large")
+    {
+        Description = "Add AMQP senders and consumers of 16 MiB messages, and count elections",
+    };
+
     private static readonly Option<bool> Transfers = new("--transfers") { Description = "Run the transactional transfer workload instead of the others" };
 
     public static Command Create()
@@ -76,6 +81,7 @@ internal static class RunVerb
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
             Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
+            Large,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -100,6 +106,8 @@ internal static class RunVerb
             {
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
+                Duration = TimeSpan.FromMinutes(parsed.GetValue(Minutes)),
+                HasLargeMessages = parsed.GetValue(Large),
                 HasKafka = parsed.GetValue(Kafka),
                 HasGateways = parsed.GetValue(Gateways),
                 IsTransfers = parsed.GetValue(Transfers),

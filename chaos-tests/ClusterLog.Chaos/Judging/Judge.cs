@@ -32,7 +32,11 @@ internal static class Judge
             RecreationCheck.Run(history), RecoveryCheck.Run(history),
         ];
         CheckResult[] checks = [.. LogChecks.Run(history), .. others, .. history.Gateways.Select(GatewayCheck.Run)];
-        var summary = Summarize(history, checks, all, partitions) with { Faults = FaultFigures.Of(faults, all, partitions) };
+        var summary = Summarize(history, checks, all, partitions) with
+        {
+            Faults = FaultFigures.Of(faults, all, partitions),
+            Elections = history.Elections,
+        };
         File.WriteAllText(folder.Summary, JsonSerializer.Serialize(summary, Format) + "\n");
         return new Verdict(summary, history, faults, partitions);
     }

@@ -53,4 +53,7 @@ internal sealed class RunHistory
 
     /// <summary>When the load ended, in microseconds; the last event where it never did in order.</summary>
     public long QuietAt { get; set; }
+
+    /// <summary>After start-up; null if the run did not count them.</summary>
+    public long? Elections { get; set; }
 }

@@ -81,6 +81,9 @@ internal sealed class RunHistoryReader
             case RunFunctions.Grow:
                 Count(operation);
                 break;
+            case RunFunctions.Elections:
+                _history.Elections = Value<long>(operation);
+                break;
             case RunFunctions.Gateway:
                 _history.Gateways.Add(Value<GatewayAudit>(operation));
                 break;

@@ -33,7 +33,11 @@ internal sealed record RunSummary(
     double LongestSilenceMs,
     double LongestPartitionSilenceMs,
     IReadOnlyList<FaultFigures> Faults,
-    IReadOnlyList<CheckResult> Checks);
+    IReadOnlyList<CheckResult> Checks)
+{
+    /// <summary>After start-up; null if the run did not count them.</summary>
+    public long? Elections { get; init; }
+}
 
 /// <summary>Latencies in milliseconds.</summary>
 internal sealed record LatencyFigures(double P50, double P99, double Max)

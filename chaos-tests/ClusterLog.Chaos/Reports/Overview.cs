@@ -21,7 +21,7 @@ internal static class Overview
             <header class="{style}">
             <p>ClusterLog under chaos</p>
             <h1>{Promises.Mark(style)}{title}</h1>
-            <p>{Amounts.Duration(summary.Seconds * 1000)} of load, {Faults(verdict)}, {Amounts.Count(summary.Operations)} operations judged.</p>
+            <p>{Amounts.Duration(summary.Seconds * 1000)} of load, {Faults(verdict)}, {Amounts.Count(summary.Operations)} operations judged.{Elections(summary)}</p>
             </header>
             <div class="tiles">
             {Tile(Amounts.Count(summary.Records), "records acknowledged", $"{Amounts.Count(summary.RecordsPerSecond)} a second")}
@@ -38,6 +38,9 @@ internal static class Overview
         1 => "1 fault",
         var count => $"{Amounts.Count(count)} faults of {verdict.Summary.Faults.Count} kinds",
     };
+
+    private static string Elections(RunSummary summary) =>
+        summary.Elections is { } count ? $" Elections after start-up: {Amounts.Count(count)}." : "";
 
     private static Markup Tile(string figure, string what, string more) =>
         Markup.Of($"<div><strong>{figure}</strong><span>{what}</span><small>{more}</small></div>\n");

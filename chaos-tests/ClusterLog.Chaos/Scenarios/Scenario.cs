@@ -24,6 +24,12 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
         {
             IsTimed = true,
         },
+        new("no-faults", "Only the load, for --minutes. Fails on any election.",
+            static stage => stage.RunLoadAsync((int)stage.Duration.TotalMilliseconds))
+        {
+            IsTimed = true,
+            ForbidsElections = true,
+        },
         new("grow-shrink", "Grows from one broker to three and five, then removes the first two.", GrowthScenario.RunAsync)
         {
             Founders = 1,
@@ -40,6 +46,8 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
 
     /// <summary>Starts in plaintext even with --secure. The plaintext clients have their own history.</summary>
     public bool TurnsSecure { get; init; }
+
+    public bool ForbidsElections { get; init; }
 
     public int Founders { get; init; } = 3;
 

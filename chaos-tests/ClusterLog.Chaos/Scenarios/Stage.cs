@@ -26,6 +26,8 @@ internal sealed class Stage(Cluster cluster, FaultLog faults, RunClock clock, Ti
 
     public required int Rounds { get; init; }
 
+    public required TimeSpan Duration { get; init; }
+
     /// <summary>Starts clients with the current credentials, on new topics, then lets the earlier ones finish.</summary>
     public required Func<Task> ReplaceClientsAsync { get; init; }
 

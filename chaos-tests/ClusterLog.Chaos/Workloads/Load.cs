@@ -74,6 +74,9 @@ internal sealed class Load : IAsyncDisposable
         _run.History.Dispose();
     }
 
+    /// <summary>Records the number of elections after start-up, for the report.</summary>
+    public void NoteElections(long count) => _run.History.Write(RunFunctions.Elections, null, Outcome.Ok, count);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var work in _writing.Concat(_reading))
@@ -136,6 +139,7 @@ internal sealed class Load : IAsyncDisposable
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
         _writing.AddRange(_run.Settings.Gateways is { } gateways ? GatewayWork.Start(_run, gateways) : []);
+        _writing.AddRange(_run.Settings.LargeMessages is { } large ? [GatewayWork.StartLarge(_run, large)] : []);
         if (_run.Settings.IsTransfers)
         {
             _reading.Add(new AdminWork(_run, "transfers", static (run, finishing, token) => new TransferWork(run).RunAsync(finishing, token)));

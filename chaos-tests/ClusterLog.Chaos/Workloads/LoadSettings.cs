@@ -23,6 +23,10 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
     [JsonIgnore]
     public GatewayTargets? Gateways { get; init; }
 
+    /// <summary>Adds AMQP clients with messages of 16 MiB.</summary>
+    [JsonIgnore]
+    public GatewayTargets? LargeMessages { get; init; }
+
     /// <summary>Adds Kafka groups, and Kafka producers that send as many records as the native ones.</summary>
     [JsonIgnore]
     public KafkaClients? Kafka { get; init; }

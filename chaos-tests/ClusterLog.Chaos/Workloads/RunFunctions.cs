@@ -18,6 +18,7 @@ namespace ClusterLog.Chaos.Workloads;
 /// audit   one reader's view of one transfer pipeline, see <see cref="Transfers.LedgerAudit"/>
 /// gateway what one gateway confirmed and delivered, see <see cref="Gateways.GatewayAudit"/>
 /// reconnect    why a gateway's client moved to another broker
+/// elections    how many there were after start-up: 0
 /// generation   one lifetime of the re-created topics, see <see cref="Recreation.Generation"/>
 /// </code>
 /// </summary>
@@ -40,6 +41,7 @@ internal static class RunFunctions
     public const string Audit = "audit";
     public const string Gateway = "gateway";
     public const string Reconnect = "reconnect";
+    public const string Elections = "elections";
     public const string Generation = "generation";
 
     /// <summary>Keys of registers whose writes are records of a compacted topic, and whose reads ask for the latest one.</summary>

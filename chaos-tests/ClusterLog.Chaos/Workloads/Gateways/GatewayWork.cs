@@ -10,7 +10,6 @@ namespace ClusterLog.Chaos.Workloads.Gateways;
 /// </summary>
 internal sealed class GatewayWork(RunContext run, IQueueClient client, int brokers)
 {
-    private const int BatchSize = 10;
     private const int DrainSecondsMax = 150;
 
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(30);
@@ -21,11 +20,28 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
     private long _sent;
     private long _deliveries;
 
+    private int BatchSize { get; init; } = 10;
+
+    /// <summary>Between one sender's batches. Null gives each of four senders a quarter of the native rate.</summary>
+    private TimeSpan? Interval { get; init; }
+
     private IEnumerable<string> Missing => _isConfirmed.Where(one => one.Value && !_accepted.ContainsKey(one.Key)).Select(static one => one.Key);
 
     public static IEnumerable<IWorkload> Start(RunContext run, GatewayTargets targets) =>
         new IQueueClient[] { new AmqpQueueClient(targets, $"{run.Name}.amqp"), new SqsQueueClient(targets, $"{run.Name}-sqs".Replace('.', '-')) }
             .Select(client => new AdminWork(run, client.Protocol, (_, finishing, token) => new GatewayWork(run, client, targets.Brokers.Count).RunAsync(finishing, token)));
+
+    /// <summary>Two senders of one 16 MiB message every four seconds each.</summary>
+    public static IWorkload StartLarge(RunContext run, GatewayTargets targets)
+    {
+        var client = new AmqpQueueClient(targets, $"{run.Name}.large", isLarge: true);
+        var work = new GatewayWork(run, client, targets.Brokers.Count)
+        {
+            BatchSize = 1,
+            Interval = TimeSpan.FromSeconds(4),
+        };
+        return new AdminWork(run, client.Protocol, (_, finishing, token) => work.RunAsync(finishing, token));
+    }
 
     private async Task RunAsync(CancellationToken finishing, CancellationToken cancellationToken)
     {
@@ -47,10 +63,10 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
 
     private bool Accept(string body) => Interlocked.Increment(ref _deliveries) % 50 != 0 && _accepted.AddOrUpdate(body, 1, static (_, count) => count + 1) > 0;
 
-    // Each of the four senders has a quarter of the native rate.
     private async IAsyncEnumerable<string[]> BatchesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Max(0.001, 4.0 * BatchSize / run.Settings.Rate)), run.Time);
+        var interval = Interval ?? TimeSpan.FromSeconds(Math.Max(0.001, 4.0 * BatchSize / run.Settings.Rate));
+        using var timer = new PeriodicTimer(interval, run.Time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             string[] batch = [.. Enumerable.Range(0, BatchSize).Select(_ => $"{Interlocked.Increment(ref _sent)}")];
