@@ -42,6 +42,7 @@ internal sealed class Receiving : IDisposable
             };
             var received = await call.Lease.Client.ReceiveOnceAsync(queue.Topic, options, limit, wait, call.Aborted);
             records = received.ConvertAll(static one => one.Leased);
+            await FillAsync(call, queue, options, records, limit);
             if (attempt is not null && records.Count > 0)
             {
                 // A record shares its buffer with up to as many bytes that were not leased.
@@ -54,6 +55,41 @@ internal sealed class Receiving : IDisposable
     }
 
     public void Dispose() => _attempts.Dispose();
+
+    /// <summary>
+    /// A long poll asks for few bytes, because the broker reserves them while it waits. If that has cut the batch
+    /// short, this adds the messages that are ready.
+    /// </summary>
+    private static async Task FillAsync(
+        AwsCall call, Queue queue, ReceiverOptions options, List<LeasedRecord> records, int limit)
+    {
+        var added = BytesOf(records);
+        while (added >= ResponseBytesMax / 2 && records.Count < limit && options.Lease > TimeSpan.Zero
+            && BytesOf(records) < Batch.EntriesMax * QueueAttributes.MessageBytesMax)
+        {
+            List<ReceivedRecord> more;
+            try
+            {
+                more = await call.Lease.Client.ReceiveOnceAsync(
+                    queue.Topic, options, limit - records.Count, TimeSpan.Zero, call.Aborted);
+            }
+            catch (ClusterLogException)
+            {
+                // The messages so far are leased, and must be delivered. A lasting error fails the next request.
+                return;
+            }
+
+            // One whose lease has already ended may come again, and only its new receipt is valid.
+            var again = records.RemoveAll(held => more.Exists(one => IsSame(one.Leased.Record, held.Record)));
+            records.AddRange(more.Select(static one => one.Leased));
+            added = again > 0 ? 0 : BytesOf(more.Select(static one => one.Leased));
+        }
+
+        static long BytesOf(IEnumerable<LeasedRecord> some) => some.Sum(static one => (long)one.Record.PayloadBytes);
+
+        static bool IsSame(in ConsumedRecord one, in ConsumedRecord other) =>
+            one.Partition == other.Partition && one.Offset == other.Offset;
+    }
 
     private async Task<List<LeasedRecord>?> RepeatAsync(AwsCall call, Queue queue, string attempt, int leaseMs)
     {
