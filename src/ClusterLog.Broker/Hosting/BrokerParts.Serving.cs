@@ -71,6 +71,8 @@ internal sealed partial class BrokerParts
 
     private Rounds SessionRounds { get; set; } = null!;
 
+    private QueueLimitRaiser LimitRaiser { get; set; } = null!;
+
     private LetterBox Letters { get; set; } = null!;
 
     private LetterParts Forwarding { get; set; } = null!;
@@ -99,6 +101,7 @@ internal sealed partial class BrokerParts
         timetables.Start();
         Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger(LogCategories.QueueSorter));
         Reaper = new QueueReaper(Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost));
+        LimitRaiser = new(Metadata, MetadataService, Options, Time, loggers.CreateLogger(LogCategories.BrokerHost));
         Letters = new LetterBox(
             Shards,
             () => Metadata.Snapshot,

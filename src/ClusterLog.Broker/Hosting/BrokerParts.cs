@@ -115,6 +115,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.AuditWriter.Start();
             parts.Tiering?.Start();
             parts.Reaper.Start();
+            parts.LimitRaiser.Start();
             parts.SessionRounds.Start();
             parts.Forwarding.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
@@ -145,6 +146,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
         await DisposeAsync(Reaper);
+        await DisposeAsync(LimitRaiser);
         await DisposeAsync(SessionRounds);
         await DisposeAsync(Forwarding);
         await DisposeAsync(AuditWriter);

@@ -142,6 +142,13 @@ internal sealed class QueueService(ClientServices services)
             static setting => TopicDescriptors.Table.Find(setting.Key) == TopicDescriptors.Cleanup);
         var config = TopicConfigText.Parse(hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")]);
         TopicConfigText.RequireSupported(config, services.Options);
+        var level = services.Metadata.Snapshot.FeatureLevel;
+        var kinds = body.Changes.Select(static change => change.Entry.Key.Kind);
+        if (kinds.Max(kind => GatewayQueueLimits.For(kind, config, level, services.Options)) is { } max)
+        {
+            config = config with { MaxRecordBytes = max };
+        }
+
         return new CreateTopicCommand(body.Name, body.Partitions, body.Replicas, body.CreationId, []) { Config = config };
     }
 }
