@@ -19,14 +19,21 @@ internal static class GatewayRules
         new("Aws.Region", o => $"\"{o.Aws.Region}\"", _ => "1 to 32 letters, digits and hyphens",
             o => o.Aws.Region.Length is > 0 and <= 32 && o.Aws.Region.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')),
         new("Aws.AccountId", o => $"\"{o.Aws.AccountId}\"", _ => "12 digits", o => o.Aws.AccountId.Length == 12 && o.Aws.AccountId.All(char.IsAsciiDigit)),
-        new("Aws.PublicUrl", o => $"\"{o.Aws.PublicUrl}\"", _ => "an http or https URL without a path",
-            o => o.Aws.PublicUrl.Length == 0
-                || (Uri.TryCreate(o.Aws.PublicUrl, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/" })),
+        BaseUrl("Aws.PublicUrl", o => o.Aws.PublicUrl),
+        BaseUrl("Aws.SigningCertUrl", o => o.Aws.SigningCertUrl),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         OptionRule.Number("Gateways.ClientsMax", o => o.Gateways.ClientsMax, 1, 4096),
         OptionRule.Time("Gateways.RequestTimeout", o => o.Gateways.RequestTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)),
     ];
+
+    private static OptionRule BaseUrl(string name, Func<BrokerOptions, string> get) => new(
+        name,
+        o => $"\"{get(o)}\"",
+        _ => "an http or https URL without a path",
+        o => get(o).Length == 0
+            || (Uri.TryCreate(get(o), UriKind.Absolute, out var url)
+                && url is { Scheme: "http" or "https", PathAndQuery: "/" }));
 
     private static IEnumerable<OptionRule> Listener(string section, Func<BrokerOptions, GatewayListenerOptions> get) =>
     [

@@ -66,6 +66,12 @@ internal sealed class DevCommand
         Description = "Run a small order-processing workload on topics named demo.*, to explore in the web console.",
     };
 
+    private readonly Option<string> _certificateUrl = new("--sns-certificate-url")
+    {
+        Description = "Address from which validators fetch the certificates of SNS envelopes. Default: AWS's host.",
+        HelpName = "URL",
+    };
+
     private readonly Option<string> _push = new("--push-allow")
     {
         Description = "Destinations that push and SNS HTTP subscriptions may reach, such as 127.0.0.1. Default: none.",
@@ -86,6 +92,7 @@ internal sealed class DevCommand
             dev._level,
             dev._secure,
             dev._push,
+            dev._certificateUrl,
             dev._demo,
         };
         command.SetAction((parsed, _) => dev.ExecuteAsync(parsed));
@@ -102,6 +109,7 @@ internal sealed class DevCommand
         var brokers = DevCluster.Create(portBase, data);
         foreach (var broker in brokers)
         {
+            broker.Aws.SigningCertUrl = parsed.GetValue(_certificateUrl) ?? "";
             broker.Push.AllowedDestinations = parsed.GetValue(_push) ?? "";
         }
 

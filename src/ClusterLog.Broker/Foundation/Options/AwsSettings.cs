@@ -11,4 +11,7 @@ internal sealed class AwsSettings : GatewayListenerOptions
 
     /// <summary>The start of queue URLs. Empty: the scheme and host of the request.</summary>
     public string PublicUrl { get; set; } = "";
+
+    /// <summary>The start of the SigningCertURL in SNS envelopes. Empty: AWS's host for the region.</summary>
+    public string SigningCertUrl { get; set; } = "";
 }
