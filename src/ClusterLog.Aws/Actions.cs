@@ -21,6 +21,9 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
         ["ListQueueTags"] = new(Local(QueueActions.ListTags), "QueueUrl"),
         ["TagQueue"] = new(NoResult(QueueActions.TagAsync), "QueueUrl Tags"),
         ["UntagQueue"] = new(NoResult(QueueActions.UntagAsync), "QueueUrl TagKeys"),
+        ["AddPermission"] = new(
+            NoResult(QueueActions.ChangePermissionAsync), "QueueUrl Label AWSAccountIds Actions ActionNames"),
+        ["RemovePermission"] = new(NoResult(QueueActions.ChangePermissionAsync), "QueueUrl Label"),
         ["SendMessage"] = new(Sending.SendAsync, "QueueUrl " + Sending.Fields),
         ["SendMessageBatch"] = new(Sending.SendBatchAsync, "QueueUrl Entries"),
         ["ReceiveMessage"] = new(
@@ -37,7 +40,7 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
 
     private readonly Dictionary<string, Route> _sns = new()
     {
-        ["CreateTopic"] = new(TopicActions.CreateAsync, "Name Attributes Tags"),
+        ["CreateTopic"] = new(TopicActions.CreateAsync, "Name Attributes Tags DataProtectionPolicy"),
         ["DeleteTopic"] = new(NoResult(TopicActions.DeleteAsync), "TopicArn"),
         ["ListTopics"] = new(Local(TopicActions.List), "NextToken"),
         ["GetTopicAttributes"] = new(Local(TopicActions.GetAttributes), "TopicArn"),
@@ -45,6 +48,11 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
         ["ListTagsForResource"] = new(Local(TopicActions.ListTags), "ResourceArn"),
         ["TagResource"] = new(TopicActions.ChangeTagsAsync, "ResourceArn Tags"),
         ["UntagResource"] = new(TopicActions.ChangeTagsAsync, "ResourceArn TagKeys"),
+        ["AddPermission"] = new(NoResult(TopicActions.ChangePermissionAsync), "TopicArn Label AWSAccountId ActionName"),
+        ["RemovePermission"] = new(NoResult(TopicActions.ChangePermissionAsync), "TopicArn Label"),
+        ["GetDataProtectionPolicy"] = new(Local(TopicActions.GetDataProtection), "ResourceArn"),
+        ["PutDataProtectionPolicy"] = new(
+            NoResult(TopicActions.PutDataProtectionAsync), "ResourceArn DataProtectionPolicy"),
         ["Subscribe"] = new(subscriptions.SubscribeAsync, "TopicArn Protocol Endpoint Attributes ReturnSubscriptionArn"),
         ["ConfirmSubscription"] = new(SubscriptionActions.ConfirmAsync, "TopicArn Token AuthenticateOnUnsubscribe"),
         ["Unsubscribe"] = new(NoResult(SubscriptionActions.UnsubscribeAsync), "SubscriptionArn"),
@@ -56,15 +64,17 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
         ["PublishBatch"] = new(publishing.PublishBatchAsync, "TopicArn PublishBatchRequestEntries"),
     };
 
-    public IEnumerable<string> Names => _sqs.Keys.Concat(_sns.Keys);
+    public IEnumerable<string> Names => _sqs.Keys.Union(_sns.Keys);
 
-    public bool IsSns(string action) => _sns.ContainsKey(action);
+    /// <summary>For an action that both services have, only the request's Version tells them apart.</summary>
+    public bool IsSns(string action) => _sns.ContainsKey(action) && !_sqs.ContainsKey(action);
 
     public Handler Find(AwsRequest request)
     {
-        var route = (request.IsSns ? _sns : _sqs).GetValueOrDefault(request.Action) ?? throw (request.Action is "AddPermission" or "RemovePermission"
-            ? AwsException.Unsupported($"{request.Action} is not supported. Grant rights with ClusterLog ACLs.")
-            : AwsRequest.UnknownAction(request.Action));
+        var route = (request.IsSns ? _sns : _sqs).GetValueOrDefault(request.Action)
+            ?? throw AwsRequest.UnknownAction(request.Action);
+
+        // An SDK sends an unknown parameter only if AWS has added it, and then AWS does not ignore it.
         request.Input.Only(route.Fields);
         return route.Handler;
     }

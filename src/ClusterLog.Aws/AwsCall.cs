@@ -13,6 +13,9 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
 {
     public Parameters Input => Request.Input;
 
+    /// <summary>The request's X-Amzn-Trace-Id header, which its messages carry as AWSTraceHeader.</summary>
+    public string? Trace { get; init; }
+
     public Admin Admin => Lease.Client.Admin;
 
     /// <summary>Reading it is not checked by the broker, so actions call <see cref="Authorize"/> or <see cref="MayDescribe"/>.</summary>
@@ -27,6 +30,23 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
 
     /// <summary>Checks a right on a topic name, which need not exist.</summary>
     public void Authorize(string topic, AclOperation operation) => Broker.Authorize(Lease.Caller, Request.Action, AclResourceType.Topic, topic, operation);
+
+    /// <summary>
+    /// Enforces a policy's aws:SecureTransport on access to messages. The policy itself can still be changed.
+    /// </summary>
+    public void CheckTransport(AwsAccessPolicy? policy, AclOperation right)
+    {
+        // A proxy that ends TLS has an https public URL.
+        if (policy is { RequiresTls: true } && right is AclOperation.Read or AclOperation.Write
+            && !Names.PublicUrl!.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new AwsException("AccessDenied", "The Policy denies requests without TLS.", 403);
+        }
+    }
+
+    public AwsException NeedsUpgrade(string what) => Request.IsSns
+        ? AwsException.Invalid($"Invalid parameter: {what} is supported once all brokers are upgraded")
+        : AwsException.Unsupported($"{what} is supported once all brokers are upgraded.");
 
     public bool MayDescribe(CatalogEntry entry) => Broker.Allows(Lease.Caller, AclResourceType.Topic, entry.Key.Resource, AclOperation.Describe);
 

@@ -12,11 +12,19 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Aws;
 
 /// <summary>Serves one HTTP request: reads it, identifies the caller, runs the action and writes the result or error.</summary>
-internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers callers, ILocalBroker broker, TimeProvider time, ILogger<AwsEndpoint> logger) : IDisposable
+internal sealed class AwsEndpoint(
+    AwsOptions options,
+    Actions actions,
+    Callers callers,
+    SigningCertificates certificates,
+    ILocalBroker broker,
+    TimeProvider time,
+    ILogger<AwsEndpoint> logger) : IDisposable
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests are throttled.</summary>
     private const int TotalBytesMax = 64 << 20;
     private const int ConflictsMax = 20;
+    private const int TraceLengthMax = 512;
 
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
 
@@ -28,6 +36,12 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
         try
         {
             CheckRequest(context.Request);
+            if (SigningCertificates.IdIn(context.Request.Path.Value ?? "") is { } certificate)
+            {
+                await ServeCertificateAsync(context, certificate);
+                return;
+            }
+
             var body = await ReadBodyAsync(context);
             request = AwsRequest.Decode(context.Request, body.Span, actions.IsSns);
             var result = await RunAsync(context, request, body);
@@ -65,6 +79,16 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
         }
     }
 
+    // Certificates are public: validators fetch them without credentials.
+    private async Task ServeCertificateAsync(HttpContext context, string id)
+    {
+        var pem = await certificates.FindAsync(id, context.RequestAborted)
+            ?? throw new AwsException("NotFound", "There is no such signing certificate.", 404);
+        context.Response.ContentType = "application/x-pem-file";
+        context.Response.ContentLength = pem.Length;
+        await context.Response.WriteAsync(pem, context.RequestAborted);
+    }
+
     private async Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context)
     {
         var (reader, body) = (context.Request.BodyReader, new ArrayBufferWriter<byte>());
@@ -100,8 +124,11 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
         {
             try
             {
-                return await action(
-                    new(request, http.Path.Value ?? "", names, lease, broker, broker.Clock.GetUtcNow(), aborted.Token));
+                var now = broker.Clock.GetUtcNow();
+                return await action(new(request, http.Path.Value ?? "", names, lease, broker, now, aborted.Token)
+                {
+                    Trace = TraceOf(http),
+                });
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)
             {
@@ -110,6 +137,13 @@ internal sealed class AwsEndpoint(AwsOptions options, Actions actions, Callers c
             }
         }
     }
+
+    // Proxies add this header, so a malformed one must not fail the request.
+    private static string? TraceOf(HttpRequest http) =>
+        http.Headers["X-Amzn-Trace-Id"] is [{ Length: > 0 and <= TraceLengthMax } trace]
+        && !trace.AsSpan().ContainsAnyExceptInRange(' ', '~')
+            ? trace
+            : null;
 
     private GatewayCaller Identify(HttpContext context, AwsRequest request, SignatureV4? signature, ReadOnlyMemory<byte> body)
     {

@@ -8,4 +8,10 @@ internal static partial class AwsLog
     public static partial void RequestFailed(this ILogger logger, string requestId, Exception error);
 
     // 9201 is retired.
+
+    [LoggerMessage(
+        EventId = 9202,
+        Level = LogLevel.Warning,
+        Message = "Cannot publish SNS signing certificate {Id}, so only this broker serves it: {Reason}")]
+    public static partial void CertificateNotPublished(this ILogger logger, string id, string reason);
 }

@@ -13,6 +13,7 @@ internal static class AwsSetup
         .AddSingleton(options)
         .AddSingleton<AwsEndpoint>()
         .AddSingleton<Actions>()
+        .AddSingleton<SigningCertificates>()
         .AddSingleton<Publishing>()
         .AddSingleton<SubscriptionActions>()
         .AddSingleton<Receiving>()

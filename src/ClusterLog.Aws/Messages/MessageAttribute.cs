@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Aws.Wire;
-using ClusterLog.Client.Records;
 
 namespace ClusterLog.Aws.Messages;
 
@@ -19,8 +18,9 @@ internal sealed record MessageAttribute(string Name, string Type, ReadOnlyMemory
 
     public int Bytes => Name.Length + Type.Length + Value.Length;
 
-    public static List<MessageAttribute> ReadAll(Parameters map, int countMax) => map.Members() is var members && members.Count <= countMax
-        ? members.ConvertAll(Read)
+    public static List<MessageAttribute> ReadAll(Parameters map, int countMax, bool isSns = false) =>
+        map.Members() is var members && members.Count <= countMax
+        ? members.ConvertAll<MessageAttribute>(isSns ? static one => Read(one, true) : static one => Read(one, false))
         : throw AwsException.Invalid($"Number of message attributes [{members.Count}] exceeds the allowed maximum [{countMax}].");
 
     public static bool IsType(string type) => type.Length <= 256 && type.Split('.', 2)[0] is "String" or "Number" or "Binary" && MessageText.IsValid(Encoding.UTF8.GetBytes(type));
@@ -52,7 +52,13 @@ internal sealed record MessageAttribute(string Name, string Type, ReadOnlyMemory
         }
     }
 
-    private static MessageAttribute Read(Parameters input)
+    // SNS defines attributes of its own for SMS and mobile push, which topics pass on like any other.
+    private static bool IsReserved(string name, bool isSns) =>
+        name.StartsWith("amazon.", StringComparison.OrdinalIgnoreCase)
+        || (name.StartsWith("aws.", StringComparison.OrdinalIgnoreCase)
+            && !(isSns && name.Split('.') is ["AWS", "SNS" or "MM", _, ..]));
+
+    private static MessageAttribute Read(Parameters input, bool isSns)
     {
         var (name, type) = (input.Name, input.Only("DataType", "StringValue", "BinaryValue", "StringListValues", "BinaryListValues")["DataType"].Text ?? "");
         if (name.Length > 256 || !name.Split('.').All(static part => MessageText.IsName(part, 256)))
@@ -64,8 +70,7 @@ internal sealed record MessageAttribute(string Name, string Type, ReadOnlyMemory
         var isBinary = type.StartsWith("Binary", StringComparison.Ordinal);
         var attribute = new MessageAttribute(name, type, isBinary ? input["BinaryValue"].Bytes : MessageText.Encode(input["StringValue"].Text ?? ""));
         var problem = !IsType(type) ? "has an invalid message attribute type, the set of supported type prefixes is Binary, Number, and String"
-            : name.StartsWith("aws.", StringComparison.OrdinalIgnoreCase) || name.StartsWith("amazon.", StringComparison.OrdinalIgnoreCase) ? "has a reserved prefix"
-            : name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal) ? "has a prefix reserved for dead letters"
+            : IsReserved(name, isSns) ? "has a reserved prefix"
             : input["StringListValues"].Items().Count + input["BinaryListValues"].Items().Count > 0 ? "has list values, which are not supported"
             : attribute.Value.IsEmpty || input[isBinary ? "StringValue" : "BinaryValue"].Text is [_, ..] ? $"must contain one non-empty value of type '{type}'"
             : type[0] == 'N' && attribute.Number is null ? "is not a number"

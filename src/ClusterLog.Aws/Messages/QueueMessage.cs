@@ -14,8 +14,11 @@ internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<Mes
     public const string IdHeader = "aws.message.id";
     public const string SenderHeader = "aws.sender";
     private const string DeduplicationHeader = "aws.deduplication.id";
-    private const string TraceHeader = "aws.trace";
+    public const string TraceHeader = "aws.trace";
     private const string TypePrefix = "aws.type.";
+
+    /// <summary>Precedes the name of an attribute that would be mistaken for another kind of header.</summary>
+    private const string EscapePrefix = "aws.attribute.";
 
     /// <summary>Marks a body that was encoded because the record's value is not text.</summary>
     public static readonly MessageAttribute Base64Marker = new("clusterlog.encoding", "String", "base64"u8.ToArray());
@@ -40,7 +43,8 @@ internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<Mes
         Dictionary<string, ReadOnlyMemory<byte>> headers = [];
         foreach (var header in LetterHeaders.OfOriginal(record))
         {
-            headers[header.Name] = header.Value.GetValueOrDefault();
+            var isEscaped = header.Name.StartsWith(EscapePrefix, StringComparison.Ordinal);
+            headers[isEscaped ? header.Name[EscapePrefix.Length..] : header.Name] = header.Value.GetValueOrDefault();
         }
 
         var body = record.Value.GetValueOrDefault();
@@ -69,25 +73,35 @@ internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<Mes
     public ProducerRecord ToRecord(string topic, string id, string sender)
     {
         List<RecordHeader> headers = [];
-        foreach (var attribute in Attributes)
-        {
-            headers.Add(new(attribute.Name, attribute.Value));
-            Add(TypePrefix + attribute.Name, attribute.Type == "String" ? null : attribute.Type);
-        }
-
-        Add(IdHeader, id);
-        Add(SenderHeader, sender);
-        Add(DeduplicationHeader, DeduplicationId);
-        Add(TraceHeader, Trace);
+        AddAttributes(headers, escapesAll: false);
+        Add(headers, IdHeader, id);
+        Add(headers, SenderHeader, sender);
+        Add(headers, DeduplicationHeader, DeduplicationId);
+        Add(headers, TraceHeader, Trace);
         var record = new ProducerRecord(topic, Body) { Headers = headers };
         return Group is null ? record : record with { Key = Encoding.UTF8.GetBytes(Group) };
+    }
 
-        void Add(string name, string? value)
+    /// <param name="headers">Gets a header for each attribute, and for each type other than String.</param>
+    /// <param name="escapesAll">For a record that is pushed, whose plain headers can become HTTP headers.</param>
+    public void AddAttributes(List<RecordHeader> headers, bool escapesAll)
+    {
+        foreach (var (name, type, value) in Attributes)
         {
-            if (value is not null)
+            var isEscaped = escapesAll || name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal);
+            headers.Add(new(isEscaped ? EscapePrefix + name : name, value));
+            if (type != "String")
             {
-                headers.Add(RecordHeader.Text(name, value));
+                Add(headers, TypePrefix + name, type);
             }
+        }
+    }
+
+    public static void Add(List<RecordHeader> headers, string name, string? value)
+    {
+        if (value is not null)
+        {
+            headers.Add(RecordHeader.Text(name, value));
         }
     }
 

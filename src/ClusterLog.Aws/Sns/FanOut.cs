@@ -16,7 +16,7 @@ namespace ClusterLog.Aws.Sns;
 /// queue or is dropped. A restore, a missing right or another tenant's limit fails the publisher, but only if no copy
 /// was stored. The limit of the topic's own tenant always does.
 /// </summary>
-internal sealed class FanOut(AwsCall call, Topic topic)
+internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates certificates)
 {
     /// <summary>With this many bytes of copies in flight, a request waits for them before it makes more.</summary>
     private const int PendingBytesMax = 1 << 20;
@@ -24,6 +24,7 @@ internal sealed class FanOut(AwsCall call, Topic topic)
 
     private readonly ConcurrentDictionary<string, CopyPath> _paths = new();
     private volatile ClusterLogException? _tenantRefusal;
+    private SigningKey? _key;
 
     /// <summary>Returns a task for each notification, which ends when all its copies have.</summary>
     public async Task<List<Task>> StartAsync(List<Notification> notifications)
@@ -37,6 +38,12 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         foreach (var target in targets.Distinct())
         {
             await PrepareAsync(target);
+        }
+
+        // As in SNS, the envelopes of FIFO topics are not signed.
+        if (!topic.IsFifo && routes.Exists(static route => route.Exists(static one => !one.IsRaw)))
+        {
+            _key = await certificates.GetKeyAsync(call.Aborted);
         }
 
         List<Task> results = [];
@@ -89,7 +96,7 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         var queue = subscription.QueueName is { } name ? Queue.FindDestination(call, name) : null;
         yield return queue?.Topic ?? subscription.Destination;
         if (subscription is { QueueName: not null, DeadLetterQueue: { } letters }
-            && FindRefusal(queue, notification.CopyFor(call, subscription)) is not null)
+            && FindRefusal(queue, notification.BytesFor(subscription)) is not null)
         {
             yield return Queue.FindDestination(call, letters)?.Topic ?? QueueNames.Of(letters);
         }
@@ -145,18 +152,18 @@ internal sealed class FanOut(AwsCall call, Topic topic)
     /// <summary>Returns the outcome at the destination, and at the dead-letter queue if that was tried.</summary>
     private async Task<Outcome[]> DeliverAsync(Subscription subscription, Notification notification)
     {
-        var message = notification.CopyFor(call, subscription);
+        var (message, bytes) = (notification.CopyFor(call, subscription, _key), notification.BytesFor(subscription));
         var first = subscription.QueueName is { } name
-            ? await SendAsync(subscription, name, message)
+            ? await SendAsync(subscription, name, message, bytes)
             : new(subscription.Destination, await StoreAsync(
-                subscription, HttpQueue.ToRecord(call, subscription, "Notification", notification.Id, message.Body)));
+                subscription, HttpQueue.ToRecord(call, topic, subscription, "Notification", notification.Id, message)));
         if (first.Refusal is not { } reason)
         {
             return [first];
         }
 
         Outcome[] attempts = subscription is { QueueName: not null, DeadLetterQueue: { } letters }
-            ? [first, await SendAsync(subscription, letters, message)]
+            ? [first, await SendAsync(subscription, letters, message, bytes)]
             : [first];
         if (attempts[^1].Refusal is not null)
         {
@@ -166,10 +173,10 @@ internal sealed class FanOut(AwsCall call, Topic topic)
         return attempts;
     }
 
-    private async Task<Outcome> SendAsync(Subscription subscription, string name, QueueMessage message)
+    private async Task<Outcome> SendAsync(Subscription subscription, string name, QueueMessage message, int bytes)
     {
         var queue = Queue.FindDestination(call, name);
-        if (FindRefusal(queue, message) is { } reason)
+        if (FindRefusal(queue, bytes) is { } reason)
         {
             return new(queue?.Topic ?? QueueNames.Of(name), reason);
         }
@@ -179,14 +186,14 @@ internal sealed class FanOut(AwsCall call, Topic topic)
             queue.Topic, await StoreAsync(subscription, record with { MessageId = DeduplicationId(queue, message) }));
     }
 
-    private DropReason? FindRefusal(Queue? queue, QueueMessage message)
+    private DropReason? FindRefusal(Queue? queue, int bytes)
     {
         try
         {
             return queue is null ? DropReason.Missing
                 : queue.Number("DelaySeconds") > DelaySecondsMax ? DropReason.Invalid
                 : !queue.AllowedTopics.Allows(topic.Name) ? DropReason.Rejected
-                : message.Bytes > queue.Number("MaximumMessageSize") ? DropReason.TooLarge
+                : bytes > queue.Number("MaximumMessageSize") ? DropReason.TooLarge
                 : null;
         }
         catch (Exception error) when (error is FormatException or OverflowException)
@@ -199,7 +206,18 @@ internal sealed class FanOut(AwsCall call, Topic topic)
     /// <summary>Returns why the destination did not take the record. A failure of the cluster is thrown.</summary>
     private async Task<DropReason?> StoreAsync(Subscription subscription, ProducerRecord record)
     {
-        var (path, id) = (await PrepareAsync(record.Topic), call.Broker.FindTopic(record.Topic)?.Id);
+        CopyPath path;
+        try
+        {
+            path = await PrepareAsync(record.Topic);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            // The need for this dead-letter queue showed only now. Other copies may be stored, so it cannot refuse.
+            return DropReason.Unauthorized;
+        }
+
+        var id = call.Broker.FindTopic(record.Topic)?.Id;
         if (id is null || (path == CopyPath.Granted && !call.Broker.Routes.IsTrusted(subscription.Entry)))
         {
             return id is null ? DropReason.Missing : DropReason.Unauthorized;
@@ -210,6 +228,11 @@ internal sealed class FanOut(AwsCall call, Topic topic)
             await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing)
                 .Producer.ProduceAsync(record, call.Aborted);
             return null;
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            // Other copies may be stored, which only a server error admits. The retry is checked before it stores any.
+            throw new AwsException("ServiceUnavailable", "Rights have changed during the request.", 503);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.TenantLimitExceeded)
         {

@@ -1,3 +1,4 @@
+using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -11,6 +12,10 @@ namespace ClusterLog.Aws.Sns;
 internal static class HttpQueue
 {
     private const string HeaderPrefix = "x-amz-sns-";
+    private const string TraceHeader = "x-amzn-trace-id";
+
+    /// <summary>As in SNS, only queues can subscribe to a topic with larger messages.</summary>
+    private const int MessageBytesMax = 256 << 10;
 
     public static string NameOf(Subscription subscription) => subscription.Destination;
 
@@ -19,7 +24,14 @@ internal static class HttpQueue
     {
         // The confirmation changes the entry as this caller.
         call.Authorize(subscription.Entry.Key.Resource, AclOperation.Alter);
-        var (name, settings) = (NameOf(subscription), RetrySettings(subscription.Definition.Get("DeliveryPolicy")));
+        var topic = Topic.Find(call.Catalog, subscription.TopicName);
+        var policy = PolicyOf(topic, subscription);
+        if (policy.ContentType is not null && !call.Broker.HasCompatibility)
+        {
+            throw call.NeedsUpgrade("DeliveryPolicy: headerContentType");
+        }
+
+        var (name, settings) = (NameOf(subscription), RetrySettings(policy));
         settings[SubscriptionSetting.DeadLetterTopic] = deadLetters ??= DeadLettersOf(subscription.TopicName);
         var isNew = call.Broker.FindSubscription(name) is null;
         try
@@ -33,7 +45,9 @@ internal static class HttpQueue
             await (isNew ? call.Admin.Queues.CreateAsync(name, new() { Settings = settings }, call.Aborted) : call.Admin.AlterSubscriptionAsync(name, settings, call.Aborted));
             if (secret is not null || call.Catalog.Find(PushTarget.KeyOf(name)) is null)
             {
-                await call.Admin.Push.SetAsync(name, new(new Uri(subscription.Definition.Get("Endpoint"))) { ForwardHeaders = [HeaderPrefix + "*"] }, secret, call.Aborted);
+                var url = new Uri(subscription.Definition.Get("Endpoint"));
+                await call.Admin.Push.SetAsync(
+                    name, new(url) { ForwardHeaders = [HeaderPrefix + "*", TraceHeader] }, secret, call.Aborted);
             }
         }
         catch (ClusterLogException error) when (error.Code is ErrorCode.TopicAlreadyExists or ErrorCode.SubscriptionAlreadyExists)
@@ -47,50 +61,106 @@ internal static class HttpQueue
         }
     }
 
+    /// <summary>Applies a topic's new delivery policy to the queues of its HTTP subscriptions.</summary>
+    public static async Task ApplyRetriesAsync(AwsCall call, Topic topic, List<Subscription> subscriptions)
+    {
+        if (!call.Broker.HasCompatibility)
+        {
+            throw call.NeedsUpgrade("DeliveryPolicy");
+        }
+
+        // All are checked first, so that a denied request changes none.
+        foreach (var name in subscriptions.Select(NameOf))
+        {
+            try
+            {
+                call.Authorize(name, AclOperation.Read);
+                call.Broker.Authorize(
+                    call.Lease.Caller, call.Request.Action, AclResourceType.Subscription, name, AclOperation.Alter);
+            }
+            catch (ClusterLogException error)
+            {
+                throw call.HideIn(error, name);
+            }
+        }
+
+        foreach (var subscription in subscriptions)
+        {
+            var settings = RetrySettings(PolicyOf(topic, subscription));
+            await call.Admin.AlterSubscriptionAsync(NameOf(subscription), settings, call.Aborted);
+        }
+    }
+
+    public static void CheckMessageSize(Topic topic)
+    {
+        if (topic.MessageBytesMax > MessageBytesMax)
+        {
+            throw AwsException.Invalid(
+                $"Invalid parameter: A topic with a MaximumMessageSize above {MessageBytesMax} can have only SQS "
+                + "subscriptions");
+        }
+    }
+
+    public static SnsDeliveryPolicy PolicyOf(Topic? topic, Subscription subscription)
+    {
+        var inherited = topic?["DeliveryPolicy"] ?? "";
+        try
+        {
+            return SnsDeliveryPolicy.Of(inherited, subscription.Definition.Get("DeliveryPolicy"));
+        }
+        catch (FormatException)
+        {
+            // A native client can store any text as a subscription's policy.
+            return SnsDeliveryPolicy.Of(inherited, "");
+        }
+    }
+
     public static Task DeleteDeadLettersAsync(AwsCall call, string topic) =>
         call.Broker.FindTopic(DeadLettersOf(topic)) is null ? Task.CompletedTask : call.Admin.DeleteTopicAsync(DeadLettersOf(topic), call.Aborted);
 
-    public static async Task RequestConfirmationAsync(AwsCall call, Subscription subscription, string token)
+    public static async Task RequestConfirmationAsync(
+        AwsCall call, Topic topic, Subscription subscription, string token, SigningKey key)
     {
         const string Type = "SubscriptionConfirmation";
         var (id, arn) = (Guid.NewGuid().ToString(), call.Arn("sns", subscription.TopicName));
-        var body = Notification.Envelope(call, subscription, Type, id);
+        var body = Envelope.Start(call, topic, Type, id);
         body["Token"] = token;
         body["Message"] = $"You have chosen to subscribe to the topic {arn}.\nTo confirm the subscription, visit the SubscribeURL included in this message.";
         body["SubscribeURL"] = $"{call.Names.PublicUrl}/?Action=ConfirmSubscription&TopicArn={arn}&Token={token}";
+        Envelope.Sign(body, call, topic, key);
         await call.FollowAsync(NameOf(subscription));
-        await call.Lease.Producer.ProduceAsync(ToRecord(call, subscription, Type, id, body.ToJson()), call.Aborted);
+        var record = ToRecord(call, topic, subscription, Type, id, new(body.ToJson(), []));
+        await call.Lease.Producer.ProduceAsync(record, call.Aborted);
     }
 
-    public static ProducerRecord ToRecord(AwsCall call, Subscription subscription, string type, string id, ReadOnlyMemory<byte> body) => new(NameOf(subscription), body)
+    public static ProducerRecord ToRecord(
+        AwsCall call, Topic topic, Subscription subscription, string type, string id, QueueMessage message)
     {
-        Headers =
+        var contentType = PolicyOf(topic, subscription).ContentType ?? SnsDeliveryPolicy.DefaultContentType;
+        List<RecordHeader> headers =
         [
-            RecordHeader.Text("content-type", "text/plain; charset=UTF-8"),
+            RecordHeader.Text("content-type", contentType),
             RecordHeader.Text(HeaderPrefix + "message-type", type),
             RecordHeader.Text(HeaderPrefix + "message-id", id),
             RecordHeader.Text(HeaderPrefix + "topic-arn", call.Arn("sns", subscription.TopicName)),
             RecordHeader.Text(HeaderPrefix + "subscription-arn", call.Arn("sns", subscription.Name)),
-            .. subscription is { IsRaw: true, IsPending: false } ? [RecordHeader.Text(HeaderPrefix + "rawdelivery", "true")] : Array.Empty<RecordHeader>(),
-        ],
-    };
+        ];
+        var isRaw = subscription is { IsRaw: true, IsPending: false };
+        QueueMessage.Add(headers, HeaderPrefix + "rawdelivery", isRaw ? "true" : null);
+        QueueMessage.Add(headers, TraceHeader, message.Trace);
+
+        // As in SNS, a raw request has only the body. These are for its dead letter.
+        QueueMessage.Add(headers, QueueMessage.TraceHeader, message.Trace);
+        message.AddAttributes(headers, escapesAll: true);
+        return new(NameOf(subscription), message.Body) { Headers = headers };
+    }
 
     private static string DeadLettersOf(string topic) => SnsTopicDefinition.DeadLettersOf(topic);
 
-    private static Dictionary<string, string> RetrySettings(string json)
+    private static Dictionary<string, string> RetrySettings(SnsDeliveryPolicy policy) => new()
     {
-        string[] phases = ["numNoDelayRetries", "numMinDelayRetries", "numMaxDelayRetries"];
-        var policy = Parameters.FromJson("DeliveryPolicy", json is "" ? "{}" : json).Only("healthyRetryPolicy")["healthyRetryPolicy"]
-            .Only(["minDelayTarget", "maxDelayTarget", "numRetries", "backoffFunction", .. phases]);
-        var min = policy["minDelayTarget"].Number(1, 3600) ?? 20;
-        var max = policy["maxDelayTarget"].Number(min, 3600) ?? Math.Max(min, 20);
-        return phases.Any(phase => policy[phase].Number(0, 100) > 0) || (min < max && policy["backoffFunction"].Text is not (null or "exponential"))
-            ? throw AwsException.Invalid("Invalid parameter: DeliveryPolicy: only constant or exponential backoff without phases is supported")
-            : new()
-            {
-                [SubscriptionSetting.FailuresMax] = $"{(policy["numRetries"].Number(0, 100) ?? 3) + 1}",
-                [SubscriptionSetting.Backoff] = $"{min}s",
-                [SubscriptionSetting.BackoffMax] = $"{max}s",
-            };
-    }
+        [SubscriptionSetting.FailuresMax] = $"{policy.Retries + 1}",
+        [SubscriptionSetting.Backoff] = $"{policy.DelaySecondsMin}s",
+        [SubscriptionSetting.BackoffMax] = $"{policy.DelaySecondsMax}s",
+    };
 }

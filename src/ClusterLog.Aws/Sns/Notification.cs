@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
@@ -10,18 +9,21 @@ namespace ClusterLog.Aws.Sns;
 /// <summary>A published message, and what each subscription gets of it.</summary>
 internal sealed class Notification
 {
-    public const int BytesMax = 256 << 10;
     private const int AttributesMax = 100;
 
     private readonly Dictionary<string, ReadOnlyMemory<byte>> _bodies = [];
     private readonly Dictionary<string, JsonElement> _filterInputs = [];
+    private readonly Dictionary<string, Reply> _envelopes = [];
+    private readonly Topic _topic;
     private readonly string? _subject;
 
-    public Notification(Topic topic, Parameters input)
+    public Notification(Topic topic, Parameters input, string? trace)
     {
+        _topic = topic;
         var (body, id) = (MessageText.Encode(input["Message"].Required), MessageText.Id(input["MessageDeduplicationId"]));
-        Message = new(body, MessageAttribute.ReadAll(input["MessageAttributes"], AttributesMax))
+        Message = new(body, MessageAttribute.ReadAll(input["MessageAttributes"], AttributesMax, isSns: true))
         {
+            Trace = trace,
             Group = MessageText.Id(input["MessageGroupId"]) ?? (topic.IsFifo ? throw AwsException.Missing("MessageGroupId") : null),
             DeduplicationId = (topic.IsFifo, id) switch
             {
@@ -45,14 +47,6 @@ internal sealed class Notification
 
     public string? SequenceNumber { get; init; }
 
-    public static Reply Envelope(AwsCall call, Subscription subscription, string type, string id) => new()
-    {
-        ["Type"] = type,
-        ["MessageId"] = id,
-        ["TopicArn"] = call.Arn("sns", subscription.TopicName),
-        ["Timestamp"] = call.Now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
-    };
-
     /// <summary>Filters do not see binary attributes.</summary>
     public static JsonElement FilterInputOf(IEnumerable<MessageAttribute> attributes) =>
         JsonSerializer.SerializeToElement(attributes.Where(static one => !one.IsBinary).ToDictionary(
@@ -63,20 +57,46 @@ internal sealed class Notification
 
     public bool IsFor(Subscription subscription) => !subscription.IsPending && subscription.Filter?.Matches(FilterInput(subscription)) != false;
 
-    public QueueMessage CopyFor(AwsCall call, Subscription subscription)
+    /// <summary>The size that a queue's MaximumMessageSize limits. The envelope does not count.</summary>
+    public int BytesFor(Subscription subscription) =>
+        Message.Bytes - Message.Body.Length + BodyFor(subscription).Length;
+
+    /// <param name="call">The publish request.</param>
+    /// <param name="subscription">The receiver of the copy.</param>
+    /// <param name="key">Null leaves the envelope unsigned.</param>
+    public QueueMessage CopyFor(AwsCall call, Subscription subscription, SigningKey? key)
     {
         if (subscription.IsRaw)
         {
             return Message with { Body = BodyFor(subscription) };
         }
 
-        var envelope = Envelope(call, subscription, "Notification", Id);
-        envelope["SequenceNumber"] = SequenceNumber;
-        envelope["Subject"] = _subject;
-        envelope["Message"] = BodyFor(subscription);
+        var envelope = new Reply();
+        envelope.Members.AddRange(SharedFields(call, subscription, key).Members);
         envelope["UnsubscribeURL"] = $"{call.Names.PublicUrl}/?Action=Unsubscribe&SubscriptionArn={call.Arn("sns", subscription.Name)}";
         envelope["MessageAttributes"] = Reply.Map(Message.Attributes.Select(static one => KeyValuePair.Create(one.Name, new Reply { ["Type"] = one.Type, ["Value"] = one.Text })));
         return Message with { Body = envelope.ToJson(), Attributes = [] };
+    }
+
+    /// <summary>The signed part of the envelope. Subscriptions that get the same body share one signature.</summary>
+    private Reply SharedFields(AwsCall call, Subscription subscription, SigningKey? key)
+    {
+        var variant = _bodies.ContainsKey(subscription.Protocol) ? subscription.Protocol : "default";
+        if (!_envelopes.TryGetValue(variant, out var envelope))
+        {
+            _envelopes[variant] = envelope = Envelope.Start(call, _topic, "Notification", Id);
+            envelope["SequenceNumber"] = SequenceNumber;
+
+            // Validators disagree on whether an empty subject is signed.
+            envelope["Subject"] = _subject is "" ? null : _subject;
+            envelope["Message"] = _bodies[variant];
+            if (key is not null)
+            {
+                Envelope.Sign(envelope, call, _topic, key);
+            }
+        }
+
+        return envelope;
     }
 
     private void ReadBodies(byte[] json)

@@ -8,7 +8,7 @@ namespace ClusterLog.Aws.Sns;
 /// <summary>
 /// Publish and PublishBatch. A message succeeds when every matching subscription has taken or refused it.
 /// </summary>
-internal sealed class Publishing
+internal sealed class Publishing(SigningCertificates certificates)
 {
     public const string Fields = "Message Subject MessageStructure MessageAttributes MessageDeduplicationId MessageGroupId";
 
@@ -21,7 +21,8 @@ internal sealed class Publishing
     {
         var topic = Topic.Of(call, AclOperation.Write);
         var notification = Read(call, topic, call.Input);
-        return notification.Message.Bytes <= Notification.BytesMax ? await (await FanOutAsync(call, topic, [notification]))[0]
+        return notification.Message.Bytes <= topic.MessageBytesMax
+            ? await (await FanOutAsync(call, topic, [notification]))[0]
             : throw AwsException.Invalid("Invalid parameter: Message too long");
     }
 
@@ -35,7 +36,7 @@ internal sealed class Publishing
 
         return batch.RunAsync(entry => Read(call, topic, entry.Only(EntryFields)), notifications =>
         {
-            Batch.CheckBytes(notifications.Sum(static one => one.Message.Bytes), Notification.BytesMax);
+            Batch.CheckBytes(notifications.Sum(static one => one.Message.Bytes), topic.MessageBytesMax);
             return FanOutAsync(call, topic, notifications);
         });
     }
@@ -46,7 +47,8 @@ internal sealed class Publishing
         return new() { ["MessageId"] = notification.Id, ["SequenceNumber"] = notification.SequenceNumber };
     }
 
-    private Notification Read(AwsCall call, Topic topic, Parameters input) => new(topic, input) { SequenceNumber = topic.IsFifo ? NextSequenceNumber(call.Now) : null };
+    private Notification Read(AwsCall call, Topic topic, Parameters input) =>
+        new(topic, input, call.Trace) { SequenceNumber = topic.IsFifo ? NextSequenceNumber(call.Now) : null };
 
     private string NextSequenceNumber(DateTimeOffset now)
     {
@@ -56,7 +58,7 @@ internal sealed class Publishing
         }
     }
 
-    private static async Task<List<Task<Reply>>> FanOutAsync(
+    private async Task<List<Task<Reply>>> FanOutAsync(
         AwsCall call, Topic topic, List<Notification> notifications)
     {
         if (!await call.Broker.TrySyncAsync().WaitAsync(call.Aborted))
@@ -66,6 +68,7 @@ internal sealed class Publishing
                 "This broker cannot reach the controller, so it may not know all subscriptions.", 503);
         }
 
-        return [.. notifications.Zip(await new FanOut(call, topic).StartAsync(notifications), CompleteAsync)];
+        var copies = await new FanOut(call, topic, certificates).StartAsync(notifications);
+        return [.. notifications.Zip(copies, CompleteAsync)];
     }
 }

@@ -12,7 +12,7 @@ using ClusterLog.Protocol.Security;
 namespace ClusterLog.Aws.Sns;
 
 /// <summary>Creates, confirms, describes, changes and deletes SNS subscriptions.</summary>
-internal sealed class SubscriptionActions(PushDestinations destinations)
+internal sealed class SubscriptionActions(PushDestinations destinations, SigningCertificates certificates)
 {
     private const int PerTopicMax = SnsSubscriptionDefinition.PerTopicMax;
     private const string Secret = "SigningSecret";
@@ -21,8 +21,7 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
     {
         var (topic, protocol, endpoint) = (Topic.Of(call, AclOperation.Read), call.Input["Protocol"].Required, call.Input["Endpoint"].Required);
         var (isHttp, returnsArn) = (protocol != "sqs", call.Input["ReturnSubscriptionArn"].Flag());
-        var attributes = call.Input["Attributes"].Members().ToDictionary(static one => one.Name, one => Normalize(one.Name, one, isHttp));
-        attributes.Remove(Secret, out var secret);
+        var (attributes, secret) = await ReadAsync(call, call.Input["Attributes"].Map(), isHttp);
 
         await CheckEndpointAsync(call, topic, protocol, endpoint);
         var key = new SnsSubscriptionDefinition(topic.Name, protocol, endpoint).Key;
@@ -43,8 +42,12 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
                 [Subscription.Pending] = isHttp ? "true" : "false",
                 [Subscription.TokenHash] = isHttp ? MessageText.Sha256(token) : "",
             }));
+            var signer = isHttp ? await certificates.GetKeyAsync(call.Aborted) : null;
             await SaveAsync(call, subscription, secret, CatalogChange.Check(topic.Entry.Key, topic.Entry.Version));
-            await (isHttp ? HttpQueue.RequestConfirmationAsync(call, subscription, token) : Task.CompletedTask);
+            if (signer is not null)
+            {
+                await HttpQueue.RequestConfirmationAsync(call, topic, subscription, token, signer);
+            }
         }
         else
         {
@@ -93,9 +96,14 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
     public static Reply GetAttributes(AwsCall call)
     {
         var subscription = Subscription.Find(call) ?? throw Subscription.NotFound();
+        var isHttp = subscription.QueueName is null;
+        var delivery = HttpQueue.PolicyOf(Topic.Find(call.Catalog, subscription.TopicName), subscription);
+
+        // An empty filter policy is how clients remove one.
+        var hasFilter = subscription.Definition.Get("FilterPolicy") is not ("" or "{}");
         var stored = subscription.Definition.Attributes
             .Where(one => one.Value != "" && one.Key != Subscription.TokenHash
-                && (one.Key != "FilterPolicyScope" || subscription.Filter is not null))
+                && (hasFilter || one.Key is not ("FilterPolicy" or "FilterPolicyScope")))
             .Select(one => KeyValuePair.Create(one.Key, one.Key switch
             {
                 "Endpoint" when !call.Visible.ShowsQueue(subscription.Destination) => NameFilter.Hidden,
@@ -104,8 +112,10 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
             }));
         return new()
         {
-            ["Attributes"] = Reply.Map(new Dictionary<string, string>(stored)
+            ["Attributes"] = Reply.Map(new Dictionary<string, string?>(stored!)
             {
+                ["ConfirmationWasAuthenticated"] = isHttp ? "false" : "true",
+                ["EffectiveDeliveryPolicy"] = isHttp ? DefaultPolicies.EffectiveDeliveryOf(delivery) : null,
                 ["SubscriptionArn"] = call.Arn("sns", subscription.Name),
                 ["TopicArn"] = call.Arn("sns", subscription.TopicName),
                 ["Owner"] = call.Names.AccountId,
@@ -113,20 +123,21 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         };
     }
 
-    public static Task SetAttributesAsync(AwsCall call)
+    public static async Task SetAttributesAsync(AwsCall call)
     {
-        var (subscription, name) = (Subscription.Find(call) ?? throw Subscription.NotFound(), call.Input["AttributeName"].Required);
-        var value = Normalize(name, call.Input["AttributeValue"], subscription.QueueName is null);
+        var subscription = Subscription.Find(call) ?? throw Subscription.NotFound();
+        var given = AttributeReader.NameAndValue(call.Input);
+        var (changes, secret) = await ReadAsync(call, given, isHttp: subscription.QueueName is null);
 
         // The checks that follow would name the stored queues.
         var topic = call.Broker.FindSubscription(subscription.Destination)?.Topic ?? subscription.Destination;
         call.AuthorizeStored(topic, AclOperation.Write);
-        if (name != "RedrivePolicy" && subscription.DeadLetterQueue is { } letters)
+        if (!changes.ContainsKey("RedrivePolicy") && subscription.DeadLetterQueue is { } letters)
         {
             call.AuthorizeStored(QueueNames.Of(letters), AclOperation.Write);
         }
 
-        return name == Secret ? SaveAsync(call, subscription, value) : SaveAsync(call, new(subscription.Entry, subscription.Definition.With(new() { [name] = value })), null);
+        await SaveAsync(call, new(subscription.Entry, subscription.Definition.With(changes)), secret);
     }
 
     private static async Task RepeatAsync(
@@ -155,14 +166,13 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         await call.ChangeAsync([.. conditions, change]);
     }
 
-    private static string Normalize(string name, Parameters value, bool isHttp) => (name, value.Text ?? "") switch
+    /// <summary>The signing secret is write-only, so it is not stored with the attributes.</summary>
+    private static async Task<(Dictionary<string, string> Attributes, string? Secret)> ReadAsync(
+        AwsCall call, Dictionary<string, string> given, bool isHttp)
     {
-        ("RawMessageDelivery", _) => value.Flag() ? "true" : "false",
-        ("FilterPolicyScope", ("MessageAttributes" or "MessageBody") and var scope) => scope,
-        ("FilterPolicy" or "RedrivePolicy", var json) => json,
-        ("DeliveryPolicy" or Secret, var text) when isHttp => text,
-        _ => throw AwsException.Invalid($"Invalid parameter: Attributes Reason: {name} is not supported, or not with this value or protocol"),
-    };
+        var secret = isHttp && given.Remove(Secret, out var value) ? value : null;
+        return (await AttributeReader.ReadAsync(call, AwsAttributes.OfSubscriptions, given, isFifo: false), secret);
+    }
 
     private async Task CheckEndpointAsync(AwsCall call, Topic topic, string protocol, string endpoint)
     {
@@ -171,9 +181,9 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
             // The broker checks this too, but clients know SNS's wording.
             var problem = Arn.Resource(endpoint, "sqs") is not { } queue
                 || !SnsValue.IsName(call.WithoutTenantDots(queue, QueueNames.Of(queue)), 80)
-                ? "SQS endpoint ARN: Endpoint must be a queue's ARN, such as arn:aws:sqs:REGION:ACCOUNT:NAME"
+                ? "SQS endpoint ARN"
                 : topic.IsFifo || !Queue.IsFifoName(queue) ? null
-                : "Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
+                : "Invalid parameter: Endpoint Reason: FIFO SQS Queues can not be subscribed to standard SNS topics";
             if (problem is not null)
             {
                 throw AwsException.Invalid($"Invalid parameter: {problem}");
@@ -191,6 +201,10 @@ internal sealed class SubscriptionActions(PushDestinations destinations)
         {
             throw new AwsException(
                 "AccessDenied", "The broker setting Push.AllowedDestinations does not allow this endpoint.", 403);
+        }
+        else
+        {
+            HttpQueue.CheckMessageSize(topic);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Catalog;
@@ -16,17 +17,29 @@ internal sealed record Topic(CatalogEntry Entry, Definition Definition)
 
     public bool IsFifo => Sqs.Queue.IsFifoName(Name);
 
+    public AwsAccessPolicy Policy { get; } = AwsAccessPolicy.Parse(Definition.Get("Policy"));
+
+    public int MessageBytesMax => int.Parse(this["MaximumMessageSize"], CultureInfo.InvariantCulture);
+
+    /// <summary>The attribute's value, or its default.</summary>
+    public string this[string attribute] =>
+        Definition.Get(attribute) is [_, ..] value ? value : AwsAttributes.OfTopics[attribute].Default;
+
     public static CatalogKey KeyOf(string name) => SnsTopicDefinition.KeyOf(name);
 
     public static string NameIn(Parameters arn) => Arn.Resource(arn.Required, "sns")
         ?? throw AwsException.Invalid(
             $"Invalid parameter: {arn.Name} must be a topic's ARN, such as arn:aws:sns:REGION:ACCOUNT:NAME");
 
+    public static Topic? Find(CatalogSnapshot catalog, string name) =>
+        Cache.Get(catalog.Find(KeyOf(name))) is { } topic && topic.Name == name ? topic : null;
+
     public static Topic? Find(AwsCall call, string name, AclOperation right = AclOperation.Describe)
     {
-        var key = KeyOf(name);
-        call.Authorize(key.Resource, right);
-        return Cache.Get(call.Catalog.Find(key)) is { } topic && topic.Name == name ? topic : null;
+        call.Authorize(KeyOf(name).Resource, right);
+        var topic = Find(call.Catalog, name);
+        call.CheckTransport(topic?.Policy, right);
+        return topic;
     }
 
     public static Topic Of(AwsCall call, AclOperation right = AclOperation.Describe)

@@ -21,14 +21,21 @@ internal static class TopicActions
                 + " must be made up of only uppercase and lowercase ASCII letters, numbers, underscores, and hyphens, and must be between 1 and 256 characters long.");
         }
 
-        var attributes = call.Input["Attributes"].Members().Where(static one => one.Name != "FifoTopic").ToDictionary(static one => one.Name, one => Normalize(one.Name, one, isFifo));
+        var given = call.Input["Attributes"].Map();
+        if (call.Input["DataProtectionPolicy"].Text is { } protection)
+        {
+            given["DataProtectionPolicy"] = protection;
+        }
+
+        var attributes = await ReadAsync(call, given, isFifo);
         Dictionary<string, string> defaults = isFifo ? new() { ["FifoTopic"] = "true", ["ContentBasedDeduplication"] = "false", ["FifoThroughputScope"] = "Topic" } : [];
         var definition = AddTags(call, new Definition(name, defaults, []).With(attributes));
-        if (Topic.Find(call, name) is not { Definition: var existing })
+        if (Topic.Find(call, name) is not { } existing)
         {
             await call.ChangeAsync(CatalogChange.Put(new(Topic.KeyOf(name), definition.Encode()), CatalogChange.Absent));
         }
-        else if (attributes.Any(one => existing.Get(one.Key) != one.Value) || definition.Tags.Except(existing.Tags).Any())
+        else if (attributes.Any(one => existing[one.Key] != one.Value && existing.Definition.Get(one.Key) != one.Value)
+            || definition.Tags.Except(existing.Definition.Tags).Any())
         {
             throw AwsException.Invalid("Invalid parameter: Attributes Reason: Topic already exists with different attributes or tags");
         }
@@ -69,17 +76,34 @@ internal static class TopicActions
                 ["TopicArn"] = call.Arn("sns", topic.Name),
                 ["Owner"] = call.Names.AccountId,
                 ["DisplayName"] = topic.Definition.Get("DisplayName"),
+                ["Policy"] = DefaultPolicies.AccessOf(call, topic),
+                ["EffectiveDeliveryPolicy"] = DefaultPolicies.EffectiveDeliveryOf(topic),
+                ["SubscriptionsDeleted"] = "0",
                 ["SubscriptionsConfirmed"] = $"{subscriptions.Count(static one => !one.IsPending)}",
                 ["SubscriptionsPending"] = $"{subscriptions.Count(static one => one.IsPending)}",
             }),
         };
     }
 
-    public static Task SetAttributesAsync(AwsCall call)
+    public static Task SetAttributesAsync(AwsCall call) =>
+        ChangeAsync(call, Topic.Of(call), AttributeReader.NameAndValue(call.Input));
+
+    public static Task ChangePermissionAsync(AwsCall call)
     {
-        var (topic, name) = (Topic.Of(call), call.Input["AttributeName"].Required);
-        return call.ChangeAsync(topic.Definition.With(new() { [name] = Normalize(name, call.Input["AttributeValue"], topic.IsFifo) }).Replace(topic.Entry));
+        var topic = Topic.Of(call);
+        var policy = Permissions.Apply(call, DefaultPolicies.AccessOf(call, topic), call.Arn("sns", topic.Name));
+        return ChangeAsync(call, topic, new() { ["Policy"] = policy });
     }
+
+    /// <summary>No topic has a data protection policy, but CloudFormation reads that of every topic.</summary>
+    public static Reply GetDataProtection(AwsCall call)
+    {
+        _ = Tagged(call);
+        return new();
+    }
+
+    public static Task PutDataProtectionAsync(AwsCall call) => ChangeAsync(
+        call, Tagged(call), new() { ["DataProtectionPolicy"] = call.Input["DataProtectionPolicy"].Text ?? "" });
 
     public static Reply ListTags(AwsCall call) => new() { ["Tags"] = Tagged(call).Definition.Tags.Select(static tag => new Reply { ["Key"] = tag.Key, ["Value"] = tag.Value }) };
 
@@ -97,12 +121,29 @@ internal static class TopicActions
         Tags.Add(topic, call.Input["Tags"].Items().Select(static tag => KeyValuePair.Create(tag.Only("Key", "Value")["Key"].Required, tag["Value"].Text ?? "")))
         ?? throw new AwsException("TagLimitExceeded", "Could not complete request: tag quota of per resource exceeded");
 
-    private static string Normalize(string name, Parameters value, bool isFifo) => (name, value.Text ?? "") switch
+    private static Task<Dictionary<string, string>> ReadAsync(
+        AwsCall call, Dictionary<string, string> given, bool isFifo) =>
+        AttributeReader.ReadAsync(call, AwsAttributes.OfTopics, given, isFifo);
+
+    private static async Task ChangeAsync(AwsCall call, Topic topic, Dictionary<string, string> given)
     {
-        ("DisplayName", { Length: <= 100 } text) => text,
-        ("ContentBasedDeduplication", _) when isFifo => value.Flag() ? "true" : "false",
-        ("ContentBasedDeduplication", _) when !value.Flag() => "",
-        ("FifoThroughputScope", ("Topic" or "MessageGroup") and var scope) when isFifo => scope,
-        _ => throw AwsException.Invalid($"Invalid parameter: Attributes Reason: {name} is not supported, or not with this value or type of topic"),
-    };
+        var changes = await ReadAsync(call, given, topic.IsFifo);
+        var changed = new Topic(topic.Entry, topic.Definition.With(changes));
+        var change = changed.Definition.Replace(topic.Entry);
+
+        // The steps before the catalog change must not act or answer for a caller who may not make it.
+        call.Authorize(topic.Entry.Key.Resource, AclOperation.Alter);
+        var endpoints = Subscription.OfTopic(call.Catalog, topic.Name).FindAll(static one => one.QueueName is null);
+        if (endpoints.Count > 0)
+        {
+            HttpQueue.CheckMessageSize(changed);
+        }
+
+        if (changes.ContainsKey("DeliveryPolicy"))
+        {
+            await HttpQueue.ApplyRetriesAsync(call, changed, endpoints);
+        }
+
+        await call.ChangeAsync(change);
+    }
 }

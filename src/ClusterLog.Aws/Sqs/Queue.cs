@@ -5,6 +5,7 @@ using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Sqs;
@@ -23,7 +24,9 @@ internal sealed record Queue(CatalogEntry Entry, Definition Definition)
 
     public RedrivePolicy? Redrive { get; } = RedrivePolicy.Parse(Definition.Get("RedrivePolicy"));
 
-    public SourcePolicy AllowedTopics { get; } = SourcePolicy.ForTopics(Definition.Get("Policy"));
+    public AwsAccessPolicy Policy { get; } = AwsAccessPolicy.Parse(Definition.Get("Policy"));
+
+    public SourcePolicy AllowedTopics => field ??= new(Policy.Topics);
 
     public string this[string attribute] => Definition.Get(attribute, QueueAttributes.Default(attribute, IsFifo));
 
@@ -53,7 +56,9 @@ internal sealed record Queue(CatalogEntry Entry, Definition Definition)
     public static Queue? Find(AwsCall call, string name, AclOperation right = AclOperation.Describe)
     {
         call.Authorize(QueueNames.Of(name), right);
-        return Find(call.Catalog, name);
+        var queue = Find(call.Catalog, name);
+        call.CheckTransport(queue?.Policy, right);
+        return queue;
     }
 
     /// <summary>The queue that the request's QueueUrl or path names.</summary>

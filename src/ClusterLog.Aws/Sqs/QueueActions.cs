@@ -22,7 +22,7 @@ internal static class QueueActions
                 : "Can only include alphanumeric characters, hyphens, or underscores. 1 to 80 in length");
         }
 
-        var attributes = QueueAttributes.Read(call.Input["Attributes"], isFifo);
+        var attributes = await QueueAttributes.ReadAsync(call, call.Input["Attributes"].Map(), isFifo);
         var definition = AddTags(new(name, attributes, []), call.Input["tags"].Map().Concat(call.Input["Tags"].Map()));
         if (Queue.Find(call, name) is not { } existing)
         {
@@ -59,32 +59,26 @@ internal static class QueueActions
         var values = new Dictionary<string, string>(QueueAttributes.Names.Select(name => KeyValuePair.Create(name, queue[name])))
         {
             ["QueueArn"] = call.Arn("sqs", queue.Name),
-            ["RedrivePolicy"] = CatalogFilter.ApplyToRedrivePolicy(call.Visible, queue["RedrivePolicy"]),
+            ["RedrivePolicy"] = CatalogFilter.ApplyToRedrivePolicy(call.Visible, queue.Redrive?.ToReportedJson() ?? ""),
             ["CreatedTimestamp"] = queue.Definition.Get("CreatedTimestamp"),
             ["LastModifiedTimestamp"] = queue.Definition.Get("LastModifiedTimestamp", queue.Definition.Get("CreatedTimestamp")),
             [Count] = $"{depth.Ready}",
             [Count + "NotVisible"] = $"{depth.InFlight + depth.Retrying}",
             [Count + "Delayed"] = $"{depth.Delayed}",
         };
-        return names.Find(name => name != "All" && !values.ContainsKey(name)) is { } unknown ? throw QueueAttributes.Unknown(unknown)
+        return names.Find(name => name != "All" && !values.ContainsKey(name)) is { } unknown
+            ? throw AttributeReader.Unknown(unknown)
             : new() { ["Attributes"] = Reply.Map(values.Where(one => one.Value.Length > 0 && (names.Contains("All") || names.Contains(one.Key)))) };
     }
 
-    public static async Task SetAttributesAsync(AwsCall call)
+    public static Task SetAttributesAsync(AwsCall call) =>
+        ChangeAsync(call, Queue.Of(call), call.Input["Attributes"].Map());
+
+    public static Task ChangePermissionAsync(AwsCall call)
     {
         var queue = Queue.Of(call);
-        var changes = QueueAttributes.Read(call.Input["Attributes"], queue.IsFifo);
-        changes["LastModifiedTimestamp"] = changes.Count > 0 ? $"{call.Now.ToUnixTimeSeconds()}" : throw AwsException.Missing("Attributes");
-        var changed = new Queue(queue.Entry, queue.Definition.With(changes));
-        var change = changed.Definition.Replace(queue.Entry);
-
-        // The entry goes last: of two concurrent changes, the one that loses there repeats both steps.
-        if (SettingsOf(call, changed, changes.ContainsKey) is { Count: > 0 } settings)
-        {
-            await call.Admin.AlterSubscriptionAsync(queue.Topic, settings, call.Aborted);
-        }
-
-        await call.ChangeAsync(change);
+        var policy = Permissions.Apply(call, queue["Policy"], call.Arn("sqs", queue.Name));
+        return ChangeAsync(call, queue, new() { ["Policy"] = policy });
     }
 
     public static Task DeleteAsync(AwsCall call) => call.Admin.Queues.DeleteAsync(Queue.Of(call).Topic, call.Aborted);
@@ -104,6 +98,24 @@ internal static class QueueActions
     {
         var (entry, definition) = Queue.Of(call);
         return call.ChangeAsync(Tags.Remove(definition, call.Input["TagKeys"]).Replace(entry));
+    }
+
+    private static async Task ChangeAsync(AwsCall call, Queue queue, Dictionary<string, string> given)
+    {
+        var changes = await QueueAttributes.ReadAsync(call, given, queue.IsFifo);
+        changes["LastModifiedTimestamp"] = given.Count > 0
+            ? $"{call.Now.ToUnixTimeSeconds()}"
+            : throw AwsException.Missing("Attributes");
+        var changed = new Queue(queue.Entry, queue.Definition.With(changes));
+        var change = changed.Definition.Replace(queue.Entry);
+
+        // The entry goes last: of two concurrent changes, the one that loses there repeats both steps.
+        if (SettingsOf(call, changed, changes.ContainsKey) is { Count: > 0 } settings)
+        {
+            await call.Admin.AlterSubscriptionAsync(queue.Topic, settings, call.Aborted);
+        }
+
+        await call.ChangeAsync(change);
     }
 
     private static Definition AddTags(Definition queue, IEnumerable<KeyValuePair<string, string>> tags) =>

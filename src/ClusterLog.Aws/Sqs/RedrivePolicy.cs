@@ -31,5 +31,10 @@ internal sealed record RedrivePolicy(string TargetArn, string Target, int Receiv
         return problem is null ? target!.Topic : throw AwsException.Invalid("RedrivePolicy", name, $"Dead letter target {problem}.");
     }
 
+    /// <summary>As SQS reports it, without spaces. Terraform shows any other form as a change.</summary>
+    public string ToReportedJson() =>
+        $$"""{"deadLetterTargetArn":{{JsonSerializer.Serialize(TargetArn)}},"maxReceiveCount":{{ReceivesMax}}}""";
+
+    /// <summary>The stored form, which CreateQueue compares.</summary>
     public string ToJson() => $$"""{"deadLetterTargetArn": {{JsonSerializer.Serialize(TargetArn)}}, "maxReceiveCount": {{ReceivesMax}}}""";
 }

@@ -74,7 +74,8 @@ internal static class Sending
         }
 
         var id = Guid.NewGuid().ToString();
-        var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(message, id, call.Lease.User), call.Aborted);
+        var traced = message.Trace is null && call.Trace is not null ? message with { Trace = call.Trace } : message;
+        var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(traced, id, call.Lease.User), call.Aborted);
         return new()
         {
             ["MessageId"] = id,

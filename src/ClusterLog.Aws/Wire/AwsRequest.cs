@@ -9,6 +9,10 @@ internal sealed record AwsRequest(string Action, bool IsSns, Parameters Input)
 {
     private const string TargetPrefix = "AmazonSQS.";
 
+    /// <summary>The common parameters of the query protocol. Signature V2 does not authenticate a request.</summary>
+    private static readonly string[] SignatureV2Fields =
+        ["AWSAccessKeyId", "Signature", "SignatureMethod", "SignatureVersion", "SecurityToken", "Timestamp", "Expires"];
+
     public static bool IsJson(HttpRequest http) => http.Headers.ContainsKey("X-Amz-Target");
 
     public static AwsRequest Decode(HttpRequest http, ReadOnlySpan<byte> body, Func<string, bool> isSnsAction)
@@ -25,6 +29,7 @@ internal sealed record AwsRequest(string Action, bool IsSns, Parameters Input)
         QueryForm.Decode(Encoding.UTF8.GetBytes(http.QueryString.Value?.TrimStart('?') ?? ""), fields);
         QueryForm.Decode(body, fields);
         fields.Remove("Version", out var version);
+        Array.ForEach(SignatureV2Fields, name => fields.Remove(name));
         return fields.Remove("Action", out var action)
             ? new(action, version == "2010-03-31" || isSnsAction(action), new(action, QueryForm.ToJson(fields.Where(static field => !field.Key.StartsWith("X-Amz-", StringComparison.Ordinal)))))
             : throw new AwsException("MissingAction", "The request must contain the parameter Action.");

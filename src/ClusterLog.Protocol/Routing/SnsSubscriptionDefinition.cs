@@ -150,11 +150,9 @@ public sealed record SnsSubscriptionDefinition(string Topic, string Protocol, st
             "attributes must not have control characters");
         foreach (var attribute in Attributes)
         {
-            var isValid = (attribute.Key, attribute.Value, Queue)
-                is ("RawMessageDelivery" or Pending, "true" or "false", _)
-                or ("FilterPolicyScope", "MessageAttributes" or "MessageBody", _)
-                or ("FilterPolicy" or "RedrivePolicy", _, _)
-                or ("DeliveryPolicy", _, null);
+            // Earlier versions stored any delivery policy, and such a subscription can still be changed.
+            var isValid = attribute is { Key: Pending, Value: "true" or "false" } or { Key: "DeliveryPolicy" }
+                || AwsAttributes.IsValid(AwsAttributes.OfSubscriptions, attribute.Key, attribute.Value, isFifo: false);
             Require(
                 isValid,
                 $"the attribute {PrintableText.Shorten(attribute.Key)} is not supported, or not with this value or "

@@ -17,8 +17,8 @@ public sealed record SnsTopicDefinition(string Name) : RouteDefinition
     internal const string Kind = "sns.topic";
 
     /// <summary>
-    /// The SNS topic attributes: <c>DisplayName</c>, and for a FIFO topic <c>ContentBasedDeduplication</c> and
-    /// <c>FifoThroughputScope</c>.
+    /// The SNS topic attributes, such as <c>DisplayName</c> and <c>SignatureVersion</c>, and for a FIFO topic
+    /// <c>ContentBasedDeduplication</c> and <c>FifoThroughputScope</c>.
     /// </summary>
     public IReadOnlyDictionary<string, string> Attributes { get; init; } = ImmutableDictionary<string, string>.Empty;
 
@@ -61,14 +61,8 @@ public sealed record SnsTopicDefinition(string Name) : RouteDefinition
         Require(SnsValue.IsXmlText(Attributes.Concat(Tags)), "attributes and tags must not have control characters");
         foreach (var attribute in Attributes)
         {
-            var isValid = (attribute.Key, attribute.Value, SnsValue.IsFifo(Name))
-                is ("DisplayName", { Length: <= 100 }, _)
-                or ("FifoTopic", "true", true)
-                or ("ContentBasedDeduplication", "true" or "false", true)
-                or ("ContentBasedDeduplication", "" or "false", false)
-                or ("FifoThroughputScope", "Topic" or "MessageGroup", true);
             Require(
-                isValid,
+                AwsAttributes.IsValid(AwsAttributes.OfTopics, attribute.Key, attribute.Value, SnsValue.IsFifo(Name)),
                 $"the attribute {PrintableText.Shorten(attribute.Key)} is not supported, or not with this value or "
                 + "type of topic");
         }

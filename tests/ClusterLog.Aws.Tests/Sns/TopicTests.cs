@@ -119,6 +119,7 @@ public sealed class TopicTests(AwsCluster aws)
 
         var (type, confirmation) = await NextAsync();
         Assert.Equal(("pending confirmation", "SubscriptionConfirmation"), (subscribed.SubscriptionArn, type));
+        Assert.True(await SignatureTests.IsValidAsync(aws, confirmation));
         await Assert.ThrowsAsync<InvalidParameterException>(() => aws.Sns[0].ConfirmSubscriptionAsync(topic, "guess", Token));
         using var http = new HttpClient();
         await http.GetStringAsync($"{JsonNode.Parse(confirmation)!["SubscribeURL"]}", Token);
@@ -127,8 +128,16 @@ public sealed class TopicTests(AwsCluster aws)
 
         await aws.Sns[2].PublishAsync(topic, "good", Token);
         Assert.Equal(("Notification", "good"), await NextAsync());
-        await aws.Sns[2].PublishAsync(topic, "bad", Token);
-        Assert.Equal("bad", (await aws.ReceiveAsync(dead, 1))[0].Body);
+        MessageAttributeValue store = new() { DataType = "String", StringValue = "eu" };
+        await aws.Sns[2].PublishAsync(new(topic, "bad") { MessageAttributes = new() { ["store"] = store } }, Token);
+        var letter = (await aws.ReceiveAsync(dead, 1))[0];
+        Assert.Equal(("bad", "eu"), (letter.Body, letter.MessageAttributes["store"].StringValue));
+
+        const string Retries =
+            """{"http":{"defaultHealthyRetryPolicy":{"numRetries":7},"disableSubscriptionOverrides":true}}""";
+        await aws.Sns[0].SetTopicAttributesAsync(topic, "DeliveryPolicy", Retries, Token);
+        var queue = await aws.Native.Admin.DescribeSubscriptionAsync("sns.hooks." + arn.Split(':')[^1], Token);
+        Assert.Contains(KeyValuePair.Create(SubscriptionSetting.FailuresMax, "8"), queue.Settings);
         await aws.Sns[0].DeleteTopicAsync(topic, Token);
         Assert.DoesNotContain(await aws.Native.Admin.ListTopicsAsync(Token), static one => one.Name.StartsWith("sns.hooks", StringComparison.Ordinal));
 
@@ -187,15 +196,15 @@ public sealed class TopicTests(AwsCluster aws)
     }
 
     [Fact]
-    public async Task Subscribe_UnsuitableEndpoint_SaysWhy()
+    public async Task Subscribe_UnsuitableEndpoint_HasTheWordingOfSns()
     {
         var topic = await CreateAsync("unsuitable-endpoint");
 
         var malformed = await Assert.ThrowsAsync<InvalidParameterException>(() => SubscribeAsync(topic, "queue"));
         var fifo = await Assert.ThrowsAsync<InvalidParameterException>(() => SubscribeAsync(topic, ArnOf("q.fifo")));
 
-        Assert.Contains("Endpoint must be a queue's ARN", malformed.Message, StringComparison.Ordinal);
-        Assert.StartsWith("Invalid parameter: Endpoint Reason: FIFO", fifo.Message, StringComparison.Ordinal);
+        Assert.Equal("Invalid parameter: SQS endpoint ARN", malformed.Message);
+        Assert.Contains("parameter: Invalid parameter: Endpoint Reason: FIFO", fifo.Message, StringComparison.Ordinal);
     }
 
     private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");

@@ -223,13 +223,16 @@ public sealed class MessageTests(AwsCluster aws)
     }
 
     [Fact]
-    public async Task Send_AttributeWithTheDeadLetterPrefix_IsRefused()
+    public async Task Send_AttributeWithTheDeadLetterPrefix_IsDelivered()
     {
         var request = new SendMessageRequest(await aws.CreateAsync("reserved"), "x")
         {
             MessageAttributes = new() { ["clusterlog.failed.note"] = new() { DataType = "String", StringValue = "v" } },
         };
 
-        Assert.Equal("InvalidParameterValue", await CodeAsync(aws.Sqs[0].SendMessageAsync(request, Token)));
+        await aws.Sqs[0].SendMessageAsync(request, Token);
+
+        var (name, value) = Assert.Single((await aws.ReceiveAsync(request.QueueUrl, 1))[0].MessageAttributes);
+        Assert.Equal(("clusterlog.failed.note", "v"), (name, value.StringValue));
     }
 }

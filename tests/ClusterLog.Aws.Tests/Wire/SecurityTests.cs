@@ -35,6 +35,9 @@ public sealed class SecurityTests
         var (own, other) = ((await ann.CreateQueueAsync("own", Token)).QueueUrl, (await admin.CreateQueueAsync("other", Token)).QueueUrl);
         var topic = (await sns.CreateTopicAsync("own", Token)).TopicArn;
 
+        // This cluster has encryption at rest.
+        await ann.SetQueueAttributesAsync(own, new() { ["SqsManagedSseEnabled"] = "true" }, Token);
+        await sns.SetTopicAttributesAsync(topic, "KmsMasterKeyId", "alias/aws/sns", Token);
         await sns.SubscribeAsync(topic, "sqs", ArnOf(own), Token);
         await sns.PublishAsync(topic, "hello", Token);
 

@@ -13,6 +13,7 @@ public sealed partial class AwsAccessTests(AccessCluster cluster) : IClassFixtur
 {
     private const string Url = "QueueUrl=/000000000000/$";
     private const string Topic = "TopicArn={topic}$";
+    private const string Sns = Topic + "&Version=2010-03-31";
     private const string Subscription = "SubscriptionArn={topic}$:{id}";
     private const string Find = "Describe Topic b-shop";
     private const string Work = "Read Topic b-shop, Read Subscription b-shop";
@@ -37,6 +38,8 @@ public sealed partial class AwsAccessTests(AccessCluster cluster) : IClassFixtur
         Of("ListQueueTags", Url, Find),
         Of("TagQueue", Url + "&Tag.1.Key=k&Tag.1.Value=v", Change),
         Of("UntagQueue", Url + "&TagKey.1=k", Change),
+        Of("AddPermission", Url + "&Label=l&AWSAccountId.1=1&ActionName.1=SendMessage", Change),
+        Of("RemovePermission", Url + "&Label=l", Find) with { Expected = "InvalidParameterValue" },
         Of("SendMessage", Url + "&MessageBody=x", "Write Topic b-shop"),
         Batch("SendMessageBatch", "MessageBody=x", "Write Topic b-shop"),
         Of("ReceiveMessage", Url + "&AttributeName.1=All", Work),
@@ -59,6 +62,10 @@ public sealed partial class AwsAccessTests(AccessCluster cluster) : IClassFixtur
         Of("ListTagsForResource", "ResourceArn={topic}$", FindTopic),
         Of("TagResource", "ResourceArn={topic}$&Tags.member.1.Key=k&Tags.member.1.Value=v", ChangeTopic),
         Of("UntagResource", "ResourceArn={topic}$&TagKeys.member.1=k", ChangeTopic),
+        Of("AddPermission: topic", Sns + "&Label=l&AWSAccountId.member.1=1&ActionName.member.1=Publish", ChangeTopic),
+        Of("RemovePermission: topic", Sns + "&Label=l", ChangeTopic),
+        Of("GetDataProtectionPolicy", "ResourceArn={topic}$", FindTopic),
+        Of("PutDataProtectionPolicy", "ResourceArn={topic}$&DataProtectionPolicy=", ChangeTopic),
         Of("Subscribe", Topic + "&Protocol=sqs&Endpoint={queue}$-work",
             "Read Topic sns.b-shop, Create Topic sns.b-shop, Write Topic b-shop-work"),
         Of("ConfirmSubscription", Topic + "&Token=wrong", "") with

@@ -170,6 +170,12 @@ internal sealed class RouteRules
                     ErrorCode.FeatureLevelTooLow,
                     $"The exchange type '{type}' needs feature level {FeatureLevel.Compatibility}: "
                     + FeatureGate.WhoHoldsBack(_before, FeatureLevel.Compatibility));
+            case var _
+                when _before.FeatureLevel < FeatureLevel.Compatibility && AwsAttributes.FindAdded(route) is { } added:
+                throw new BrokerException(
+                    ErrorCode.FeatureLevelTooLow,
+                    $"The attribute {added} needs feature level {FeatureLevel.Compatibility}: "
+                    + FeatureGate.WhoHoldsBack(_before, FeatureLevel.Compatibility));
             case BindingDefinition binding:
                 CheckBinding(entry, binding);
                 break;
