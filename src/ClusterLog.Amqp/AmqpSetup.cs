@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Protocol.Security;
@@ -18,6 +19,7 @@ internal static class AmqpSetup
         .AddSingleton<MemoryBudget>()
         .AddSingleton<TopologyCache>()
         .AddSingleton<AmqpGateway>()
+        .AddSingleton<IBackgroundJob, PolicyJob>()
         .AddSingleton<IBackgroundJob, LegacyLetterForwarder>()
         .AddSingleton<IBackgroundJob, ExchangeSweeper>();
 

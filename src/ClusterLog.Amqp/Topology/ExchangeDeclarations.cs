@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -37,12 +38,12 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
                 // As in RabbitMQ, the alternate exchange is the only argument that is compared.
                 var compared = definition with { ArgumentTable = existing.Definition.ArgumentTable };
                 Definitions.RequireEquivalent(
-                    host.Describe("exchange", definition.Name), compared, existing.Definition, HideNames);
+                    host.Describe("exchange", definition.Name), compared, existing.Definition.AsDeclared(), HideNames);
                 return Task.CompletedTask;
             }
 
             RequireUnreserved(definition.Name);
-            return ApplyAsync(ExchangeChanges.Declare(catalog, definition), token);
+            return CreateAsync(catalog, definition, token);
         },
         cancellationToken);
 
@@ -112,6 +113,13 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
         {
             throw new AmqpException(ReplyCode.AccessRefused, $"exchange name '{name}' contains reserved prefix 'amq.*'");
         }
+    }
+
+    private async Task CreateAsync(
+        CatalogSnapshot catalog, ExchangeDefinition definition, CancellationToken cancellationToken)
+    {
+        await ApplyAsync(ExchangeChanges.Declare(catalog, definition), cancellationToken);
+        await host.WaitForPoliciesAsync(definition.Key, cancellationToken);
     }
 
     private async Task ApplyAsync(IEnumerable<CatalogChange[]> updates, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -76,6 +77,11 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     public string? DeadLetterBuffer { get; init; }
 
     public bool IsStream => Type == Stream;
+
+    /// <summary>The policy that the values in effect include.</summary>
+    public PolicyMark? Policy { get; init; }
+
+    public PolicyMark? OperatorPolicy { get; init; }
 
     public bool NeedsDeadLetterBuffer => DeadLetterExchange is not null || DeliveryLimit is not null;
 
