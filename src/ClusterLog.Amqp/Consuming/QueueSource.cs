@@ -17,7 +17,9 @@ internal sealed class QueueSource(VirtualHost host, Queue queue, long session = 
     /// </summary>
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
 
-    public Queue Queue => queue;
+    /// <summary>With the current definition, which a policy can change. A stream's reader keeps its own.</summary>
+    public Queue Queue =>
+        host.FindQueue(queue.Name) is { Definition.IsStream: false } now && now.Id == queue.Id ? now : queue;
 
     public Receiver Receiver { get; } = host.Client.OpenReceiver(
         queue.Subscription,

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -185,6 +186,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         }
 
         await host.UntilAsync(() => host.FindQueue(name) is not null, cancellationToken);
+        await host.WaitForPoliciesAsync(QueueDefinition.KeyOf(resource), cancellationToken);
     }
 
     /// <summary>Release 0.2.0 kept only the hash of a name, so a redeclaration records it if the caller may.</summary>
