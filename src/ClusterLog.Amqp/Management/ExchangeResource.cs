@@ -68,7 +68,7 @@ internal static class ExchangeResource
     public static JsonObject Definition(ExchangeDefinition exchange)
     {
         var arguments = FieldJson.ToJson(FieldTable.Decode(exchange.ArgumentTable.Bytes));
-        if (exchange.AlternateExchange is { } alternate)
+        if (exchange.AsDeclared().AlternateExchange is { } alternate)
         {
             arguments["alternate-exchange"] = alternate;
         }

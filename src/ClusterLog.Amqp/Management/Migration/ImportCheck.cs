@@ -1,0 +1,160 @@
+using ClusterLog.Amqp.Policies;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Amqp.Management.Migration;
+
+/// <summary>
+/// Compares a file with the cluster and the caller's rights, and changes nothing. It removes from the file what exists
+/// already or cannot be imported. The broker authorizes each later change again.
+/// </summary>
+internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsFile file, ImportReport report)
+{
+    private const string Action = "ImportDefinitions";
+
+    public void Run()
+    {
+        foreach (var (name, exchange) in file.Exchanges)
+        {
+            _ = Keep("exchanges", ImportReport.Describe("exchange", name), () => IsNew(name, exchange))
+                || file.Exchanges.Remove(name);
+        }
+
+        foreach (var (name, queue) in file.Queues)
+        {
+            _ = Keep("queues", ImportReport.Describe("queue", name), () => IsNew(name, queue))
+                || file.Queues.Remove(name);
+        }
+
+        file.Policies.RemoveAll(policy => !Keep("policies", ImportReport.Describe(policy), () => IsNew(policy)));
+        file.Bindings.RemoveWhere(binding => !Keep("bindings", ImportReport.Describe(binding), () => IsNew(binding)));
+    }
+
+    private static void Require(
+        VirtualHost host, AclResourceType type, string name, params AclOperation[] operations)
+    {
+        foreach (var operation in operations)
+        {
+            host.Authorize(Action, host.ResourceOf(name), operation, type);
+        }
+    }
+
+    private bool Keep(string section, string what, Func<bool> isNew)
+    {
+        try
+        {
+            if (isNew())
+            {
+                return true;
+            }
+
+            report.Count(section, isNew: false);
+        }
+        catch (Exception error) when (error is AmqpException or ClusterLogException { IsTransient: false })
+        {
+            report.Fail(what, error);
+        }
+
+        return false;
+    }
+
+    private bool IsNew(QueueName name, ExchangeDefinition exchange)
+    {
+        var host = hostOf(name.VirtualHost);
+        Require(host, AclResourceType.Topic, name.Name, AclOperation.Describe);
+        if (host.FindExchange(name.Name)?.Definition.AsDeclared() is not { } existing)
+        {
+            Require(host, AclResourceType.Topic, name.Name, AclOperation.Create);
+            return true;
+        }
+
+        if (existing != exchange)
+        {
+            report.Warn(ImportReport.Describe("exchange", name), "it exists with other properties, which it keeps");
+        }
+
+        return false;
+    }
+
+    private bool IsNew(QueueName name, QueueDefinition queue)
+    {
+        var host = hostOf(name.VirtualHost);
+        Require(host, AclResourceType.Subscription, name.Name, AclOperation.Describe);
+        if (host.FindQueue(name.Name)?.Definition is not { } existing)
+        {
+            Require(host, AclResourceType.Subscription, name.Name, AclOperation.Create);
+            Require(host, AclResourceType.Topic, name.Name, AclOperation.Read);
+            return true;
+        }
+
+        if (existing.Exclusive)
+        {
+            throw AmqpException.Precondition("it exists as the exclusive queue of a connection");
+        }
+
+        try
+        {
+            QueueArguments.RequireEquivalent("it", queue, existing, new QueueDeclarations(host).HideNames);
+        }
+        catch (AmqpException error)
+        {
+            // As in RabbitMQ, an import never replaces a queue.
+            report.Warn(ImportReport.Describe("queue", name), $"it exists and keeps its properties; {error.Message}");
+        }
+
+        return false;
+    }
+
+    private bool IsNew(Policy policy)
+    {
+        var host = hostOf(policy.VirtualHost);
+        foreach (var (type, operation) in PolicyEntries.Rights)
+        {
+            host.Authorize(Action, policy.Key.Resource, operation, type);
+        }
+
+        if (policy.IsOperator)
+        {
+            host.Authorize(Action, SecurityNames.Any, AclOperation.Alter, AclResourceType.Cluster);
+        }
+
+        return host.Broker.Catalog.Find(policy.Key) is not { } stored
+            || !stored.Value.Span.SequenceEqual(policy.ToEntry().Value.Span)
+            || PolicySet.AuthorOf(host.Broker, stored) is null;
+    }
+
+    private bool IsNew(BindingDefinition binding)
+    {
+        var host = hostOf(binding.VirtualHost);
+        Require(host, AclResourceType.Topic, binding.Source, AclOperation.Describe);
+        Require(host, AclResourceType.Topic, binding.Destination, AclOperation.Write);
+        var source = FindExchange(binding.Source) ?? throw host.NotFound("exchange", binding.Source);
+        if (binding.ToExchange ? FindExchange(binding.Destination) is null : !HasQueue(binding.Destination))
+        {
+            throw host.NotFound(binding.ToExchange ? "exchange" : "queue", binding.Destination);
+        }
+
+        if (ExchangeTypes.FindProblem(source, binding) is { } problem)
+        {
+            throw AmqpException.Precondition(problem);
+        }
+
+        if (host.Broker.Catalog.Find(binding.Key) is not null)
+        {
+            return false;
+        }
+
+        Require(host, AclResourceType.Topic, binding.Source, AclOperation.Read, AclOperation.Create);
+        return true;
+
+        ExchangeDefinition? FindExchange(string name) =>
+            file.Exchanges.GetValueOrDefault(new(name, host.Name)) ?? host.FindExchange(name)?.Definition;
+
+        bool HasQueue(string name) => file.Queues.ContainsKey(new(name, host.Name)) || host.FindQueue(name) is not null;
+    }
+}
