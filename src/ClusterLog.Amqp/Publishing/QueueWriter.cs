@@ -15,11 +15,11 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
 {
     /// <summary>A producer keeps state for each topic, so it is replaced after this many of its queues were deleted.</summary>
     private const int DeletedQueuesMax = 256;
-    private const int PriorityMax = 31;
 
     private readonly Dictionary<long, Queue> _known = [];
     private Producer? _producer;
     private QueueWriter? _routing;
+    private RejectedLetters? _rejected;
 
     public PublishAccess Access { get; } = new(host);
 
@@ -58,19 +58,29 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         var expiration = ExpirationOf(message);
         foreach (var queue in queues)
         {
-            var ttl = expiration is null || queue.Definition.MessageTtl < expiration ? queue.Definition.MessageTtl : expiration;
-
-            // A queue's owner can write any numbers through the catalog, which must not fail the publisher.
-            var priority = Math.Min(message[Property.Priority].Integer ?? 0, queue.Definition.MaxPriority);
+            var definition = queue.Definition;
+            var priority = message[Property.Priority].Integer ?? 0;
             var record = new ProducerRecord(queue.Topic, message.Body)
             {
                 Headers = queue.DelayMs == 0
                     ? headers : MessageRecords.ToHeaders(message.AfterDelay(queue.DelayMs), isDirect: false),
                 DeliverAfter = queue.DelayMs == 0 ? null : TimeSpan.FromMilliseconds(queue.DelayMs),
-                Priority = (byte)Math.Clamp(priority, 0, PriorityMax),
-                ExpireAfter = ttl is { } ms
+                Priority = AmqpPriority.LevelOf(priority, definition.MaxPriority, definition.Type),
+
+                // A queue's owner can write any numbers through the catalog, which must not fail the publisher.
+                ExpireAfter = definition.TtlOf(expiration) is { } ms
                     ? TimeSpan.FromMilliseconds(queue.DelayMs + Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
             };
+            var report = definition is { DeadLettersRejected: true, DeadLetterBuffer: { } buffer }
+                ? (_rejected ??= new(host, options)).Watch(buffer, record, onDelivery)
+                : onDelivery;
+            if (definition is { RejectsPublish: true, HasNoRoom: true })
+            {
+                var full = new ClusterLogException(ErrorCode.QueueFull, "The queue's length limit is 0.");
+                report(new(new(queue.Topic, 0), default, default, full));
+                continue;
+            }
+
             try
             {
                 var writer = isRouted && Access.PathTo(queue) != CopyPath.Direct
@@ -78,7 +88,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
                     : this;
                 await (writer._known.ContainsKey(queue.Id)
                     ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
-                await writer._producer!.EnqueueAsync(record, onDelivery, cancellationToken);
+                await writer._producer!.EnqueueAsync(record, report, cancellationToken);
             }
             catch (ClusterLogException error) when (error.Code != ErrorCode.RecordTooLarge)
             {
@@ -92,10 +102,19 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         }
     }
 
+    /// <summary>Buffers one record for a queue as it is.</summary>
+    public async Task EnqueueAsync(
+        Queue queue, ProducerRecord record, Action<DeliveryReport> onDelivery, CancellationToken cancellationToken)
+    {
+        await (_known.ContainsKey(queue.Id) ? Task.CompletedTask : AddAsync(queue, cancellationToken));
+        await _producer!.EnqueueAsync(record, onDelivery, cancellationToken);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await (_producer?.DisposeAsync() ?? default);
         await (_routing?.DisposeAsync() ?? default);
+        await (_rejected?.DisposeAsync() ?? default);
     }
 
     private async Task AddAsync(Queue queue, CancellationToken cancellationToken)

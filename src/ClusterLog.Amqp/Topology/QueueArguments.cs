@@ -128,7 +128,7 @@ internal static class QueueArguments
 
         if (given.Contains(DeadLetterRoutingKey) && !given.Contains(DeadLetterExchange))
         {
-            throw AmqpException.Precondition($"'{DeadLetterRoutingKey}' needs '{DeadLetterExchange}'");
+            throw AmqpException.Precondition($"invalid arg '{DeadLetterRoutingKey}': it needs '{DeadLetterExchange}'");
         }
     }
 
@@ -147,9 +147,13 @@ internal static class QueueArguments
     /// <param name="current">The queue.</param>
     /// <param name="hideNames">Removes the names that the client may not see.</param>
     public static void RequireEquivalent(
-        string what, QueueDefinition received, QueueDefinition current, Func<QueueDefinition, QueueDefinition> hideNames)
+        string what,
+        QueueDefinition received,
+        QueueDefinition current,
+        Func<QueueDefinition, QueueDefinition> hideNames)
     {
-        if (received.Durable != current.Durable)
+        // RabbitMQ makes every exclusive queue transient.
+        if (received.Durable != current.Durable && !current.Exclusive)
         {
             throw Inequivalent("durable", TextOf(received.Durable), TextOf(current.Durable));
         }
