@@ -105,9 +105,47 @@ public sealed class SecurityTests
         async Task<long> CountAsync(string queue) => (await admin.Queues.CountAsync(queue)).Ready;
     }
 
-    private static Task<IConnection> ConnectAsync(GatewayCluster cluster, string host, string password) => new ConnectionFactory
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task RejectPublishDlx_NeedsNoRightBeyondThePublish()
     {
-        Uri = new($"amqp://ann:{password}@{GatewayCluster.Host}:{cluster.AmqpPort()}"),
+        await using var cluster = await GatewayCluster.StartAsync(1, isSecure: true);
+        var security = cluster.Client.Admin.Security;
+        await security.CreateUserAsync("ann", "password");
+        await security.CreateUserAsync("bob", "password");
+        await security.AddAclsAsync(
+        [
+            new("User:bob", AclResourceType.Topic, "shop._.", AclOperation.All) { IsPrefix = true },
+            new("User:bob", AclResourceType.Subscription, "shop._.", AclOperation.All) { IsPrefix = true },
+            new("User:ann", AclResourceType.Topic, "shop._.events", AclOperation.Write),
+            new("User:ann", AclResourceType.Topic, "shop._.q", AclOperation.Write),
+        ]);
+        await using var bob = await ConnectAsync(cluster, "shop", "password", "bob");
+        var owner = await bob.CreateChannelAsync();
+        await owner.DeclareAsync("dead");
+        await owner.ExchangeDeclareAsync("events", "fanout");
+        foreach (var queue in new[] { "q", "bound" })
+        {
+            await owner.DeclareAsync(
+                queue, ("x-max-length", 0), ("x-overflow", "reject-publish-dlx"),
+                ("x-dead-letter-exchange", ""), ("x-dead-letter-routing-key", "dead"));
+        }
+
+        await owner.QueueBindAsync("bound", "events", "");
+        var letters = await owner.ListenAsync("dead");
+        await using var ann = await ConnectAsync(cluster, "shop", "password");
+        var publisher = await ann.CreateChannelAsync(new(true, true));
+
+        await Assert.ThrowsAsync<PublishException>(() => publisher.SendAsync("q", "direct"));
+        Assert.Equal("direct", (await letters.NextAsync()).Body);
+        await Assert.ThrowsAsync<PublishException>(() => publisher.SendAsync("", "routed", exchange: "events"));
+        Assert.Equal("routed", (await letters.NextAsync()).Body);
+    }
+
+    private static Task<IConnection> ConnectAsync(
+        GatewayCluster cluster, string host, string password, string user = "ann") => new ConnectionFactory
+    {
+        Uri = new($"amqp://{user}:{password}@{GatewayCluster.Host}:{cluster.AmqpPort()}"),
         VirtualHost = host,
         AutomaticRecoveryEnabled = false,
         Ssl = new(GatewayCluster.Host, enabled: true)
