@@ -46,6 +46,8 @@ listeners:
   kafka: {enabled: true, port: 9403, servicePort: 9092, nodePortBase: 30700, setting: Kafka., externalSetting: External.Kafka.}
   amqp: {enabled: false, port: 9404, servicePort: 5672, nodePortBase: 31000, setting: Amqp.}
   aws: {enabled: false, port: 9405, servicePort: 9324, nodePortBase: 31300, setting: Aws.}
+  # RabbitMQ's management API. NServiceBus expects servicePort 15671 with TLS.
+  management: {enabled: false, port: 9409, servicePort: 15672, nodePortBase: 31600, setting: Amqp.Management.}
 
 # One Service per broker, for clients outside Kubernetes. {id} in host and annotations is the broker id.
 external:

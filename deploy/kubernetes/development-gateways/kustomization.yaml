@@ -1,4 +1,4 @@
-# ../development with the AMQP and the SQS and SNS listeners.
+# ../development with the listeners for AMQP, RabbitMQ's management API, and SQS and SNS.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -7,3 +7,4 @@ resources:
 
 components:
   - ../gateways
+  - ../management

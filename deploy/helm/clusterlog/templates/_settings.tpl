@@ -57,8 +57,10 @@ Encryption.KeyFile: /etc/clusterlog/secrets/master.key
 {{- end }}
 
 {{- if .Values.console.enabled }}
-{{- $service := print $name ".$(NAMESPACE)" }}
 Web.Mode: console
+{{- end }}
+{{- if or .Values.console.enabled (dig "management" "enabled" false .Values.listeners) }}
+{{- $service := print $name ".$(NAMESPACE)" }}
 Web.AllowedHosts: {{ list $name $service (print $service ".svc") (print $service ".svc.cluster.local") .Values.console.ingress.host | compact | join "," }}
 {{- end }}
 
