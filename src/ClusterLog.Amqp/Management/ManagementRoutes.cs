@@ -1,3 +1,5 @@
+using ClusterLog.Amqp.Management.Migration;
+
 namespace ClusterLog.Amqp.Management;
 
 /// <summary>The routes of the management API. The first match counts.</summary>
@@ -66,6 +68,10 @@ internal static class ManagementRoutes
         new("GET", "bindings/{vhost}", BindingResource.ListAsync),
         .. BindingsTo("q/{queue}"),
         .. BindingsTo("e/{exchange}"),
+        .. new PolicyResource(isOperator: false).Routes("policies"),
+        .. new PolicyResource(isOperator: true).Routes("operator-policies"),
+        .. DefinitionsResource.Routes("definitions"),
+        .. DefinitionsResource.Routes("definitions/{vhost}"),
     ];
 
     /// <summary>

@@ -43,7 +43,7 @@ internal static class QueueResource
     public static async Task<ManagementReply> PurgeAsync(ManagementCall call)
     {
         await using var queues = new QueueDeclarations(call.Host);
-        var queue = queues.Get(Find(call).Name);
+        var queue = queues.Streams.RequireNoStream(queues.Get(Find(call).Name), "queue.purge");
         await call.Host.ResolveAsync(queue, call.Aborted);
         await call.Admin.Queues.PurgeAsync(queue.Subscription, call.Aborted);
         return ManagementReply.NoContent;
@@ -114,10 +114,11 @@ internal static class QueueResource
         queue["type"] = definition.Type ?? "quorum";
         queue["exclusive"] = definition.Exclusive;
         queue["state"] = depth is null ? "down" : "running";
-        queue["consumers"] = host.Broker.Catalog.CountConsumers(stored);
+        queue["consumers"] = host.FindQueue(name) is { } found
+            ? new StreamReaders(host).CountConsumers(found)
+            : host.Broker.Catalog.CountConsumers(stored);
         queue["delivery_limit"] = definition.DeliveryLimit is { } limit ? limit : (JsonNode)"unlimited";
-        queue["policy"] = null;
-        queue["effective_policy_definition"] = new JsonObject();
+        PolicyResource.AddTo(queue, host, definition);
         if (partitions.Count > 0)
         {
             queue["message_stats"] = QueueStatistics.RatesOf(partitions);

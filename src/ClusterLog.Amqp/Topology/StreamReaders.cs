@@ -26,6 +26,10 @@ internal sealed class StreamReaders(VirtualHost host)
             || value.Text is "first" or "last" or "next"
             || StreamAge.Parse(value.Text) is not null);
 
+    /// <summary>Whether a subscription belongs to a consumer of a stream.</summary>
+    public static bool IsReader(string subscription, string topic) =>
+        subscription.StartsWith(topic + Marker, StringComparison.Ordinal);
+
     /// <summary>Fails for a method that would remove messages from a stream.</summary>
     public Queue RequireNoStream(Queue queue, string method) => queue.Definition.IsStream
         ? throw new AmqpException(
