@@ -31,9 +31,10 @@ public enum ErrorCode : short
     /// <remarks>Send the handshake first, and check any proxy in between.</remarks>
     HandshakeRequired = 5,
 
-    /// <summary>The frame exceeds the receiver's limit. The connection is closed.</summary>
+    /// <summary>The frame exceeds the receiver's limit, or a record would. A frame closes the connection.</summary>
     /// <remarks>
-    /// Send smaller frames, or match the client's <c>FrameBytesMax</c> with <c>Limits.FrameBytesMax</c>.
+    /// Send smaller frames, or match the client's <c>FrameBytesMax</c> with <c>Limits.FrameBytesMax</c>. To read large
+    /// records, upgrade the client.
     /// </remarks>
     FrameTooLarge = 6,
 
@@ -97,8 +98,7 @@ public enum ErrorCode : short
 
     /// <summary>A record exceeds a size limit.</summary>
     /// <remarks>
-    /// Send a reference instead, or raise <c>ProducerOptions.RecordBytesMax</c>, <c>max.record.bytes</c> and
-    /// <c>Limits.RecordBytesMax</c>.
+    /// Send a reference instead, or raise the topic's <c>max.record.bytes</c>, up to 17 MiB.
     /// </remarks>
     RecordTooLarge = 19,
 

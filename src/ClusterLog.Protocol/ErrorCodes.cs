@@ -14,7 +14,7 @@ public static class ErrorCodes
             [ErrorCode.UnknownApi] = (false, "the broker does not know this API"),
             [ErrorCode.UnsupportedVersion] = (false, "the broker does not support this version of the API"),
             [ErrorCode.HandshakeRequired] = (false, "the first request on a connection must be a handshake"),
-            [ErrorCode.FrameTooLarge] = (false, "the frame is larger than the broker accepts"),
+            [ErrorCode.FrameTooLarge] = (false, "the frame is larger than its receiver accepts"),
             [ErrorCode.TooManyConnections] = (true, "the broker has reached its connection limit"),
             [ErrorCode.TooManyRequests] = (true, "too many requests are pending"),
             [ErrorCode.ShuttingDown] = (true, "the broker is shutting down"),

@@ -21,6 +21,8 @@ public sealed class LimitsPageTests
 
     private static readonly Dictionary<string, long> Limits = new()
     {
+        ["`Limits.RecordBytesMax`"] = new LimitOptions().RecordBytesMax,
+        ["Highest `max.record.bytes`"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["Idempotent producers per partition"] = ProducerTable.ProducersMax,
         ["Remembered batches per producer"] = ProducerState.BatchesRemembered,
         ["Producers per partition with remembered large batches"] = ProducerTable.LargeProducersMax,
