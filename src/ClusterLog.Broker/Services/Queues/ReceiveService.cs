@@ -240,7 +240,7 @@ internal sealed class ReceiveService(ClientServices services)
                 return null;
             }
 
-            var leaseMs = LeaseMs(body, asked.Subscription);
+            var leaseMs = body.LeaseMsOf(asked.Subscription);
             var read = await _large.ReadAsync(request, asked, leases, body.MaxBytes, leaseMs, memory);
             read = _undelivered.RemoveExpired(asked, read, received.Expiry);
             if (read.Leases.Count > 0 && !_large.FailIfOversized(asked, read, request.BatchBytesMax(body.MaxBytes)))
