@@ -17,8 +17,14 @@ internal sealed class FieldTable : OrderedDictionary<string, Field>
     /// <summary>A missing field has no type, so all its accessors return null.</summary>
     public Field Find(string name) => TryGetValue(name, out var value) ? value : default;
 
+    /// <summary>As in RabbitMQ, a string equals a byte array with the same bytes.</summary>
     public bool Has(string name, char type, ReadOnlyMemory<byte> value) =>
-        TryGetValue(name, out var found) && (type == 'V' || new Field(type, value).IsEquivalentTo(found));
+        TryGetValue(name, out var found) && type switch
+        {
+            'V' => true,
+            'S' or 'x' => found.Type is 'S' or 'x' && found.Bytes.Span.SequenceEqual(value.Span),
+            _ => new Field(type, value).IsEquivalentTo(found),
+        };
 
     /// <summary>Without the length prefix.</summary>
     public ReadOnlyMemory<byte> Encode() => new FrameWriter().Table(this).Written[4..];
