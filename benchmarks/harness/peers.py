@@ -72,6 +72,7 @@ class Peer:
     # The names that the load generator has for it, and what an acknowledgement of each stands for.
     kinds = {}
     options = ()
+    size = 3
 
     def __init__(self, first_port=PORT_BASE):
         self.first_port = first_port
@@ -82,7 +83,7 @@ class Peer:
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="peer-"))
         self.processes = []
         try:
-            for server in range(3):
+            for server in range(self.size):
                 folder = self.folder / str(server)
                 folder.mkdir()
                 with open(self.folder / f"{server}.log", "ab") as log:
@@ -188,6 +189,7 @@ class SyncedRedis(Redis):
 
 class RabbitMq(Peer):
     kinds = {"rabbitmq-quorum": "majority, synced", "rabbitmq-stream": "majority, in its page cache"}
+    programs = RABBITMQ
 
     def command(self, server, folder):
         nodes = "\n".join(f"cluster_formation.classic_config.nodes.{i + 1} = r{i}@localhost" for i in range(3))
@@ -199,11 +201,11 @@ cluster_formation.peer_discovery_backend = classic_config
 {nodes}
 """)
         (folder / "plugins").write_text("[rabbitmq_stream].\n")
-        return [str(RABBITMQ / "rabbitmq-server")]
+        return [str(self.programs / "rabbitmq-server")]
 
     def environment(self, server, folder):
         return {
-            "PATH": f"{RABBITMQ}:{os.environ['PATH']}",
+            "PATH": f"{self.programs}:{os.environ['PATH']}",
             "HOME": str(self.folder),
             "ERL_EPMD_ADDRESS": "127.0.0.1",
             "ERL_EPMD_PORT": str(self.port(3)),
@@ -242,7 +244,7 @@ cluster_formation.peer_discovery_backend = classic_config
         subprocess.run(["epmd", "-kill"], env={**os.environ, **self.environment(0, self.folder)}, stdout=subprocess.DEVNULL)
 
     def control(self, *arguments):
-        return subprocess.run([str(RABBITMQ / "rabbitmqctl"), *arguments], env={**os.environ, **self.environment(0, self.folder / "0")},
+        return subprocess.run([str(self.programs / "rabbitmqctl"), *arguments], env={**os.environ, **self.environment(0, self.folder / "0")},
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
