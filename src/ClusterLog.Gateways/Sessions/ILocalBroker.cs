@@ -68,6 +68,9 @@ internal interface ILocalBroker
 
     (Guid Id, int Partitions)? FindTopic(string name);
 
+    /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
+    long? MaxRecordBytesOf(string topic);
+
     /// <summary>Whether a resource with this name belongs to a tenant.</summary>
     bool HasTenant(string resource);
 

@@ -84,6 +84,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public (Guid Id, int Partitions)? FindTopic(string name) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
 
+    public long? MaxRecordBytesOf(string topic) =>
+        Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
+
     public bool HasTenant(string resource) => Security.Tenants.Of(resource) is not null;
 
     public IReadOnlyList<string> TenantPrefixesOf(GatewayCaller caller) =>
