@@ -96,6 +96,7 @@ internal sealed class RoutedLetter : IRoutedMessage
         {
             'V' => true,
             'l' => IntegerTypes.Contains(storedType, StringComparison.Ordinal) && IsText(),
+            'S' or 'x' => storedType is 'S' or 'x' && stored.Span.SequenceEqual(value.Span),
             't' or 'f' or 'd' => storedType == type && IsText(),
             _ => storedType == type && stored.Span.SequenceEqual(value.Span),
         };
@@ -108,17 +109,26 @@ internal sealed class RoutedLetter : IRoutedMessage
             ? Encoding.UTF8.GetString(text.Span)
             : null;
 
-    /// <summary>Reads an AMQP array of strings, each of which is <c>S</c>, a 32-bit length and its bytes.</summary>
+    /// <summary>Reads the strings of an AMQP array. An item is a type, for some a 32-bit length, and bytes.</summary>
     private static IEnumerable<string> ReadStrings(ReadOnlyMemory<byte> array)
     {
-        const int HeaderBytes = 5;
-        while (array.Length >= HeaderBytes && array.Span[0] == 'S'
-            && BinaryPrimitives.ReadUInt32BigEndian(array.Span[1..]) is var length
-            && length <= array.Length - HeaderBytes
-            && ShortText(array.Slice(HeaderBytes, (int)length)) is { } text)
+        while (!array.IsEmpty)
         {
-            yield return text;
-            array = array[(HeaderBytes + (int)length)..];
+            var type = (char)array.Span[0];
+            var (start, length) = BindingArgument.SizeOf(type) is { } size
+                ? (1, size)
+                : (1 + sizeof(int), BinaryPrimitives.TryReadInt32BigEndian(array.Span[1..], out var read) ? read : -1);
+            if (length < 0 || length > array.Length - start)
+            {
+                yield break;
+            }
+
+            if (type == 'S' && ShortText(array.Slice(start, length)) is { } text)
+            {
+                yield return text;
+            }
+
+            array = array[(start + length)..];
         }
     }
 
