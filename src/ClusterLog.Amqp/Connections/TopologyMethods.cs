@@ -10,9 +10,12 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
     private readonly ExchangeDeclarations _exchanges = new(host);
     private string _lastDeclared = "";
 
+    private string LastDeclared => _lastDeclared.Length > 0
+        ? _lastDeclared
+        : throw new AmqpException(ReplyCode.NotFound, "no previously declared queue");
+
     /// <summary>Reads the reserved field and a queue name. The empty name stands for the channel's last declared queue.</summary>
-    public string ReadQueue(ref FieldReader reader) => ReadName(ref reader) is { Length: > 0 } name ? name
-        : _lastDeclared.Length > 0 ? _lastDeclared : throw new AmqpException(ReplyCode.NotFound, "no previously declared queue");
+    public string ReadQueue(ref FieldReader reader) => ReadName(ref reader) is { Length: > 0 } name ? name : LastDeclared;
 
     public Task HandleAsync(Method method, FieldReader reader) => method switch
     {
@@ -73,7 +76,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         host.Mentioned.Add(source);
         if (!toExchange && destination.Length == 0)
         {
-            (destination, key) = (_lastDeclared, key.Length == 0 ? _lastDeclared : key);
+            destination = method == Method.QueueBind ? LastDeclared : _lastDeclared;
+            key = key.Length == 0 ? destination : key;
         }
 
         var noWait = method != Method.QueueUnbind && reader.Bit();
@@ -86,14 +90,30 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         };
         if (method is Method.ExchangeBind or Method.QueueBind)
         {
+            // If both ends are missing, RabbitMQ names the source.
+            _exchanges.Get(source);
             await _exchanges.BindAsync(binding, toExchange ? null : queues.Get(destination), connection.Closing);
         }
-        else if (toExchange || queues.Find(destination) is not null)
+        else if (toExchange || HasQueueToUnbind(binding))
         {
             await _exchanges.UnbindAsync(binding, connection.Closing);
         }
 
         connection.Reply(noWait, channel, method == Method.ExchangeUnbind ? Method.ExchangeUnbindOk : method + 1);
+    }
+
+    /// <summary>Removing a missing binding is no error, even if another connection owns the queue.</summary>
+    private bool HasQueueToUnbind(BindingDefinition binding)
+    {
+        try
+        {
+            return queues.Find(binding.Destination) is not null;
+        }
+        catch (AmqpException error)
+            when (error.Code == ReplyCode.ResourceLocked && host.Broker.Catalog.Find(binding.Key) is null)
+        {
+            return false;
+        }
     }
 
     private async Task DeclareQueueAsync(FieldReader reader)
