@@ -49,6 +49,7 @@ internal sealed class StreamReaders(VirtualHost host)
         var reader = queue.Subscription + Marker + RandomNumberGenerator.GetHexString(12, lowercase: true);
         var settings = queue.Definition.ToSettings();
         settings[SubscriptionSetting.AutoDelete] = "true";
+        settings[SubscriptionSetting.DeadLetterTopic] = "none";
 
         // In case the consumer never attaches.
         settings[SubscriptionSetting.IdleTimeout] = "2m";
@@ -108,9 +109,13 @@ internal sealed class StreamReaders(VirtualHost host)
             case { Text: var text } when StreamAge.Parse(text) is { } ageMs:
                 return StartPosition.AtTimestamp(host.Broker.Clock.GetUtcNow().AddMilliseconds(-ageMs));
             default:
-                // As in RabbitMQ, an offset beyond the end means the end.
-                var ends = await host.Client.FindOffsetsAsync(stream.Topic, [0], StartPosition.Latest, cancellationToken);
-                return StartPosition.AtOffset(Math.Clamp(position.Integer ?? ends[0] - 1, 0, ends[0]));
+                // As in RabbitMQ, an offset outside the stream means its nearer end.
+                var (first, end) = (await FindAsync(StartPosition.Earliest), await FindAsync(StartPosition.Latest));
+                var offset = Math.Min(position.Integer ?? end - 1, end);
+                return offset <= first ? StartPosition.Earliest : StartPosition.AtOffset(offset);
         }
+
+        async Task<long> FindAsync(StartPosition from) =>
+            (await host.Client.FindOffsetsAsync(stream.Topic, [0], from, cancellationToken))[0];
     }
 }
