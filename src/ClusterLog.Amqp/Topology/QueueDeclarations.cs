@@ -40,7 +40,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         {
             if (Find(name) is not { } queue)
             {
-                return CreateWithinClusterAsync(name, definition, token);
+                return CreateWithinClusterAsync(name, ForNewQueue(definition), token);
             }
 
             if (definition.Exclusive != queue.Definition.Exclusive)
@@ -102,6 +102,16 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         { DeadLetterExchange: "", DeadLetterRoutingKey: [_, ..] key } when !host.Names.ShowsQueue(host.ResourceOf(key))
             => queue with { DeadLetterRoutingKey = NameFilter.Hidden },
         _ => queue,
+    };
+
+    /// <summary>Checks the feature level, and adds the server's defaults.</summary>
+    private QueueDefinition ForNewQueue(QueueDefinition definition) => definition.Type switch
+    {
+        QueueDefinition.Stream when !host.Broker.HasCompatibility => throw AmqpException.Precondition(
+            "invalid arg 'x-queue-type': streams need feature level 24; upgrade all brokers first"),
+        QueueDefinition.Quorum when host.Broker.DefaultDeliveryLimit is { } limit =>
+            (definition with { DefaultDeliveryLimit = limit }).WithPolicy([]),
+        _ => definition,
     };
 
     /// <summary>As in RabbitMQ, a group size above the number of brokers means all of them.</summary>

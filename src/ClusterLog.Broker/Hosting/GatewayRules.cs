@@ -14,6 +14,7 @@ internal static class GatewayRules
             o => o.Amqp.MessageBytesMax ?? AmqpSettings.DefaultMessageBytesMax,
             1024,
             AmqpSettings.DefaultMessageBytesMax),
+        OptionRule.Number("Amqp.DefaultDeliveryLimit", o => o.Amqp.DefaultDeliveryLimit, -1, 1_000_000),
         .. Listener("Amqp.Management", o => o.Amqp.Management),
         .. Listener("Aws", o => o.Aws),
         new("Aws.Region", o => $"\"{o.Aws.Region}\"", _ => "1 to 32 letters, digits and hyphens",

@@ -33,6 +33,9 @@ internal interface ILocalBroker
     /// <summary>Whether the feature level allows the arguments and attributes that older gateways reject.</summary>
     bool HasCompatibility { get; }
 
+    /// <summary>The delivery limit of new AMQP quorum queues that declare none; null for no limit.</summary>
+    int? DefaultDeliveryLimit { get; }
+
     CatalogSnapshot Catalog { get; }
 
     ILocalRoutes Routes { get; }

@@ -13,6 +13,10 @@ internal static class GatewaySettingTable
             "Maximum size of a message's body, as RabbitMQ's max_message_size. A larger one closes its channel. "
             + "Unless it is set, a Limits.RecordBytesMax below 1 MiB or above 16 MiB applies instead.",
             o => o.Amqp.EffectiveMessageBytesMax(o.Limits), (o, v) => o.Amqp.MessageBytesMax = v),
+        Setting.Number("Amqp.DefaultDeliveryLimit", null,
+            "The x-delivery-limit of new quorum queues that have none, or -1 for no limit. RabbitMQ's default is 20. "
+            + "Set it on every broker.",
+            o => o.Amqp.DefaultDeliveryLimit, (o, v) => o.Amqp.DefaultDeliveryLimit = v),
         Setting.Address("Amqp.Management.Listen", "--amqp-management-listen",
             "Listen address for RabbitMQ's management HTTP API. Clients expect port 15672, or 15671 with TLS.",
             o => o.Amqp.Management.Listen, (o, v) => o.Amqp.Management.Listen = v) with { DefaultText = "no listener" },

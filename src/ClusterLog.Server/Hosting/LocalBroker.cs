@@ -40,6 +40,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool HasCompatibility => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility;
 
+    public int? DefaultDeliveryLimit => Services.Options.Amqp.DefaultDeliveryLimit is >= 0 and var limit ? limit : null;
+
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
     public ILocalRoutes Routes => field ??= new LocalRoutes(this, Services);

@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Amqp.Tests.Topology;
+using ClusterLog.Gateways.Tests.Clusters;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 using RabbitMQ.Client.Exceptions;
@@ -54,7 +55,7 @@ public sealed class ArgumentRangeTests(SharedCluster shared) : AmqpTest(shared)
         for (var i = 0; i < 3; i++)
         {
             var got = (await One.BasicGetAsync("q", false))!;
-            counts.Add(got.BasicProperties.Headers?["x-delivery-count"]);
+            counts.Add(got.BasicProperties.Headers?.FirstOrDefault(static one => one.Key == "x-delivery-count").Value);
             await One.BasicRejectAsync(got.DeliveryTag, requeue: i < 2);
         }
 
@@ -67,6 +68,25 @@ public sealed class ArgumentRangeTests(SharedCluster shared) : AmqpTest(shared)
         var order = await One.DrainAsync("q");
         Assert.Equal("041956", string.Concat(order.OrderBy(static priority => priority > '4')));
         Assert.Equal(2, order[..3].Count(static priority => priority > '4'));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task DefaultDeliveryLimit_AppliesToQuorumQueuesWithoutOne()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(1, static one => one.Amqp.DefaultDeliveryLimit = 20);
+        var factory = new ConnectionFactory { HostName = GatewayCluster.Host, Port = cluster.AmqpPort() };
+        await using var connection = await factory.CreateConnectionAsync();
+        var channel = await connection.CreateChannelAsync();
+        await channel.DeclareAsync("quorum", ("x-queue-type", "quorum"));
+        await channel.DeclareAsync("quorum", ("x-queue-type", "quorum"));
+        await channel.DeclareAsync("unlimited", ("x-queue-type", "quorum"), ("x-delivery-limit", -1));
+        await channel.DeclareAsync("classic");
+
+        var queues = cluster.Brokers[0].Metadata.Snapshot.Subscriptions;
+        Assert.Equal((21, 0, 0), (FailuresMax("quorum"), FailuresMax("unlimited"), FailuresMax("classic")));
+
+        int FailuresMax(string queue) => queues[queue].Settings.FailuresMax;
     }
 
     [Fact]

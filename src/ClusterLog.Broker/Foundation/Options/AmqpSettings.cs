@@ -11,6 +11,9 @@ internal sealed class AmqpSettings : GatewayListenerOptions
     /// <summary>The maximum body size; null for the default. A larger message closes its channel.</summary>
     public int? MessageBytesMax { get; set; }
 
+    /// <summary>The x-delivery-limit of new quorum queues that have none; -1 for no limit.</summary>
+    public int DefaultDeliveryLimit { get; set; } = -1;
+
     /// <summary>The listener for RabbitMQ's management HTTP API.</summary>
     public GatewayListenerOptions Management { get; } = new() { ConnectionsMax = 256 };
 
