@@ -16,6 +16,9 @@ QUORUM_PRIORITY_NORMAL_MAX = 4
 MISTAKE_PAIRS = [
     ("inequivalent arg|RESOURCE_LOCKED|no queue|exchange type|reserved prefix|default exchange", "invalid arg"),
     ("exchange type", "inequivalent arg 'type'|reserved prefix|default exchange"),
+    ("default exchange", "no exchange|no queue"),
+    ("inequivalent arg 'x-", "inequivalent arg 'x-"),
+    ("reply consumer", "attempt to reuse consumer tag"),
 ]
 
 
@@ -134,7 +137,7 @@ RULES = [
          _carries_delivery_count),
     Rule("Limits of a queue type", "All our queues have all features, and releases accepted these combinations.",
          _they_refuse(r"of queue type rabbit_|invalid property '|not supported by \S*quorum\S* queues"
-                      r"|does not support global qos")),
+                      r"|does not support global qos|server-named queue for type")),
     Rule("Redeclared defaults", "Releases accepted a redeclaration that adds or omits these, which changes nothing.",
          _they_refuse(r"inequivalent arg 'x-(queue-type|queue-mode)'"
                       r"|inequivalent arg 'x-single-active-consumer'(?=.* none).*'false'"
@@ -147,10 +150,13 @@ RULES = [
     Rule("Redeclared arguments of another type", "They take effect on all our queues, so a change cannot be ignored.",
          lambda one: "reply_code" not in one.theirs and _says(
              one.ours, "inequivalent arg 'x-(delivery-limit|quorum-initial-group-size|max-priority)'")),
-    Rule("Unbinding a missing queue", "Releases accepted it without a queue name and from the default exchange too.",
-         lambda one: one.ours.get("method") == "Queue.UnbindOk"
+    Rule("Redeclared server-named queues", "Releases accepted the generated name, and the empty name with passive.",
+         lambda one: one.operation.name == "Queue.Declare"
+         and _they_refuse(r"queue name 'amq\.gen-\d+' contains reserved prefix|no queue '' ")(one)),
+    Rule("Unbinding what cannot be bound", "Releases accepted it without a queue name, and with the default exchange.",
+         lambda one: one.ours.get("method") in ("Queue.UnbindOk", "Exchange.UnbindOk")
          and _says(one.theirs, "no previously declared queue|default exchange")),
-    Rule("Two mistakes at once", "Both servers close the channel, and each names one of the mistakes.",
+    Rule("Two mistakes at once", "Both servers refuse the method, and each names one of the mistakes.",
          lambda one: any(_says(one.theirs, theirs) and _says(one.ours, ours) for theirs, ours in MISTAKE_PAIRS)),
     Rule("Replies to a requester that is gone", "With mandatory, RabbitMQ drops them silently. We return them.",
          lambda one: one.ours.get("method") == "Basic.Return" and "c" not in one.model.channels[1].consumers

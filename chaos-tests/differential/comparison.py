@@ -10,7 +10,7 @@ from differential.session import REPLY, Observation
 
 # Of an error's text, only the code's name and the phrases that frameworks look for are compared.
 PARSED_TEXT = re.compile(
-    r"^[A-Z_]+|no (?:queue|exchange) '[^']*' in vhost '/'|inequivalent arg '[^']*' for \w+ '[^']*'|invalid arg '[^']*'"
+    r"^[A-Z_]+|no (?:queue|exchange) '[^']*' in vhost '/'|inequivalent arg '[^']*' for \w+ '[^']*'|arg '[^']*'"
     r"|unknown delivery tag \d+|cannot obtain exclusive access to locked queue|in exclusive use|in use$|not empty$"
     r"|exchange type '[^']*'")
 

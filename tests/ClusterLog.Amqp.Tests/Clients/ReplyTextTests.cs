@@ -29,6 +29,17 @@ public sealed class ReplyTextTests(SharedCluster shared) : AmqpTest(shared)
         Assert.EndsWith("the types are direct, fanout, topic and headers", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task BasicConsume_QueueWithAnExclusiveConsumer_SaysInExclusiveUse()
+    {
+        await One.DeclareAsync("q");
+        await One.ListenAsync("q", exclusive: true);
+
+        var text = await ReplyTextAsync(() => Two.ListenAsync("q"));
+
+        Assert.Equal($"ACCESS_REFUSED - queue 'q' in vhost '{Host}' in exclusive use", text);
+    }
+
     private static async Task<string> ReplyTextAsync(Func<Task> call) =>
         (await Assert.ThrowsAnyAsync<OperationInterruptedException>(call)).ShutdownReason!.ReplyText;
 }
