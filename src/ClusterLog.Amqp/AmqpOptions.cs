@@ -1,3 +1,5 @@
+using ClusterLog.Protocol;
+
 namespace ClusterLog.Amqp;
 
 /// <summary>The gateway's limits.</summary>
@@ -5,6 +7,9 @@ namespace ClusterLog.Amqp;
 /// <param name="MemoryBytesMax">Buffered bytes of all connections. See <see cref="MemoryBudget"/>.</param>
 internal sealed record AmqpOptions(int MessageBytesMax, long MemoryBytesMax)
 {
+    /// <summary>The broker's record limit, for topics without their own.</summary>
+    public int RecordBytesMax { get; init; } = ProtocolLimits.RecordBytesMax;
+
     /// <summary>Channels per connection, negotiated with the client.</summary>
     public int ChannelsMax { get; init; } = 2047;
 

@@ -101,7 +101,19 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         }
 
         await DrainOthersAsync(source);
-        var records = await source.Receiver.ReceiveAsync(1, TimeSpan.Zero, connection.Closing);
+        var large = new LargeReceives(connection, source.Receiver);
+        try
+        {
+            await SendGetAsync(source, await large.ReceiveAsync(1, TimeSpan.Zero, connection.Closing), noAck);
+        }
+        finally
+        {
+            large.EndBatch();
+        }
+    }
+
+    private async Task SendGetAsync(QueueSource source, IReadOnlyList<LeasedRecord> records, bool noAck)
+    {
         var left = records.Count > 0 || source.Queue.Definition.Expires is not null ? await queues.CountAsync(source.Queue, connection.Closing) : 0;
         lock (connection.Gate)
         {

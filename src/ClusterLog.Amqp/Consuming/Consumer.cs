@@ -21,6 +21,7 @@ internal sealed class Consumer(
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, registration.Lost);
+    private readonly LargeReceives _large = new(connection, source.Receiver);
     private CancellationTokenSource? _receiving;
     private IReadOnlyList<LeasedRecord> _batch = [];
     private int _sent;
@@ -131,8 +132,8 @@ internal sealed class Consumer(
                 if (_batch.Count == 0)
                 {
                     SetBatch(await (hasTurn
-                        ? ReceiveInTurnAsync(wanted, interrupted)
-                        : source.Receiver.ReceiveAsync(wanted, Timeout.InfiniteTimeSpan, interrupted)));
+                        ? new(ReceiveInTurnAsync(wanted, interrupted))
+                        : _large.ReceiveAsync(wanted, Timeout.InfiniteTimeSpan, interrupted)));
                 }
 
                 SendBatch(hasTurn);
@@ -217,7 +218,7 @@ internal sealed class Consumer(
     /// <summary>Takes only the records that are ready, because the channel's other consumers are waiting.</summary>
     private async Task<IReadOnlyList<LeasedRecord>> ReceiveInTurnAsync(int wanted, CancellationToken cancellationToken)
     {
-        var receiving = source.Receiver.ReceiveAsync(wanted, TimeSpan.Zero, cancellationToken);
+        var receiving = _large.ReceiveAsync(wanted, TimeSpan.Zero, cancellationToken).AsTask();
         await ((Task)receiving).WaitAsync(TurnMax, connection.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!receiving.IsCompleted)
@@ -278,11 +279,12 @@ internal sealed class Consumer(
         }
 
         SetBatch([]);
+        _large.EndBatch();
     }
 
     private void SetBatch(IReadOnlyList<LeasedRecord> batch)
     {
-        var bytes = batch.Sum(static leased => 256L + leased.Record.PayloadBytes);
+        var bytes = batch.Sum(static leased => 256L + leased.Record.PayloadBytes) - _large.BytesOf(batch);
         connection.Charge(bytes - _batchBytes);
         (_batch, _sent, _batchBytes) = (batch, 0, bytes);
     }

@@ -57,7 +57,8 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         AddQueueHeaders(message, source.Queue.Definition, leased);
         var writer = consumerTag is null ? connection.Outbox.Begin(channel, Method.BasicGetOk) : connection.Outbox.Begin(channel, Method.BasicDeliver).Text(consumerTag);
         writer.LongLong(++_lastTag).Bit(leased.Deliveries > 1).Text(message.Exchange).Text(message.RoutingKey);
-        message.WriteContent((consumerTag is null ? writer.Long(messagesLeft) : writer).End(), channel, connection.FrameBytesMax);
+        (consumerTag is null ? writer.Long(messagesLeft) : writer).End();
+        connection.WriteContent(message, channel);
         if (credit is null)
         {
             AddUnsent(source, Receiver.WithoutPayload(leased), SettleVerb.Ack);

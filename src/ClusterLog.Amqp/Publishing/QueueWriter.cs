@@ -90,7 +90,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
                     ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
                 await writer._producer!.EnqueueAsync(record, report, cancellationToken);
             }
-            catch (ClusterLogException error) when (error.Code != ErrorCode.RecordTooLarge)
+            catch (ClusterLogException error) when (isRouted || error.Code != ErrorCode.RecordTooLarge)
             {
                 onDelivery(new(new(queue.Topic, 0), default, default, error));
             }
@@ -128,12 +128,17 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         }
 
         _known[queue.Id] = queue;
+
+        // At its default, a producer follows each topic's limit. Above it, the brokers decide.
+        var recordBytesMax = options.RecordBytesMax <= ProtocolLimits.RecordBytesMax
+            ? ProtocolLimits.RecordBytesMax
+            : Math.Max(options.RecordBytesMax, ProtocolLimits.LargeRecordBytesMax);
         _producer ??= host.Lease.Client.CreateProducer(new()
         {
             Name = "amqp",
             Linger = TimeSpan.Zero,
-            RecordBytesMax = options.MessageBytesMax,
-            BufferBytesMax = options.PublishBytesMax + (2L * options.MessageBytesMax),
+            RecordBytesMax = recordBytesMax,
+            BufferBytesMax = options.PublishBytesMax + (2L * recordBytesMax),
             DeliveryTimeout = host.Client.Options.RequestTimeout,
             AllowDuplicateHeaders = true,
             OnStorageFull = onStorageFull,

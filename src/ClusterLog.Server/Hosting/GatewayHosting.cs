@@ -24,7 +24,12 @@ internal static class GatewayHosting
 
         if (hasAmqp)
         {
-            options.AddHttpServices += services => AmqpSetup.AddServices(services, new(options.Limits.RecordBytesMax, options.Limits.BytesBufferedMax / 2));
+            options.AddHttpServices += services => AmqpSetup.AddServices(
+                services,
+                new(options.Amqp.EffectiveMessageBytesMax(options.Limits), options.Limits.BytesBufferedMax / 2)
+                {
+                    RecordBytesMax = options.Limits.RecordBytesMax,
+                });
             options.Gateways.AmqpHandler = static services => AmqpSetup.CreateHandler(services);
         }
 

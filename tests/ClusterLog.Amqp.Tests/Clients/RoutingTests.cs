@@ -76,8 +76,7 @@ public sealed class RoutingTests(SharedCluster shared) : AmqpTest(shared)
             (406, static channel => channel.ExchangeDeclareAsync("x", "x-delayed-message")),
             (406, static channel => channel.SendAsync("q", "", new() { Expiration = "soon" })),
             (406, static channel => channel.SendAsync("q", "", new() { UserId = "admin" })),
-            (406, static channel => channel.SendAsync("q", new('x', 1 << 20))),
-            (406, static channel => channel.SendAsync("q", new('x', 2 << 20))),
+            (406, static channel => channel.BasicPublishAsync("", "q", new byte[(16 << 20) + 1]).AsTask()),
             (540, static channel => channel.BasicQosAsync(1, 1, false)),
         ];
         var connection = await ConnectAsync();
