@@ -11,8 +11,8 @@ namespace ClusterLog.Broker.Hosting;
 /// <summary>The AMQP and AWS listeners: connection limits and TLS in front of handlers that the hosting process provides.</summary>
 internal sealed class GatewayListeners(BrokerParts parts)
 {
-    /// <summary>A message of 1 MiB can triple when it is percent-encoded.</summary>
-    private const int AwsBodyBytesMax = 4 << 20;
+    /// <summary>A message of 1 MiB can grow sixfold when JSON escapes it.</summary>
+    private const int AwsBodyBytesMax = 7 << 20;
 
     /// <summary>The frame connection.close with reply code 403.</summary>
     private static readonly byte[] AmqpTlsRequired =
