@@ -60,7 +60,7 @@ internal sealed class ProduceHandler(ClientServices services)
                 try
                 {
                     var stored = body.Acks is -1 or 0 or 1
-                        ? importer.Import(partition.Records, out var header)
+                        ? importer.Import(partition.Records, out var header, RecordBytesMaxOf(topic.Name))
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
                     var call = await StartAsync(request, target, stored, header.IsTransactional || body.TransactionalId is { Length: > 0 }, body.TimeoutMs, startedAt);
                     batches.Enqueue(new(target, header.BaseSequence, call, null));
@@ -76,6 +76,11 @@ internal sealed class ProduceHandler(ClientServices services)
 
         return batches;
     }
+
+    private int RecordBytesMaxOf(string topic) =>
+        services.Metadata.Snapshot is var metadata && metadata.Topics.TryGetValue(topic, out var found)
+            ? RecordLimit.Of(found.Config, services.Options.Limits, metadata)
+            : ProtocolLimits.LargeRecordBytesMax;
 
     // Backpressure waits here. As an error it would lose batches with acks=0, and let later ones overtake a retry.
     private async ValueTask<KafkaCall> StartAsync(

@@ -16,11 +16,16 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
     private readonly RecordBatchBuilder _builder = new(0);
     private readonly List<RecordHeader> _headers = [];
     private BatchDecompressor? _decompressor;
+    private (int Bytes, string Setting) _recordLimit;
 
     /// <summary>The result is valid until the next call.</summary>
+    /// <param name="topicBytesMax">The topic's record limit, which counts if it is above the broker's.</param>
     /// <exception cref="KafkaErrorException">The batch is invalid or too large.</exception>
-    public ReadOnlyMemory<byte> Import(ReadOnlyMemory<byte> batch, out KafkaBatchHeader header)
+    public ReadOnlyMemory<byte> Import(ReadOnlyMemory<byte> batch, out KafkaBatchHeader header, int topicBytesMax = 0)
     {
+        _recordLimit = topicBytesMax > limits.RecordBytesMax
+            ? (topicBytesMax, "the topic's max.message.bytes")
+            : (limits.RecordBytesMax, "Limits.RecordBytesMax");
         try
         {
             header = KafkaBatchHeader.Read(batch);
@@ -35,8 +40,13 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         _builder.Compress(header.Compression);
         var stored = _builder.Build(header.ProducerId, header.ProducerEpoch, header.BaseSequence);
 
-        // Native consumers must be able to receive it in one frame.
-        RequireWithin(stored.Length, limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax, "batch", nameof(limits.FrameBytesMax));
+        // Native consumers must be able to receive it in one frame. A single record may have a larger one.
+        if (header.Count > 1)
+        {
+            var batchBytesMax = limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+            RequireWithin(stored.Length, (batchBytesMax, "Limits.FrameBytesMax"), "batch");
+        }
+
         return stored;
     }
 
@@ -53,8 +63,8 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         for (var i = 0; i < header.Count; i++)
         {
             var record = reader.Take(reader.ReadVarint());
-            RequireWithin(record.Length, limits.RecordBytesMax, "record", nameof(limits.RecordBytesMax));
-            RequireWithin(Append(new(record), header.BaseTimestamp), limits.RecordBytesMax, "record", nameof(limits.RecordBytesMax));
+            RequireWithin(record.Length, _recordLimit, "record");
+            RequireWithin(Append(new(record), header.BaseTimestamp), _recordLimit, "record");
         }
 
         RequireEnd(reader.Remaining);
@@ -90,11 +100,13 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         }
     }
 
-    private static void RequireWithin(int bytes, int bytesMax, string what, string setting)
+    private static void RequireWithin(int bytes, (int Bytes, string Setting) limit, string what)
     {
-        if (bytes > bytesMax)
+        if (bytes > limit.Bytes)
         {
-            throw new KafkaErrorException(KafkaError.MessageTooLarge, $"A {what} has {bytes} bytes; the maximum is {bytesMax} (Limits.{setting}).");
+            throw new KafkaErrorException(
+                KafkaError.MessageTooLarge,
+                $"A {what} has {bytes} bytes; the maximum is {limit.Bytes} ({limit.Setting}).");
         }
     }
 }

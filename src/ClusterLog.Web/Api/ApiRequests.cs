@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Web.Queues;
 using ClusterLog.Web.Sessions;
@@ -54,6 +55,17 @@ internal sealed class ApiRequests(
         }
     }
 
+    private void AllowLargeRecord(HttpContext context, RouteEndpoint route, GatewayCaller caller)
+    {
+        if (route.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName == "produce"
+            && context.Request.RouteValues["topic"] is string topic
+            && broker.MaxRecordBytesOf(topic) is long bytes and > ProtocolLimits.RecordBytesMax
+            && broker.Allows(caller, AclResourceType.Topic, topic, AclOperation.Write))
+        {
+            JsonBodies.AllowRecord(context, bytes);
+        }
+    }
+
     private async Task ServeAsync(HttpContext context, RouteEndpoint route)
     {
         context.Response.Headers.CacheControl = "no-store";
@@ -63,6 +75,7 @@ internal sealed class ApiRequests(
         using var counted = HttpConnectionQuota.Admit(context, broker, caller.Session.User);
         var names = RequestNames.Resolve(context.Request, LocalQueueNames.For(broker, caller));
         context.Features.Set(names);
+        AllowLargeRecord(context, route, caller);
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);

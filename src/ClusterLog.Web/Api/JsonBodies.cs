@@ -3,6 +3,7 @@ using System.Threading.RateLimiting;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ClusterLog.Web.Api;
@@ -13,7 +14,26 @@ internal sealed class JsonBodies : IDisposable
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
     private const int TotalBytesMax = 64 << 20;
 
+    /// <summary>The default of Web.BodyBytesMax.</summary>
+    private const int DefaultBodyBytesMax = 4 << 20;
+
+    /// <summary>Room for the JSON around a large record.</summary>
+    private const int EnvelopeBytes = 64 << 10;
+
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+
+    /// <summary>The same for the part of each body beyond the default size, so that small requests still fit.</summary>
+    private readonly ConcurrencyLimiter _largeMemory = new(new() { PermitLimit = TotalBytesMax });
+
+    /// <summary>Lets a body hold one record of this size in Base64, unless the operator has chosen a limit.</summary>
+    public static void AllowRecord(HttpContext context, long recordBytes)
+    {
+        var limit = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
+        if (limit is { IsReadOnly: false, MaxRequestBodySize: DefaultBodyBytesMax })
+        {
+            limit.MaxRequestBodySize = Math.Max(DefaultBodyBytesMax, (recordBytes / 3 * 4) + EnvelopeBytes);
+        }
+    }
 
     /// <summary>Replaces the request's body. Its share of the budget is returned when the response is complete.</summary>
     public async Task ReadAsync(HttpContext context, IAcceptsMetadata? accepts)
@@ -31,7 +51,7 @@ internal sealed class JsonBodies : IDisposable
 
             (isComplete, var length) = (read.IsCompleted, (int)read.Buffer.Length);
             request.BodyReader.AdvanceTo(read.Buffer.End);
-            Reserve(context, length);
+            Reserve(context, body.Length > DefaultBodyBytesMax ? _largeMemory : _memory, length);
         }
 
         if (body.Length == 0 ? accepts is { IsOptional: false } : accepts is null)
@@ -46,7 +66,11 @@ internal sealed class JsonBodies : IDisposable
         }
     }
 
-    public void Dispose() => _memory.Dispose();
+    public void Dispose()
+    {
+        _memory.Dispose();
+        _largeMemory.Dispose();
+    }
 
     private static byte[] ToUtf8(byte[] body, string? charset)
     {
@@ -77,11 +101,11 @@ internal sealed class JsonBodies : IDisposable
         }
     }
 
-    private void Reserve(HttpContext context, int bytes)
+    private static void Reserve(HttpContext context, ConcurrencyLimiter memory, int bytes)
     {
         if (bytes > 0)
         {
-            context.Response.RegisterForDispose(_memory.AttemptAcquire(bytes) is { IsAcquired: true } share
+            context.Response.RegisterForDispose(memory.AttemptAcquire(bytes) is { IsAcquired: true } share
                 ? share
                 : throw new ClusterLogException(ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies."));
         }

@@ -39,11 +39,11 @@ public sealed class UsageTests
     [InlineData("consume T --group g --partition 1", "--group cannot be combined with --partition")]
     [InlineData("consume T --group g --from 5", "--from is earliest or latest")]
     [InlineData("bench produce", "Option '--topic' is required.")]
-    [InlineData("bench produce --topic T --record-size 2MiB", "from 0 to 1048576; found '2MiB'.")]
+    [InlineData("bench produce --topic T --record-size 18MiB", "from 0 to 17825792; found '18MiB'.")]
     [InlineData("bench produce --topic T --connections 0", "--connections must be a whole number from 1 to 1000; found '0'.")]
     [InlineData("bench produce --topic T --count 0", "--count must be a whole number, 1 or more; found '0'.")]
     [InlineData("bench consume --topic T --from x", "--from must be earliest")]
-    [InlineData("bench latency --topic T --record-size 8", "from 16 to 1048576; found '8'.")]
+    [InlineData("bench latency --topic T --record-size 8", "from 16 to 17825792; found '8'.")]
     [InlineData("bench group --topic T --members 0", "--members must be a whole number from 1 to 1000; found '0'.")]
     [InlineData("topic list --output xml", "--output must be one of json, text; found 'xml'.")]
     [InlineData("topic list --bootstrap nowhere",

@@ -47,7 +47,7 @@ internal sealed class BenchLoadOptions
     {
         _topic = TopicArgument.Option(host);
         _size = Options.Size(
-            "--record-size", "Size of each value. Default: 1024", recordBytesMin, ProtocolLimits.RecordBytesMax);
+            "--record-size", "Size of each value. Default: 1024", recordBytesMin, ProtocolLimits.LargeRecordBytesMax);
         _settings = settings;
         _amountOf = amountOf;
     }

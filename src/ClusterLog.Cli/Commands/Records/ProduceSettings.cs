@@ -54,7 +54,7 @@ internal sealed class ProduceSettings
         if (format == InputFormat.Json)
         {
             // Whatever a broker stored has to be copied. The client overestimates sizes and does not know the broker's limit.
-            options.RecordBytesMax = ProtocolLimits.FrameBytesMax - (2 * ProtocolLimits.ProduceOverheadBytesMax);
+            options.RecordBytesMax = ProtocolLimits.LargeRecordBytesMax;
             options.AllowDuplicateHeaders = true;
         }
 
