@@ -98,6 +98,7 @@ internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<M
             Acked = lately.Acked,
             Failed = lately.Failed + lately.Expired,
             WorkedMs = lately.WorkedMs,
+            Produced = partition.Address.Config.DeletesAcked ? partition.ProducedLastMinute : 0,
         };
     }
 

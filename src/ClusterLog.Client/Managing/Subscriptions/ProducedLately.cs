@@ -34,13 +34,17 @@ internal static class ProducedLately
                     LastMinute = partition.LastMinute with
                     {
                         Produced = firsts.TryGetValue(new TopicPartition(partition.Topic, partition.Partition), out var first)
-                            ? first.Records ?? Count(first.Offset, partition.HighWatermark.Value)
-                            : null,
+                            ? CountProduced(partition, first)
+                            : partition.LastMinute.Produced,
                     },
                 }),
             ],
         });
     }
+
+    // The log no longer has records that were acknowledged and deleted, and a leader counts only since its start.
+    private static long CountProduced(SubscriptionProgress partition, ListedOffset first) => Math.Max(
+        partition.LastMinute.Produced ?? 0, first.Records ?? Count(first.Offset, partition.HighWatermark.Value));
 
     // Below 0 for none. More may have come since the subscription was asked for.
     private static long Count(long first, long highWatermark) => first < 0 ? 0 : Math.Max(0, highWatermark - first);

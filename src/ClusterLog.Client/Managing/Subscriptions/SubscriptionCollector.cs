@@ -119,6 +119,7 @@ internal static class SubscriptionCollector
             Parked = partition.Parked,
             LastMinute = new SubscriptionActivity(partition.Delivered, partition.Redelivered, partition.Acked, partition.Failed)
             {
+                Produced = partition.Produced > 0 ? partition.Produced : null,
                 ProcessingTime = partition.Acked > 0 ? TimeSpan.FromMilliseconds((double)partition.WorkedMs / partition.Acked) : null,
             },
         };

@@ -57,5 +57,9 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public long Uncounted { get; init; }
 
+    /// <summary>Records produced in the last minute, if the topic deletes acknowledged ones. Otherwise 0.</summary>
+    [WireOptional]
+    public long Produced { get; init; }
+
     private bool HasActivity => Delivered + Acked + Failed > 0;
 }
