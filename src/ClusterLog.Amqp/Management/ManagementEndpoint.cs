@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Threading.RateLimiting;
 using ClusterLog.Amqp.Connections;
@@ -17,11 +18,21 @@ namespace ClusterLog.Amqp.Management;
 internal sealed class ManagementEndpoint(
     ManagementOptions options, AmqpGateway gateway, ILogger<ManagementEndpoint> logger) : IDisposable
 {
+    private static readonly int BodyBytesMax = ManagementRoutes.All.Max(static route => route.BodyBytesMax);
+
+    /// <summary>Escapes control characters, but not quotes and letters. The response is never taken for HTML.</summary>
+    private static readonly JsonSerializerOptions Json =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = options.BufferedBytesMax });
 
     public async Task HandleAsync(HttpContext context)
     {
         var path = ManagementRoutes.Split(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+
+        // Above its limit, a body that an early refusal leaves unread would end the connection without notice.
+        var bodyLimit = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
+        bodyLimit.MaxRequestBodySize = BodyBytesMax;
         ManagementRoute? route = null;
         ManagementReply reply;
         try
@@ -30,6 +41,7 @@ internal sealed class ManagementEndpoint(
             var (caller, user) = await LogInAsync(context);
             using var counted = HttpConnectionQuota.Admit(context, gateway.Broker, caller.Session.User);
             route = ManagementRoutes.Find(context.Request.Method, path);
+            bodyLimit.MaxRequestBodySize = route.BodyBytesMax;
             reply = await RunAsync(context, route, path, caller, user);
         }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
@@ -84,7 +96,6 @@ internal sealed class ManagementEndpoint(
         HttpContext context, ManagementRoute route, string[] path, GatewayCaller caller, string user)
     {
         var query = new ListQuery(context.Request.Query);
-        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = route.BodyBytesMax;
         var body = await RequestBody.ReadAsync(context, bytes => Reserve(context, bytes));
 
         // Requests reach different brokers, and each must see what the one before it changed.
@@ -130,13 +141,17 @@ internal sealed class ManagementEndpoint(
         headers.ContentSecurityPolicy = "default-src 'none'; frame-ancestors 'none'";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers.Location = reply.Location;
+        if (reply.Status is 408 or 413)
+        {
+            headers.Connection = "close";
+        }
 
         // .NET clients, such as NServiceBus, send their credentials only after this challenge.
         headers.WWWAuthenticate = reply.Status == 401 ? "Basic realm=\"RabbitMQ Management\", charset=\"UTF-8\"" : null;
         headers.Allow = reply.Status == 405 ? ManagementRoutes.MethodsOf(path) : null;
         if (reply.Body is not null)
         {
-            var output = JsonSerializer.SerializeToUtf8Bytes(reply.Body);
+            var output = JsonSerializer.SerializeToUtf8Bytes(reply.Body, Json);
             response.ContentType = "application/json";
             response.ContentLength = output.Length;
             await response.Body.WriteAsync(output, context.RequestAborted);
