@@ -29,5 +29,6 @@ internal static class AmqpSetup
         ((IPEndPoint)connection.RemoteEndPoint!).Address,
         connection.Features.Get<CertificateLogin>(),
         connection.ConnectionClosed,
-        connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
+        connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default,
+        ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!));
 }

@@ -58,6 +58,23 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
         }
     }
 
+    /// <summary>Any thread may call it.</summary>
+    public ChannelSnapshot Describe()
+    {
+        lock (connection.Gate)
+        {
+            var (confirms, deliveries) = (_publisher.Confirms, _consumers.Deliveries);
+            return new(
+                number,
+                confirms.IsEnabled,
+                deliveries.IsTransactional,
+                _consumers.Prefetch,
+                Unacknowledged: connection.Options.UnackedMax - deliveries.Room,
+                Unconfirmed: confirms.IsEnabled ? confirms.PendingCount : 0,
+                [.. _consumers.Listed.Where(static listed => !listed.Consumer.HasEnded)]);
+        }
+    }
+
     /// <summary>Sends the acks that have been read.</summary>
     public void Flush() => _consumers.Flush();
 

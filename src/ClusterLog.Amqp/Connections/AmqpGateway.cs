@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using ClusterLog.Amqp.Topology;
@@ -11,6 +12,9 @@ namespace ClusterLog.Amqp.Connections;
 internal sealed record AmqpGateway(
     AmqpOptions Options, MemoryBudget Budget, TopologyCache Topology, Callers Callers, ILocalBroker Broker, TimeProvider Time, ILogger<AmqpGateway> Logger)
 {
+    /// <summary>A set of this broker's connections.</summary>
+    public ConcurrentDictionary<OpenConnection, bool> Connections { get; } = new();
+
     /// <param name="transport">The client's connection.</param>
     /// <param name="address">The client's address.</param>
     /// <param name="certificate">The login of the client's certificate, if it presented one.</param>
@@ -18,16 +22,27 @@ internal sealed record AmqpGateway(
     /// Cancelled when the socket has closed, which may be before all its input is read.
     /// </param>
     /// <param name="stopping">Cancelled when the broker stops.</param>
+    /// <param name="ends">The socket's addresses. Without them the connection is not listed.</param>
     public async Task ServeAsync(
         IDuplexPipe transport,
         IPAddress address,
         CertificateLogin? certificate,
         CancellationToken disconnected,
-        CancellationToken stopping)
+        CancellationToken stopping,
+        (IPEndPoint Peer, IPEndPoint Local)? ends = null)
     {
         using var state = new ConnectionState(Options, Budget, Time);
         using var handshake = new Handshake(state, this, address, certificate);
-        await new AmqpConnection(transport, state, handshake, this, address, disconnected).RunAsync(stopping);
-        await state.Cancelled;
+        var listed = ends is var (peer, local) ? new OpenConnection(state, handshake, peer, local) : null;
+        try
+        {
+            _ = listed is not null && Connections.TryAdd(listed, true);
+            await new AmqpConnection(transport, state, handshake, this, address, disconnected).RunAsync(stopping);
+            await state.Cancelled;
+        }
+        finally
+        {
+            _ = listed is not null && Connections.TryRemove(listed, out _);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
@@ -16,6 +17,11 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
     private readonly HashSet<AmqpChannel> _unflushed = [];
     private readonly QueueDeclarations _queues = new(host);
     private readonly QueueWriter _writer = new(host, connection.Options, connection.Blocking.OnStorageFull);
+    private volatile ImmutableHashSet<AmqpChannel> _open = [];
+
+    public string VirtualHost => host.Name;
+
+    public int ChannelsMax => channelsMax;
 
     public bool OwnsQueues => _queues.OwnsAny;
 
@@ -29,7 +35,7 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
         if (method == Method.ChannelOpen && !isKnown && number <= channelsMax)
         {
             connection.Hold(ChannelBytes);
-            _channels[number] = new(connection, number, host, _queues, _writer);
+            _open = _open.Add(_channels[number] = new(connection, number, host, _queues, _writer));
             connection.Send(number, Method.ChannelOpenOk, static writer => writer.Long(0));
         }
         else if (method == Method.ChannelCloseOk && channel is null)
@@ -83,6 +89,9 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
         }
     }
 
+    /// <summary>Any thread may call it.</summary>
+    public List<ChannelSnapshot> Describe() => [.. _open.Select(static channel => channel.Describe())];
+
     /// <summary>Sends the acks that have been read.</summary>
     public void Flush()
     {
@@ -115,6 +124,7 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
     {
         if (channel is not null)
         {
+            _open = _open.Remove(channel);
             connection.Hold(-ChannelBytes);
             await channel.DisposeAsync();
         }

@@ -41,6 +41,12 @@ internal sealed class Handshake(
     /// <summary>Null until the connection is open.</summary>
     public ClientLease? Lease { get; private set; }
 
+    /// <summary>Null until the connection is open.</summary>
+    public ChannelTable? Channels { get; private set; }
+
+    /// <summary>An encoded field table.</summary>
+    public ReadOnlyMemory<byte> ClientProperties { get; private set; }
+
     private ReadOnlySpan<byte> Mechanisms =>
         certificate is null ? "PLAIN AMQPLAIN ANONYMOUS"u8 : "PLAIN AMQPLAIN ANONYMOUS EXTERNAL"u8;
 
@@ -77,7 +83,8 @@ internal sealed class Handshake(
                 Lease = await gateway.Callers.RentAsync(_caller, connection.Closing);
                 connection.Send(0, Method.ConnectionOpenOk, static writer => writer.Text(""));
                 _expected = Method.ConnectionUpdateSecret;
-                return new(connection, new VirtualHost(name, Lease, gateway.Broker, gateway.Topology), _channelsMax);
+                var host = new VirtualHost(name, Lease, gateway.Broker, gateway.Topology);
+                return Channels = new(connection, host, _channelsMax);
             default:
                 if (await LogInAsync(Encoding.UTF8.GetString(reader.LongBytes().Span)) != _caller)
                 {
@@ -112,6 +119,7 @@ internal sealed class Handshake(
     private void ReadClientProperties(FieldTable properties)
     {
         var capabilities = properties.Find("capabilities").Table;
+        ClientProperties = KeptTable.Copy(properties);
         connection.WantsCancels = capabilities?.Find("consumer_cancel_notify").Boolean == true;
         connection.Blocking.IsReported = capabilities?.Find("connection.blocked").Boolean == true;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
@@ -21,6 +22,12 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     private int _prefetch;
 
     public Deliveries Deliveries { get; } = new(connection, channel);
+
+    /// <summary>The limit for each new consumer; 0 for none.</summary>
+    public int Prefetch => _prefetch;
+
+    /// <summary>The consumers, for other threads.</summary>
+    public ImmutableList<ListedConsumer> Listed { get; private set; } = [];
 
     /// <summary>The temporary queue behind direct reply-to, while it is consumed.</summary>
     public string? ReplyQueue { get; private set; }
@@ -71,6 +78,8 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         var attachment =
             await Registration.AttachAsync(host, queue, isExclusive, arguments.Priority, connection.Closing);
         var consumer = _consumers[tag] = new(connection, host, Deliveries, source, attachment, tag, noAck ? null : new(_prefetch));
+        Listed = Listed.Add(
+            new(tag, consumer, attachment, noAck ? null : _prefetch, isExclusive, KeptTable.Copy(table)));
         connection.CountConsumers(1);
         connection.Reply(noWait, channel, Method.BasicConsumeOk, writer => writer.Text(tag));
         consumer.Start();
@@ -81,6 +90,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     {
         if (_consumers.Remove(tag, out var consumer))
         {
+            Listed = Listed.RemoveAll(listed => listed.Tag == tag);
             connection.CountConsumers(-1);
             ReplyQueue = consumer.Source.Queue.Name == ReplyQueue ? null : ReplyQueue;
             await consumer.StopAsync();

@@ -33,7 +33,7 @@ internal sealed class Registration : IAsyncDisposable
         && all.Exists(other => other.Priority > active.Priority);
 
     /// <summary>Also true after the queue's deletion, so that the consumer notices it.</summary>
-    private bool IsOldest => !_host.Exists(_queue) || ListConsumers().FirstOrDefault()?.Id == _attachment.Id;
+    public bool IsOldest => !_host.Exists(_queue) || ListConsumers().FirstOrDefault()?.Id == _attachment.Id;
 
     public static async Task<Registration> AttachAsync(
         VirtualHost host, Queue queue, bool isExclusive, int priority, CancellationToken cancellationToken)

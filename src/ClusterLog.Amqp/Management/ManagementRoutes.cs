@@ -42,6 +42,16 @@ internal static class ManagementRoutes
         new("GET", "vhosts/{vhost}", VirtualHostResource.GetAsync),
         new("PUT", "vhosts/{vhost}", VirtualHostResource.Put),
 
+        new("GET", "connections", ConnectionResource.ListConnections) { IsLocal = true },
+        new("GET", "connections/{connection}", ConnectionResource.GetConnection) { IsLocal = true },
+        new("GET", "connections/{connection}/channels", ConnectionResource.ListChannels) { IsLocal = true },
+        new("GET", "vhosts/{vhost}/connections", ConnectionResource.ListConnections) { IsLocal = true },
+        new("GET", "channels", ConnectionResource.ListChannels) { IsLocal = true },
+        new("GET", "channels/{channel}", ConnectionResource.GetChannel) { IsLocal = true },
+        new("GET", "vhosts/{vhost}/channels", ConnectionResource.ListChannels) { IsLocal = true },
+        new("GET", "consumers", ConnectionResource.ListConsumers) { IsLocal = true },
+        new("GET", "consumers/{vhost}", ConnectionResource.ListConsumers) { IsLocal = true },
+
         new("GET", "queues", QueueResource.ListAsync),
         new("GET", "queues/detailed", QueueResource.ListAsync),
         new("GET", "queues/{vhost}", QueueResource.ListAsync),

@@ -20,6 +20,9 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
     public bool IsEnabled { get; set; }
 
+    /// <summary>The publishes without an outcome. The caller holds the connection's gate.</summary>
+    public int PendingCount => _pending.Count;
+
     /// <summary>The last failure, for a transaction's commit.</summary>
     public ClusterLogException? Failure { get; private set; }
 
