@@ -136,6 +136,7 @@ internal sealed partial class PartitionQueues
     {
         if (Replica.Leads && Table.Queues.Count(queue => SessionLeases.Release(queue.Subscription)) > 0)
         {
+            Propose(nowMilliseconds);
             Replica.CallAt(nowMilliseconds + ReleaseRetryMs);
         }
     }

@@ -175,6 +175,12 @@ internal sealed class ReceiveWork(
     {
         SettlePicks();
         _queues!.OnLeased(subscription, _leases);
+        if (_leases.Count > 0 && _queues.HasEnded(Session))
+        {
+            // The session ended while this lease was being committed.
+            _queues.OnSessionEnded();
+        }
+
         IsHeldBack = _leases.Count == 0
             && _queues.RoomByPriority(subscription, RoomFor(_queues.RecordBytes), AwaitedEnd) == 0;
         if (_leases.Count > 0 && Holder.Length > 0)
