@@ -9,6 +9,7 @@ internal static class GatewayRules
     public static IEnumerable<OptionRule> All() =>
     [
         .. Listener("Amqp", o => o.Amqp),
+        OptionRule.Time("Amqp.ConsumerTimeout", o => o.Amqp.ConsumerTimeout, TimeSpan.Zero, TimeSpan.FromDays(365)),
         OptionRule.Bytes(
             "Amqp.MessageBytesMax",
             o => o.Amqp.MessageBytesMax ?? AmqpSettings.DefaultMessageBytesMax,

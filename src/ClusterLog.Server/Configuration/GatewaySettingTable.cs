@@ -23,6 +23,10 @@ internal static class GatewaySettingTable
         Setting.Number("Amqp.Management.ConnectionsMax", null,
             "Maximum connections to RabbitMQ's management API. Further ones are closed.",
             o => o.Amqp.Management.ConnectionsMax, (o, v) => o.Amqp.Management.ConnectionsMax = v),
+        Setting.Time("Amqp.ConsumerTimeout", null,
+            "Closes a channel that leaves a delivery unacknowledged for this long, unless its queue or consumer sets a "
+            + "timeout. 0 is no limit. RabbitMQ's consumer_timeout is 30 min.",
+            o => o.Amqp.ConsumerTimeout, (o, v) => o.Amqp.ConsumerTimeout = v),
         Setting.Address("Aws.Listen", "--aws-listen", "Listen address for SQS and SNS clients. Set it on every broker.",
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
         Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",

@@ -29,6 +29,9 @@ internal static class GatewayHosting
                 new(options.Amqp.EffectiveMessageBytesMax(options.Limits), options.Limits.BytesBufferedMax / 2)
                 {
                     RecordBytesMax = options.Limits.RecordBytesMax,
+                    ConsumerTimeoutMs = options.Amqp.ConsumerTimeout > TimeSpan.Zero
+                        ? (long)options.Amqp.ConsumerTimeout.TotalMilliseconds
+                        : null,
                 });
             options.Gateways.AmqpHandler = static services => AmqpSetup.CreateHandler(services);
         }

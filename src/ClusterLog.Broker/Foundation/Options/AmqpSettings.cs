@@ -17,6 +17,9 @@ internal sealed class AmqpSettings : GatewayListenerOptions
     /// <summary>The listener for RabbitMQ's management HTTP API.</summary>
     public GatewayListenerOptions Management { get; } = new() { ConnectionsMax = 256 };
 
+    /// <summary>For queues and consumers that set no consumer timeout; zero for none.</summary>
+    public TimeSpan ConsumerTimeout { get; set; }
+
     /// <summary>By default, a broker limit that was lowered, or raised above 16 MiB, applies to AMQP too.</summary>
     public int EffectiveMessageBytesMax(LimitOptions limits) => MessageBytesMax
         ?? (limits.RecordBytesMax is < ProtocolLimits.RecordBytesMax or > DefaultMessageBytesMax
