@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""The AMQP gateway against RabbitMQ's quorum queues with the same client, and the memory of 1,000 idle queues.
+"""The AMQP gateway against RabbitMQ's quorum queues with the same client, 1,000 idle queues, and a dead broker.
 
 Three servers, three queues, 1 KB messages. The first round warms up and is not counted. Exit code 1 means that a target was missed.
 RABBITMQ_BIN names the folder with rabbitmq-server, for example that of conda-forge's RabbitMQ 4. The default is Debian's.
 """
+import importlib
 import statistics
 import subprocess
 import sys
@@ -80,12 +81,18 @@ def idle():
         return largest <= IDLE_MIB_MAX
 
 
+def failover() -> bool:
+    """Only this part needs pika."""
+    return bool(importlib.import_module("amqp_failover").run(Gateway))
+
+
 def main():
     parser = harness.parser(__doc__, ("rounds", 2), ("seconds", 3))
-    parser.add_argument("--only", choices=("throughput", "idle"))
+    parser.add_argument("--only", choices=("throughput", "idle", "failover"))
     options = parser.parse_args()
     harness.build("benchmarks/ClusterLog.Peers")
-    met = [options.only == "idle" or compare(options.rounds, options.seconds), options.only == "throughput" or idle()]
+    parts = {"throughput": lambda: compare(options.rounds, options.seconds), "idle": idle, "failover": failover}
+    met = [part() for name, part in parts.items() if options.only in (None, name)]
     return 0 if all(met) else 1
 
 
