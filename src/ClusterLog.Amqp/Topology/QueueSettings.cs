@@ -7,7 +7,8 @@ internal static class QueueSettings
 {
     public static Dictionary<string, string> OfSubscription(QueueDefinition queue)
     {
-        var failuresMax = queue.DeliveryLimit is { } limit ? Math.Min(limit, QueueDefinition.CountedDeliveriesMax) + 1 : 0;
+        var failuresMax =
+            queue.DeliveryLimit is { } limit ? Math.Min(limit, QueueDefinition.CountedDeliveriesMax) + 1 : 0;
         var (records, bytes) = queue.IsStream ? (null, null) : (Depth(queue.MaxLength), Depth(queue.MaxLengthBytes));
 
         // Without room, a message lives only as long as it takes to reach a waiting consumer.
@@ -29,7 +30,8 @@ internal static class QueueSettings
             (SubscriptionSetting.Discards, queue.DeadLetterExchange is null ? null : "dead-letter"),
 
             // Levels 1 and 0 then share deliveries two to one, as RabbitMQ's high and normal priority do.
-            (SubscriptionSetting.Priority, queue is { Type: QueueDefinition.Quorum, MaxPriority: 0 } ? "weighted" : null));
+            (SubscriptionSetting.Priority,
+                queue is { Type: QueueDefinition.Quorum, MaxPriority: 0 } ? "weighted" : null));
 
         // A depth limit cannot be 0. The gateway itself rejects the publishes to such a queue.
         long? Depth(long? limit) => limit != 0 ? limit : queue.RejectsPublish ? 1 : null;

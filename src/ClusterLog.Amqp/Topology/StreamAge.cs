@@ -22,7 +22,8 @@ internal static class StreamAge
             [.., 's'] => 1_000,
             _ => 0,
         };
-        return unit > 0 && long.TryParse(text.AsSpan()[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        return unit > 0
+            && long.TryParse(text.AsSpan()[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
             && count > 0
                 ? Math.Min(count, Century / unit) * unit
                 : null;

@@ -90,7 +90,8 @@ internal sealed class StreamReaders(VirtualHost host)
         [
             .. host.Broker.Catalog.From(new(Attachment.Kind, AclResourceType.Subscription, prefix))
                 .Select(static entry => entry.Key)
-                .TakeWhile(key => key.Kind == Attachment.Kind && key.Resource.StartsWith(prefix, StringComparison.Ordinal))
+                .TakeWhile(key => key.Kind == Attachment.Kind
+                    && key.Resource.StartsWith(prefix, StringComparison.Ordinal))
                 .Select(static key => key.Resource),
         ];
     }

@@ -2,7 +2,7 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Protocol.Routing;
 
-/// <summary>Maps a message's priority, from 0 to 255, to one of a record's 32 levels. The order never reverses.</summary>
+/// <summary>Maps a message's priority, from 0 to 255, to one of a record's 32 levels, in order.</summary>
 internal static class AmqpPriority
 {
     /// <summary>Lower priorities always have their own level, because most applications use only those.</summary>
