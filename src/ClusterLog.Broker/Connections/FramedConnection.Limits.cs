@@ -14,7 +14,7 @@ internal abstract partial class FramedConnection
         : SendsLargeFrames ? Services.Options.Limits.LargeFrameBytesMax
         : Services.Options.Limits.FrameBytesMax;
 
-    /// <summary>Receives and starts a large request, whose prefix has been consumed. False ends the connection.</summary>
+    /// <summary>Receives and starts a large request, whose prefix was consumed. False ends the connection.</summary>
     private async Task<bool> TakeLargeFrameAsync(PipeReader input, int length)
     {
         // The frame timeout runs only while the broker waits for the client.

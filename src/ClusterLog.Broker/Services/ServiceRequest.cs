@@ -110,7 +110,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// </summary>
     public bool TryReserveLarge(long bytes)
     {
-        if (HoldsLargeResponse || bytes <= Math.Max(services.Options.Limits.FetchBytesMax, ProtocolLimits.LargeBytesMin))
+        var ordinaryBytesMax = Math.Max(services.Options.Limits.FetchBytesMax, ProtocolLimits.LargeBytesMin);
+        if (HoldsLargeResponse || bytes <= ordinaryBytesMax)
         {
             return true;
         }

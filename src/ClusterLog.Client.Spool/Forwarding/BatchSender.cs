@@ -91,7 +91,8 @@ internal sealed class BatchSender(
         var snapshot = access.Metadata.Current;
         var leader = snapshot.FindLeader(partition) ?? throw snapshot.NoLeader(partition);
         var lane = request.Batch.Length > ProtocolLimits.LargeBytesMin ? Lane.LargeProduce : Lane.Produce;
-        var connection = await access.Connections.GetAsync(leader.Address, lane).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await access.Connections.GetAsync(leader.Address, lane)
+            .WaitAsync(cancellationToken).ConfigureAwait(false);
         var bytesMax = connection.Handshake.FrameBytesMaxFor(records) - ProtocolLimits.ProduceOverheadBytesMax;
         if (request.Batch.Length > bytesMax)
         {

@@ -177,8 +177,8 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
             WantsIds = true,
             ResponseBytesMax = _options.ResponseBytesMax,
         };
-        _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(hello, _options.ConnectTimeout, cancellationToken)
-            .ConfigureAwait(false);
+        _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
+            hello, _options.ConnectTimeout, cancellationToken).ConfigureAwait(false);
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });
     }

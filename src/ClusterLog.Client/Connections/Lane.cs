@@ -18,6 +18,6 @@ internal enum Lane
     /// <summary>For produce requests, which a broker may hold or read slowly. No other request queues behind them.</summary>
     Produce,
 
-    /// <summary>For large records, which wait for the broker's memory. Other partitions' batches must not wait too.</summary>
+    /// <summary>For large records, which wait for the broker's memory. Other partitions must not wait too.</summary>
     LargeProduce,
 }

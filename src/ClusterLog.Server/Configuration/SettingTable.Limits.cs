@@ -13,7 +13,7 @@ internal static partial class SettingTable
             "Maximum frame size before the handshake. Larger frames close the connection.",
             o => o.Limits.HandshakeFrameBytesMax, (o, v) => o.Limits.HandshakeFrameBytesMax = v),
         Setting.SmallBytes("Limits.RecordBytesMax",
-            "Maximum record size, unless a topic's max.record.bytes is higher. Larger records fail with RecordTooLarge.",
+            "Maximum record size, unless a topic's max.record.bytes is higher. Larger ones fail with RecordTooLarge.",
             o => o.Limits.RecordBytesMax, (o, v) => o.Limits.RecordBytesMax = v),
         Setting.Number("Limits.ConnectionsMax", null,
             "Maximum client connections. Further ones get TooManyConnections and are closed.",

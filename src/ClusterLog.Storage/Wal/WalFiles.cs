@@ -258,8 +258,7 @@ internal sealed class WalFiles
         }
 
         _demand.Add();
-        var epoch = _nextEpoch++;
-        var page = new byte[WalFileHeader.PageBytes];
+        var (epoch, page) = (_nextEpoch++, new byte[WalFileHeader.PageBytes]);
         new WalFileHeader(epoch, fileBytes).Write(page);
         using (var file = _disk.Open(spare, FileUse.Write))
         {

@@ -40,6 +40,23 @@ public sealed class PayloadMemoryTests
     }
 
     [Fact]
+    public void Rent_LargePayload_ReusesItsBlockUntilTrimmedAndCrowdsNothing()
+    {
+        var memory = new PayloadMemory(bytesMax: 4 * BlockBytes, freeBytesMax: 0, BlockBytes);
+        var first = memory.Rent(3 << 20);
+        var bytes = first.Span;
+        Assert.False(memory.IsCrowded || PayloadSlice.Of(first)!.IsCrowded);
+        var blockBytes = memory.UsedBytes;
+        Assert.InRange(blockBytes, 3 << 20, 5 << 20);
+        PayloadSlice.Discard(first);
+
+        var second = memory.Rent(3 << 20);
+        Assert.True(second.Span == bytes);
+        PayloadSlice.Discard(second);
+        Assert.Equal([0, 0, blockBytes], new[] { memory.UsedBytes, memory.Trim(), memory.Trim() });
+    }
+
+    [Fact]
     public void Trim_OfASurplusBlock_GivesItsPagesBackOnceItWasNotNeededForAWhile_AndNoOthers()
     {
         const int Bytes = 256 << 10;

@@ -20,6 +20,9 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     /// <summary>The most letters under way at a time. The others wait in their partitions, as they do for the one before them.</summary>
     private const int LettersMax = 32;
 
+    /// <summary>How many of those may be of large records, each of which is in memory several times.</summary>
+    private const int LargeLettersMax = 2;
+
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     private readonly int _broker;
@@ -33,6 +36,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly QueueLoops _loops;
     private readonly SemaphoreSlim _places = new(LettersMax);
+    private readonly SemaphoreSlim _largePlaces = new(LargeLettersMax);
 
     /// <param name="broker">This broker's id.</param>
     /// <param name="reader">Reads the records that have died.</param>
@@ -75,6 +79,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     {
         await _loops.DisposeAsync();
         _places.Dispose();
+        _largePlaces.Dispose();
     }
 
     private async Task<QueueStep> DeliverNextAsync(
@@ -141,24 +146,41 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             return (ErrorCode.UnknownTopic, "the topic does not exist");
         }
 
-        if (await BuildAsync(dead) is not { } letter)
+        using var memory = _reader.NewBuffers();
+        QueueLease[] leases = [new(dead.Run.First, 1, 0, 0, 0)];
+        var read = await _reader.ReadAsync(dead.Partition, leases, 1, memory);
+        var isLarge = read.SizeBytes > ProtocolLimits.LargeBytesMin;
+        if (isLarge)
         {
-            return (ErrorCode.OffsetOutOfRange, "the record was deleted");
+            // It is read again when its turn has come.
+            memory.Dispose();
+            await _largePlaces.WaitAsync(cancellationToken);
         }
 
-        return await AppendAsync(target.Group, letter, cancellationToken);
+        try
+        {
+            read = isLarge ? await _reader.ReadAsync(dead.Partition, leases, 1, memory) : read;
+            if (read.Batches.Count == 0)
+            {
+                return (ErrorCode.OffsetOutOfRange, "the record was deleted");
+            }
+
+            var letter = Build(dead, read);
+            memory.Dispose();
+            return await AppendAsync(target.Group, letter, cancellationToken);
+        }
+        finally
+        {
+            if (isLarge)
+            {
+                _largePlaces.Release();
+            }
+        }
     }
 
-    private async Task<Memory<byte>?> BuildAsync(DeadRecord dead)
+    private Memory<byte> Build(DeadRecord dead, LeaseRead read)
     {
-        using var memory = _reader.NewBuffers();
         var offset = dead.Run.First;
-        var read = await _reader.ReadAsync(dead.Partition, [new QueueLease(offset, 1, 0, 0, 0)], 1, memory);
-        if (read.Batches.Count == 0)
-        {
-            return null;
-        }
-
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
 
         // The topic may have been deleted, or replaced, since the record was found.

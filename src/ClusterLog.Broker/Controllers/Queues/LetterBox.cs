@@ -29,7 +29,7 @@ internal sealed class LetterBox(
     /// <summary>Called after a letter is committed.</summary>
     public Action<PartitionInfo>? OnAppended { get; set; }
 
-    /// <summary>As <see cref="BytesMax"/>, with room for a large record, even if its topic takes no more of them.</summary>
+    /// <summary>As <see cref="BytesMax"/>, with room for a large record, even if its topic takes no more.</summary>
     public int BytesMaxFor(PartitionInfo source, long storedBytes) =>
         (source.Config.AllowsLargeRecords || storedBytes + DeadLetter.HeaderBytesMax > BytesMax)
         && metadata().FeatureLevel >= FeatureLevel.Compatibility

@@ -20,7 +20,8 @@ internal sealed class FrameJoiner(PayloadMemory? payloads)
     public string? Add(FramePart part, out ReadOnlyMemory<byte> whole)
     {
         whole = default;
-        if (_frame.IsEmpty && part is { Position: 0, TotalBytes: > 0 and <= FrameBytesMax, Bytes.Span: [_, var type, ..] })
+        if (_frame.IsEmpty
+            && part is { Position: 0, TotalBytes: > 0 and <= FrameBytesMax, Bytes.Span: [_, var type, ..] })
         {
             // Only appends give their memory back when they are done with it.
             _frame = (PeerFrameType)type == PeerFrameType.AppendRequest && payloads is not null

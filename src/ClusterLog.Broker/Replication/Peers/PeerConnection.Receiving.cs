@@ -137,7 +137,7 @@ internal sealed partial class PeerConnection
         if (content is FramePart piece)
         {
             ReadOnlyMemory<byte> whole = default;
-            var fault = isJoined ? "the peer sent a frame part within a frame part" : _frameJoiner.Add(piece, out whole);
+            var fault = isJoined ? "the peer sent nested frame parts" : _frameJoiner.Add(piece, out whole);
             PayloadSlice.Discard(frame.First);
             return whole.IsEmpty ? fault : Handle(new(whole), isJoined: true);
         }

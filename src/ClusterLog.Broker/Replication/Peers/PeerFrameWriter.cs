@@ -133,7 +133,8 @@ internal sealed class PeerFrameWriter : IDisposable
         WriteBody(ref writer, snapshot.State);
     }
 
-    private void WritePart(ref WireWriter writer, PeerFrameType type, int total, int position, ReadOnlyMemory<byte> bytes)
+    private void WritePart(
+        ref WireWriter writer, PeerFrameType type, int total, int position, ReadOnlyMemory<byte> bytes)
     {
         WriteHeader(ref writer, 4, type);
         writer.Write(total);

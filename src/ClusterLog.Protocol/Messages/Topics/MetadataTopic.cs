@@ -18,7 +18,7 @@ internal sealed partial record MetadataTopic(
     [WireOptional]
     public Guid TopicId { get; init; }
 
-    /// <summary>The topic's record size limit if it has one above 1 MiB, else 0. Needs <c>responseBytesMax</c>.</summary>
+    /// <summary>The topic's record size limit if above 1 MiB, else 0. Needs <c>responseBytesMax</c>.</summary>
     [WireOptional]
     public int RecordBytesMax { get; init; }
 }

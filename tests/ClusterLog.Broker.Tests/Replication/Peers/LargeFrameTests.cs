@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
 
@@ -103,7 +102,7 @@ public sealed class LargeFrameTests
                 Assert.Null(joiner.Add((FramePart)frames[i].Content, out var whole));
                 if (!whole.IsEmpty)
                 {
-                    var read = PeerFrameReader.Read(new ReadOnlySequence<byte>(whole), new(1), new(2), out var id, out _);
+                    var read = PeerFrameReader.Read(new(whole), new(1), new(2), out var id, out _);
                     received.Add((id.Value, Assert.IsType<AppendRequest>(read)));
                 }
             }
