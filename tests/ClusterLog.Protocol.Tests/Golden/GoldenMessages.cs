@@ -118,6 +118,16 @@ internal static partial class GoldenMessages
         new GoldenRequest<HandshakeRequest>("HandshakeRequest.Ids", 1, new("golden", "0.1.0") { WantsIds = true }),
         Response(ApiKey.Handshake, 1, new HandshakeResponse(2, "c", "v", 3, 4, []) { TimeMs = 1L << 40 }, "HandshakeResponse.Ids"),
         Response(ApiKey.Handshake, 1, new HandshakeResponse(2, "c", "v", 3, 4, []) { TimeMs = 5, LargeBatches = 32 }, "HandshakeResponse.Ids.Window"),
+        new GoldenRequest<HandshakeRequest>(
+            "HandshakeRequest.Ids.Large", 1, new("golden", "0.1.0") { WantsIds = true, ResponseBytesMax = 20 << 20 }),
+        Response(
+            ApiKey.Handshake,
+            1,
+            new HandshakeResponse(2, "c", "v", 3, 4, [])
+            {
+                TimeMs = 5, LargeBatches = 32, LargeFrameBytesMax = 18 << 20,
+            },
+            "HandshakeResponse.Ids.Window.Large"),
         new GoldenRequest<FetchRequest>("FetchRequest.Ids.Rack", 1, new(5, 1, 9, []) { Rack = "b" }),
         Response(ApiKey.Fetch, 1, new FetchResponse([new(Topic, 3, ErrorCode.None, 9, 0, []) { Follower = 2 }]), "RedirectingFetchResponse"),
         new GoldenRequest<DeleteTopicRequest>("DeleteTopicRequest.Ids", 1, new(Topic, 5) { TopicId = TopicId }),

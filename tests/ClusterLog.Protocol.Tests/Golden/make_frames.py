@@ -263,6 +263,8 @@ FRAMES = {
     "HandshakeRequest.Ids": [0, 1, 1, "golden", "0.1.0", True],
     "HandshakeResponse.Ids": [1, 0, 2, "c", "v", 3, 4, [], 1 << 40],
     "HandshakeResponse.Ids.Window": [1, 0, 2, "c", "v", 3, 4, [], 5, 32],
+    "HandshakeRequest.Ids.Large": [0, 1, 1, "golden", "0.1.0", True, 20 << 20],
+    "HandshakeResponse.Ids.Window.Large": [1, 0, 2, "c", "v", 3, 4, [], 5, 32, 18 << 20],
     "FetchRequest.Ids.Rack": [6, 1, 1, 5, 1, 9, [], "b"],
     "RedirectingFetchResponse": [1, 0, [[TOPIC, 3, 0, 9, 0, [], 2]]],
     "DeleteTopicRequest.Ids": [3, 1, 1, TOPIC, 5, TOPIC_ID],
