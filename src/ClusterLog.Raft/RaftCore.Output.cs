@@ -95,6 +95,9 @@ internal sealed partial class RaftCore
         _output ??= output;
     }
 
+    /// <summary>The disk is slow for a known reason, and does not hang: the time to a stall starts again.</summary>
+    public void ExcuseStorageDelay() => _ticksWithoutDurable = 0;
+
     /// <summary>Lets go of the room that busier turns have left.</summary>
     public void TrimExcess() => _output = _output is { HasAny: true } ? _output : null;
 

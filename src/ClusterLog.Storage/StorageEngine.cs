@@ -115,6 +115,9 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// <summary>A WAL write or fsync has not returned for ten seconds. Any thread.</summary>
     public bool IsStalled => Failure is null && Lane.WritingFor >= TimeSpan.FromSeconds(10);
 
+    /// <inheritdoc cref="WalWriter.IsWritingLargeEntries"/>
+    public bool IsWritingLargeEntries => Lane.IsWritingLargeEntries;
+
     /// <summary>Told, once, why <see cref="State"/> is Failed; any thread, must not block.</summary>
     public Action<Exception> OnFailed { get; set; } = static _ => { };
 

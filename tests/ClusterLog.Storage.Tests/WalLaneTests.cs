@@ -40,7 +40,9 @@ public sealed class WalLaneTests
         var small = Entries.Make(2, 1, 1);
         machine.Engine.OpenLog(new GroupId(1)).Append([large, small]);
         machine.Engine.Submit(Submissions.Of(machine.Completion, 1, large, small));
+        Assert.False(machine.Engine.IsWritingLargeEntries);
         machine.RunAll();
+        Assert.True(machine.Engine.IsWritingLargeEntries);
         Assert.Single(machine.Completion.Durable);
         machine.Restart(powerLost: true);
         Entries.AssertSame([large, small], ModelGroup.ReadAll(machine.Engine.OpenLog(new GroupId(1))));

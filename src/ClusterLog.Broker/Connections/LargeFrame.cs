@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Storage.Payloads;
 
@@ -13,6 +14,9 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
 {
     /// <summary>Batches of a partition that has lost its majority must not hold up the others for longer.</summary>
     private static readonly TimeSpan CommitWaitMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often that wait is repeated while the disks are behind, where more would only pile up.</summary>
+    private const int CommitWaitsMax = 4;
 
     private Memory<byte> _bytes;
     private bool _hasCommitTurn;
@@ -49,7 +53,12 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
     /// <summary>Waits until few large batches are uncommitted. Continues on the thread pool.</summary>
     public async Task WaitForCommitsAsync(CancellationToken cancellationToken)
     {
-        _hasCommitTurn = await services.Large.Commits.TakeAsync(length, CommitWaitMax, cancellationToken);
+        var waits = 0;
+        do
+        {
+            _hasCommitTurn = await services.Large.Commits.TakeAsync(length, CommitWaitMax, cancellationToken);
+        }
+        while (!_hasCommitTurn && ++waits < CommitWaitsMax && WritePressure.SlowsClients(services.Storage));
 
         // Copying and checking so much would hold up the other connections of a socket thread.
         await Task.Yield();

@@ -76,6 +76,9 @@ internal sealed class WalLane : IDisposable
     /// <inheritdoc cref="WalWriter.WritingFor"/>
     public TimeSpan WritingFor => _writer.WritingFor;
 
+    /// <inheritdoc cref="WalWriter.IsWritingLargeEntries"/>
+    public bool IsWritingLargeEntries => _writer.IsWritingLargeEntries;
+
     public Exception? Failure => _failure;
 
     /// <inheritdoc cref="WalWriter.IdleWait"/>

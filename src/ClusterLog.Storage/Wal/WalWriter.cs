@@ -26,6 +26,11 @@ internal sealed class WalWriter(
     /// <summary>Bytes at which a block takes no more records. Longer than that only by one record.</summary>
     private const int BlockBytesMax = 4 << 20;
 
+    private const int LargeEntryBytes = 2 << 20;
+
+    /// <summary>A disk that takes longer for one large entry is taken to hang.</summary>
+    private static readonly TimeSpan LargeWriteTime = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan SealAfter = TimeSpan.FromSeconds(1);
 
     private bool _mustSync;
@@ -36,6 +41,7 @@ internal sealed class WalWriter(
     private bool _isSealed = true;
     private long _writtenAt;
     private long _writingSince = long.MaxValue;
+    private long _largeEntryAt = long.MaxValue;
 
     /// <summary>The block being built.</summary>
     public WalBlock Block { get; } = new(256 << 10, disk.Cipher);
@@ -63,6 +69,10 @@ internal sealed class WalWriter(
     /// <summary>How long the write or fsync in progress has taken so far; zero if there is none. Thread-safe.</summary>
     public TimeSpan WritingFor =>
         Volatile.Read(ref _writingSince) is var since and < long.MaxValue ? time.GetElapsedTime(since) : TimeSpan.Zero;
+
+    /// <summary>Whether it began a large entry in the last few seconds, which delays all writes. Thread-safe.</summary>
+    public bool IsWritingLargeEntries =>
+        Volatile.Read(ref _largeEntryAt) is var at and < long.MaxValue && time.GetElapsedTime(at) < LargeWriteTime;
 
     /// <summary>Switches to a new file and begins its first block.</summary>
     public void BeginHead(WalFile next)
@@ -103,6 +113,11 @@ internal sealed class WalWriter(
             }
 
             return Fit.NotInFile;
+        }
+
+        if (bytes > LargeEntryBytes)
+        {
+            Volatile.Write(ref _largeEntryAt, time.GetTimestamp());
         }
 
         return length > BlockBytesMax && Block.RecordCount > 0 ? Fit.NotInBlock : Fit.Yes;

@@ -174,6 +174,12 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     {
         var wasBeingHandedOver = IsBeingHandedOver;
         core.MayHandOver = shard.HandoversLeft > 0 && SpaceOf(_firstChoice) <= replica.Log.Storage.Space;
+        if (replica.Log.Storage.IsWritingLargeEntries)
+        {
+            // The other replicas write them too, so another leader would be no faster.
+            core.ExcuseStorageDelay();
+        }
+
         core.Tick();
         if (!wasBeingHandedOver && IsBeingHandedOver)
         {
