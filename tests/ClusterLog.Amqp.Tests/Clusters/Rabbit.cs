@@ -35,12 +35,17 @@ internal static class Rabbit
         await channel.BasicGetAsync(queue, autoAck) is { } got ? Text(got.Body) + await channel.DrainAsync(queue, autoAck) : "";
 
     /// <summary>The consumer's tag is the queue's name. The reader completes when the consumer is cancelled.</summary>
-    public static async Task<ChannelReader<Delivery>> ListenAsync(this IChannel channel, string queue, bool autoAck = false, bool exclusive = false)
+    public static async Task<ChannelReader<Delivery>> ListenAsync(
+        this IChannel channel,
+        string queue,
+        bool autoAck = false,
+        bool exclusive = false,
+        Dictionary<string, object?>? arguments = null)
     {
         var (inbox, consumer) = (Channel.CreateUnbounded<Delivery>(), new AsyncEventingBasicConsumer(channel));
         consumer.ReceivedAsync += (_, got) => inbox.Writer.WriteAsync(new(Text(got.Body), got.DeliveryTag, got.Redelivered, got.RoutingKey, got.BasicProperties)).AsTask();
         consumer.UnregisteredAsync += (_, _) => Task.FromResult(inbox.Writer.TryComplete());
-        await channel.BasicConsumeAsync(queue, autoAck, queue, false, exclusive, null, consumer);
+        await channel.BasicConsumeAsync(queue, autoAck, queue, false, exclusive, arguments, consumer);
         return inbox.Reader;
     }
 
