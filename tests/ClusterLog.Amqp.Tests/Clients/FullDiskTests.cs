@@ -1,9 +1,11 @@
 using System.Net.Sockets;
+using System.Threading.Channels;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Amqp.Tests.Wire;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,6 +16,46 @@ namespace ClusterLog.Amqp.Tests.Clients;
 
 public sealed class FullDiskTests
 {
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task FullDisk_BlocksPublishersBeyondTheTimeout_ServesConsumersAndLosesNothing()
+    {
+        var timeout = TimeSpan.FromSeconds(4);
+        await using var cluster = await GatewayCluster.StartAsync(
+            1, options => options.Gateways.RequestTimeout = timeout);
+        var factory = new ConnectionFactory { HostName = GatewayCluster.Host, Port = cluster.AmqpPort() };
+        await using var publisher = await factory.CreateConnectionAsync();
+        await using var consumer = await factory.CreateConnectionAsync();
+        var events = Channel.CreateUnbounded<string>();
+        publisher.ConnectionBlockedAsync += (_, blocked) => events.Writer.WriteAsync(blocked.Reason).AsTask();
+        publisher.ConnectionUnblockedAsync += (_, _) => events.Writer.WriteAsync("unblocked").AsTask();
+        consumer.ConnectionBlockedAsync += (_, _) => events.Writer.WriteAsync("consumer blocked").AsTask();
+        var confirming = await publisher.CreateChannelAsync(new(true, true));
+        var (plain, reading) = (await publisher.CreateChannelAsync(), await consumer.CreateChannelAsync());
+        await confirming.DeclareAsync("q");
+        await confirming.SendAsync("q", "a");
+        var disk = cluster.Services[0].GetRequiredService<GatewayAccess>().Services.Storage.Engines[0];
+        var reserve = disk.Options.MinFreeBytes;
+        disk.Options.MinFreeBytes = disk.Disk.FreeBytes * 3 / 2;
+        await GatewayCluster.UntilAsync(() => Task.FromResult(disk.Space == DiskSpace.Full));
+
+        await plain.SendAsync("q", "b");
+        var confirmed = confirming.SendAsync("q", "c");
+
+        Assert.Equal("low on disk", await events.Reader.ReadAsync().AsTask().WaitAsync(Patience));
+        Assert.Equal("a", await reading.DrainAsync("q"));
+
+        // A record that is sent later, with a longer timeout, fails while the publishes still wait.
+        await using var native = cluster.Client.CreateProducer(new() { DeliveryTimeout = timeout * 1.25 });
+        await Assert.ThrowsAsync<ClusterLogException>(() => native.ProduceAsync(new("q", "x"u8.ToArray())));
+        Assert.False(confirmed.IsCompleted);
+        disk.Options.MinFreeBytes = reserve;
+        await confirmed;
+        Assert.Equal("unblocked", await events.Reader.ReadAsync().AsTask().WaitAsync(Patience));
+        Assert.Equal("bc", await reading.DrainAsync("q"));
+        Assert.False(events.Reader.TryRead(out _));
+    }
+
     [Fact]
     public async Task FullDisk_StillDeadLetters_AndFreesWhatADeadPublisherHeld()
     {

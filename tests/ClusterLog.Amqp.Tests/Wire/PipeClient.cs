@@ -25,6 +25,30 @@ internal sealed class PipeClient : IDuplexPipe
 
     public int Heartbeats { get; private set; }
 
+    public void Send(FrameWriter frames) => _requests.Writer.AsStream().Write(frames.Written.Span);
+
+    /// <summary>Skips frames up to a method, and returns its fields.</summary>
+    public async Task<byte[]> ReadUntilAsync(Method method)
+    {
+        while (true)
+        {
+            var read = await _responses.Reader.ReadAsync().AsTask().WaitAsync(3 * Rabbit.Patience);
+            var buffer = read.Buffer;
+            while (Frame.TryRead(ref buffer, Frame.BytesMax, out var frame))
+            {
+                if (frame.Type == Frame.MethodType && (Method)new FieldReader(frame.Payload).Long() == method)
+                {
+                    var fields = frame.Payload[sizeof(int)..].ToArray();
+                    _responses.Reader.AdvanceTo(buffer.Start);
+                    return fields;
+                }
+            }
+
+            Assert.False(read.IsCompleted, $"The connection ended without {method}.");
+            _responses.Reader.AdvanceTo(buffer.Start, buffer.End);
+        }
+    }
+
     /// <summary>Reads until the gateway ends the connection, and returns the first error code, or 0.</summary>
     public async Task<ReplyCode> ReadToEndAsync(bool hangsUp = true)
     {
