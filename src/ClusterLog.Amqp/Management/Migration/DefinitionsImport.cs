@@ -93,7 +93,7 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
             try
             {
                 await UpdateAsync(batch);
-                Array.ForEach(batch, _ => report.Count(section, isNew: true));
+                report.Count(section, isNew: true, batch.Length);
             }
             catch (Exception error) when (IsRefusal(error))
             {

@@ -43,6 +43,10 @@ internal static class DefinitionsResource
 
         if (isDryRun)
         {
+            report.Count("exchanges", isNew: true, file.Exchanges.Count);
+            report.Count("queues", isNew: true, file.Queues.Count);
+            report.Count("policies", isNew: true, file.Policies.Count);
+            report.Count("bindings", isNew: true, file.Bindings.Count);
             return ManagementReply.Json(report.ToJson());
         }
 

@@ -47,7 +47,8 @@ internal sealed class ImportReport
 
     public void Warn(string what, string reason) => _warnings.Enqueue(PrintableText.ForError($"{what}: {reason}"));
 
-    public void Count(string section, bool isNew) => _counts.AddOrUpdate((section, isNew), 1, static (_, n) => n + 1);
+    public void Count(string section, bool isNew, int count = 1) =>
+        _counts.AddOrUpdate((section, isNew), count, (_, known) => known + count);
 
     public JsonObject ToJson() => new()
     {
