@@ -62,14 +62,14 @@ public sealed class PolicyJobTests(SharedCluster shared) : AmqpTest(shared)
     {
         await One.DeclareAsync("q", ("x-queue-type", "quorum"));
         var inbox = await One.ListenAsync("q");
-        await PutAsync("delivery-limit=0");
+        await One.DeclareAsync("dead");
+        await PutAsync("delivery-limit=0 dead-letter-exchange= dead-letter-routing-key=dead", "^q$");
         await UntilAsync("q", queue => queue.DeliveryLimit == 0);
         await One.SendAsync("q", "a");
 
         await One.BasicRejectAsync((await inbox.NextAsync()).Tag, requeue: true);
-        await One.SendAsync("q", "b");
 
-        Assert.Equal("b", (await inbox.NextAsync()).Body);
+        Assert.Equal("a", (await (await Two.ListenAsync("dead")).NextAsync()).Body);
     }
 
     [Fact]
