@@ -1,9 +1,9 @@
-using System.Buffers;
 using System.Net;
 using System.Threading.RateLimiting;
 using ClusterLog.Aws.Sns;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Http;
@@ -68,7 +68,7 @@ internal sealed class AwsEndpoint(
     private static void CheckRequest(HttpRequest http)
     {
         // The query protocol is a plain form, which any web page could make a browser submit.
-        if (http.Headers.Origin.Count > 0 || http.Headers["Sec-Fetch-Site"].ToString() is not ("" or "none"))
+        if (BrowserRules.IsFromPage(http))
         {
             throw new AwsException("AccessDenied", "Requests from web pages are not allowed.", 403);
         }
@@ -89,23 +89,12 @@ internal sealed class AwsEndpoint(
         await context.Response.WriteAsync(pem, context.RequestAborted);
     }
 
-    private async Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context)
-    {
-        var (reader, body) = (context.Request.BodyReader, new ArrayBufferWriter<byte>());
-        for (var isComplete = false; !isComplete;)
-        {
-            // Only bytes that have arrived count, so a slow sender cannot reserve the budget.
-            var read = await reader.ReadAtLeastAsync(16 << 10, context.RequestAborted);
-            (isComplete, var length) = (read.IsCompleted, (int)read.Buffer.Length);
-            read.Buffer.CopyTo(body.GetSpan(length));
-            body.Advance(length);
-            reader.AdvanceTo(read.Buffer.End);
-            context.Response.RegisterForDispose(_memory.AttemptAcquire(length) is { IsAcquired: true } share ? share
-                : throw new ClusterLogException(ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies."));
-        }
-
-        return body.WrittenMemory;
-    }
+    private Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context) => RequestBody.ReadAsync(
+        context,
+        bytes => context.Response.RegisterForDispose(_memory.AttemptAcquire(bytes) is { IsAcquired: true } share
+            ? share
+            : throw new ClusterLogException(
+                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.")));
 
     private async Task<Reply?> RunAsync(HttpContext context, AwsRequest request, ReadOnlyMemory<byte> body)
     {
