@@ -1,5 +1,7 @@
 using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
@@ -39,7 +41,15 @@ internal sealed class Registration : IAsyncDisposable
         VirtualHost host, Queue queue, bool isExclusive, int priority, CancellationToken cancellationToken)
     {
         var session = await host.Session.JoinAsync();
-        return new(host, queue, Attach, await Attach(cancellationToken));
+        try
+        {
+            return new(host, queue, Attach, await Attach(cancellationToken));
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.QueueInUse)
+        {
+            // RabbitMQ's words, by which frameworks tell this from a missing right.
+            throw new AmqpException(ReplyCode.AccessRefused, $"{host.Describe("queue", queue.Name)} in exclusive use");
+        }
 
         Task<QueueAttachment> Attach(CancellationToken token) =>
             host.Admin.Queues.AttachInSessionAsync(queue.Subscription, isExclusive, session, priority, token);
