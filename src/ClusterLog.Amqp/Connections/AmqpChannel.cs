@@ -184,6 +184,10 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
             case Method.TxSelect:
                 _transaction ??= _publisher.Confirms.IsEnabled ? throw AmqpException.Precondition("cannot switch from confirm to tx mode") : [];
                 Update(static deliveries => deliveries.IsTransactional = true);
+
+                // A message that a full queue dropped earlier is not part of the first commit.
+                await DrainAsync();
+                _publisher.Confirms.Failure = null;
                 break;
             case Method.TxCommit or Method.TxRollback when _transaction is null:
                 throw AmqpException.Precondition("channel is not transactional");

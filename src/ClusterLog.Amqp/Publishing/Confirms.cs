@@ -24,7 +24,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     public int PendingCount => _pending.Count;
 
     /// <summary>The last failure, for a transaction's commit.</summary>
-    public ClusterLogException? Failure { get; private set; }
+    public ClusterLogException? Failure { get; set; }
 
     /// <summary>Why the channel must close: a message was too large, or a tenant's limit refused it.</summary>
     public AmqpException? CloseReason { get; private set; }

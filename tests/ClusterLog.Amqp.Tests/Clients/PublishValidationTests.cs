@@ -53,4 +53,20 @@ public sealed class PublishValidationTests(SharedCluster shared) : AmqpTest(shar
         Assert.Equal((60, 40), ((int)channel.CloseReason!.ClassId, (int)channel.CloseReason.MethodId));
         Assert.Equal("", await One.DrainAsync("q"));
     }
+
+    [Fact]
+    public async Task TxCommit_FullQueueDroppedAMessageBeforeTxSelect_Succeeds()
+    {
+        await One.DeclareAsync("full", ("x-max-length", 1), ("x-overflow", "reject-publish"));
+        await One.DeclareAsync("q");
+        await One.SendAsync("full", "a");
+        var channel = await OpenAsync(confirms: false);
+        await channel.SendAsync("full", "b");
+
+        await channel.TxSelectAsync();
+        await channel.SendAsync("q", "c");
+        await channel.TxCommitAsync();
+
+        Assert.Equal(("a", "c"), (await One.DrainAsync("full"), await One.DrainAsync("q")));
+    }
 }
