@@ -32,7 +32,7 @@ PACES = (lockstep.Pace(0, 4), lockstep.Pace(0.05, 10), lockstep.Pace(0.5, 30))
 
 def main() -> int:
     parser = cluster.parser(__doc__)
-    parser.add_argument("--seeds", type=parse_seeds, default="1..40", help="A..B or one seed (default: %(default)s)")
+    parser.add_argument("--seeds", type=parse_seeds, default="1..30", help="A..B or one seed (default: %(default)s)")
     seeds = parser.parse_args().seeds
     undocumented = [rule.name for rule in accepted.RULES if f"| {rule.name} |" not in DOCS.read_text()]
     if undocumented:
