@@ -114,6 +114,26 @@ def _is_quorum_requeue_order(one: Difference) -> bool:
         for method in (one.theirs, one.ours))
 
 
+def _is_exclusive_on_single_active(one: Difference) -> bool:
+    declaration = one.model.declarations.get(one.operation.method.get("queue", ""))
+    arguments = declaration.method.get("arguments", {}) if declaration else {}
+    return (bool(arguments.get("x-single-active-consumer") and one.operation.method.get("exclusive"))
+            and _they_refuse("in exclusive use")(one))
+
+
+def _keeps_acks_of_failed_commit(one: Difference) -> bool:
+    """The failure has closed the channel, which ends its transaction mode and requeues its messages."""
+    return (one.operation.name == "Tx.Commit" and not one.model.channels[one.operation.channel].mode
+            and one.stream != REPLY)
+
+
+def _keeps_global_prefetch(one: Difference) -> bool:
+    """With our limit still in place, some deliveries are missing."""
+    sent = one.operation.method
+    return (one.operation.name == "Basic.Qos" and not sent.get("global_qos") and one.stream != REPLY
+            and one.model.channels[one.operation.channel].had_global_prefetch)
+
+
 def _is_other_head(one: Difference) -> bool:
     arguments = (declaration.method.get("arguments", {}) for declaration in one.model.declarations.values())
     return _is_other_message(one) and any(
@@ -156,6 +176,12 @@ RULES = [
     Rule("Unbinding what cannot be bound", "Releases accepted it without a queue name, and with the default exchange.",
          lambda one: one.ours.get("method") in ("Queue.UnbindOk", "Exchange.UnbindOk")
          and _says(one.theirs, "no previously declared queue|default exchange")),
+    Rule("Exclusive single active consumer", "Releases accepted it, and it keeps other consumers out as it should.",
+         _is_exclusive_on_single_active),
+    Rule("Failed commits", "RabbitMQ applies the acks although a publish was refused. We requeue, and lose nothing.",
+         _keeps_acks_of_failed_commit),
+    Rule("Global prefetch", "In RabbitMQ a later basic.qos without global removes it. Releases keep both limits.",
+         _keeps_global_prefetch),
     Rule("Two mistakes at once", "Both servers refuse the method, and each names one of the mistakes.",
          lambda one: any(_says(one.theirs, theirs) and _says(one.ours, ours) for theirs, ours in MISTAKE_PAIRS)),
     Rule("Replies to a requester that is gone", "With mandatory, RabbitMQ drops them silently. We return them.",

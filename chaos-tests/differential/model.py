@@ -14,6 +14,7 @@ class ChannelState:
     consumers: dict[str, bool] = dataclasses.field(default_factory=dict)
     mode: str = ""
     has_uncommitted: bool = False
+    had_global_prefetch: bool = False
     has_got_or_cancelled: bool = False
 
 
@@ -63,6 +64,8 @@ class Model:
             state.unacked = [tag for tag in state.unacked if (tag > last > 0 if sent.get("multiple") else tag != last)]
         elif operation.name.startswith("Basic.Recover"):
             state.unacked = []
+        elif operation.name == "Basic.Qos" and sent.get("global_qos"):
+            state.had_global_prefetch = True
         elif operation.name in ("Tx.Select", "Confirm.Select"):
             state.mode = operation.name
         elif operation.name in ("Tx.Commit", "Tx.Rollback"):
