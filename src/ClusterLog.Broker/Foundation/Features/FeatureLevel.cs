@@ -37,6 +37,9 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 22     tokens that outlast a release, key batches, the verb Return and redrive priorities (in queue changes and
 ///        runs); offsets without records (partition command 64, and its state); checked targets of catalog entries;
 ///        routing tickets; redrive jobs
+/// 23     tenants; master key ids of tiered objects (partition command 67)
+/// 24     large records, and peer frames in parts; broker sessions (in the catalog, leases and runs); AMQP streams,
+///        policies and exchange types; a queue altered with its entries (metadata command 135); new SNS attributes
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
