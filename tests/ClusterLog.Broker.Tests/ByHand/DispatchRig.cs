@@ -37,6 +37,9 @@ internal sealed class DispatchRig : IDisposable
 
     public int Leader { get; private set; } = 1;
 
+    /// <summary>The broker session of the next receives.</summary>
+    public long Session { get; set; }
+
     public long UnixNow => Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public static long[] Offsets(Received received) =>
@@ -80,6 +83,7 @@ internal sealed class DispatchRig : IDisposable
             Consumers = _consumers,
             AwaitedEnd = awaitedEnd,
             KeyBatches = keyBatches,
+            Session = Session,
         };
         Cluster[Leader].Post(Info.Group, work);
         return work;

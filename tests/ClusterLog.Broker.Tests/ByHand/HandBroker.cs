@@ -174,6 +174,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Time = new ClusterClock(_cluster.Time, () => !_comparesClocks),
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
+        HasSessionEnded = _cluster.EndedSessions.Contains,
         QueueRecordsMax = _cluster.QueueRecordsMax,
         AsideBytesMax = _cluster.AsideBytesMax,
         MessageIdsInMemoryMax = _cluster.MessageIdsInMemoryMax,

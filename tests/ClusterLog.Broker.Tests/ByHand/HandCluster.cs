@@ -44,6 +44,9 @@ internal sealed class HandCluster : IDisposable
     /// <summary>The feature level that shards go by.</summary>
     public int Level { get; set; } = FeatureLevel.Safeguards;
 
+    /// <summary>The broker sessions that shards take for ended.</summary>
+    public HashSet<long> EndedSessions { get; } = [];
+
     public int QueueRecordsMax { get; init; } = 100_000;
 
     public int AsideBytesMax { get; init; } = 8 << 20;
