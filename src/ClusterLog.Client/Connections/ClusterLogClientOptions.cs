@@ -85,6 +85,9 @@ public sealed class ClusterLogClientOptions
     /// <summary>For gateways: why <see cref="TimeProvider"/> cannot time a delay or an expiry now, or null.</summary>
     internal Func<string?>? DeadlineRefusal { get; set; }
 
+    /// <summary>For gateways: the broker in this process. It is asked first, because another may be frozen.</summary>
+    internal BrokerAddress? OwnBroker { get; set; }
+
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ClusterLogClientOptions Copy() => (ClusterLogClientOptions)MemberwiseClone();
 

@@ -7,6 +7,9 @@ namespace ClusterLog.Client.Metadata;
 /// <summary>Requests that the leader of a partition answers, wherever that is.</summary>
 internal static class LeaderCall
 {
+    /// <summary>How long a broker that no longer leads may stay silent before it counts as frozen.</summary>
+    public static readonly TimeSpan FormerLeaderSilenceMax = TimeSpan.FromSeconds(1);
+
     /// <summary>Asks the leader until there is an answer, as <see cref="ClusterAccess.RetryAsync"/> does.</summary>
     public static Task<TResponse> AskLeaderAsync<TRequest, TResponse>(
         this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
@@ -62,13 +65,41 @@ internal static class LeaderCall
         await access.AwaitPartitionAsync(partition, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await access.CallLeaderAsync<TRequest, TResponse>(access.Metadata.Current, partition, request, cancellationToken)
-                .ConfigureAwait(false);
+            using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var snapshot = access.Metadata.Current;
+            var call = access.CallLeaderAsync<TRequest, TResponse>(snapshot, partition, request, abandon.Token);
+            var asked = snapshot.FindLeader(partition);
+            if (await OutlastsLeaderAsync(access, partition, asked, call).ConfigureAwait(false))
+            {
+                await abandon.CancelAsync().ConfigureAwait(false);
+            }
+
+            return await call.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException cancelled)
+            when (!cancellationToken.IsCancellationRequested && cancelled.InnerException is ClusterLogException late)
+        {
+            throw late;
         }
         catch (ClusterLogException error) when (error.IsTransient)
         {
             await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <summary>Waits for a call. True if it is still open some time after another broker has become leader.</summary>
+    private static async Task<bool> OutlastsLeaderAsync(
+        ClusterAccess access, TopicPartition partition, PartitionLeader? asked, Task call)
+    {
+        var isReplaced = false;
+        while (!call.IsCompleted && !isReplaced)
+        {
+            isReplaced = access.Metadata.Current.FindLeader(partition) is { } now && now.Address != asked?.Address;
+            await call.WaitAsync(FormerLeaderSilenceMax / 2, access.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return !call.IsCompleted;
     }
 }

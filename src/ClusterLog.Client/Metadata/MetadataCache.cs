@@ -232,7 +232,8 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         addresses.Select((_, i) => addresses[(int)((i + (uint)turn) % addresses.Length)]);
 
     // Brokers that are connected come first: a host that is down may take the whole connect timeout to show it.
-    private int Rank(BrokerAddress address) => IsSilent(address) ? 2 : _connections.IsConnected(address) ? 0 : 1;
+    private int Rank(BrokerAddress address) =>
+        IsSilent(address) ? 2 : address == _options.OwnBroker ? -1 : _connections.IsConnected(address) ? 0 : 1;
 
     private void Forget(string name)
     {

@@ -11,6 +11,9 @@ namespace ClusterLog.Client.Metadata;
 /// </summary>
 internal sealed class MetadataWatch : IAsyncDisposable
 {
+    // A gateway stays with its own broker through an election, whose cause may be that another one is frozen.
+    private const int OwnBrokerWaitsMax = 2;
+
     // An answer that says nothing costs little, and this seldom next to nothing. The connection itself shows when a host is gone.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
 
@@ -153,7 +156,8 @@ internal sealed class MetadataWatch : IAsyncDisposable
     {
         ClusterLogException? unreachable = null;
         var isTooOld = false;
-        foreach (var address in _cache.GetCandidates().OrderBy(address => address == _last))
+        var stays = _last == _options.OwnBroker && _failures == 0 && _waitsInVain <= OwnBrokerWaitsMax;
+        foreach (var address in _cache.GetCandidates().OrderBy(address => address == _last && !stays))
         {
             try
             {

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using Microsoft.Extensions.Hosting;
@@ -120,6 +121,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
     private ClusterLogClient Connect(GatewayCaller caller, bool isRouting = false) => new(new()
     {
         Bootstrap = [broker.ClientAddress],
+        OwnBroker = BrokerAddress.Parse(broker.ClientAddress),
         Tls = TlsOf(broker),
         Credentials = broker.CredentialsOf(caller.Session, isRouting),
         ClientName = isRouting ? GatewayName.ForRouting(caller.Address) : GatewayName.For(caller.Address),

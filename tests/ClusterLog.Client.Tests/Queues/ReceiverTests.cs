@@ -151,6 +151,27 @@ public sealed class ReceiverTests : QueueTest
         Assert.Equal(ErrorCode.QuotaExceeded, error.Code);
     }
 
+    [Fact]
+    public async Task Stop_WithAPollAtAFrozenFormerLeader_DoesNotWaitForTheRequestTimeout()
+    {
+        await using var client = Cluster.CreateClient(requestTimeout: TimeSpan.FromHours(1));
+        var (frozen, own) = (Cluster.Brokers[Topic[0].LeaderId - 1], Cluster.Brokers[Topic[1].LeaderId - 1]);
+        client.Options.OwnBroker = new("127.0.0.1", own.Port);
+        await using var receiver = client.OpenReceiver("s", Options);
+        using var cancelling = new CancellationTokenSource();
+        var receiving = receiver.ReceiveAsync(1, Forever, cancelling.Token);
+        await Cluster.WaitUntilAsync(() => LongPolls.Count() >= Partitions);
+
+        frozen.IsFrozen = true;
+        Cluster.MoveLeader(Topic[0], own.Id);
+        await Cluster.WaitUntilAsync(
+            () => LongPolls.Count(static poll => poll.Partitions[0].Partitions.Contains(0)) > 1);
+        await cancelling.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => receiving);
+        await receiver.StopReceivingAsync().WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
+    }
+
     /// <summary>No turn, linger or poll ends by itself.</summary>
     private async Task<ClusterLogClient> ConnectWithStoppedClockAsync()
     {

@@ -22,6 +22,9 @@ internal sealed class FakeBroker : IAsyncDisposable
 
     public int Id { get; }
 
+    /// <summary>Whether it keeps its connections open, but sends nothing on them.</summary>
+    public bool IsFrozen { get; set; }
+
     public int Port { get; private set; }
 
     /// <summary>Another number after each start.</summary>

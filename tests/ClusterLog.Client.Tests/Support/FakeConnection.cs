@@ -143,6 +143,11 @@ internal sealed partial class FakeConnection : IAsyncDisposable
 
     private async Task WriteAsync(ReadOnlyMemory<byte> bytes)
     {
+        if (_broker.IsFrozen)
+        {
+            return;
+        }
+
         await _writing.WaitAsync(_closing.Token);
         try
         {

@@ -22,6 +22,7 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
     private static long _lastPollId;
 
     private readonly TaskCompletionSource _interrupted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _superseded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public BrokerAddress Broker { get; } = broker;
 
@@ -59,6 +60,13 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
 
     /// <summary>Has the broker answer now. The answer may still have records. Any thread.</summary>
     public void Interrupt() => _interrupted.TrySetResult();
+
+    /// <summary>Interrupts it, because another broker leads one of its partitions now. Any thread.</summary>
+    public void Supersede()
+    {
+        Interrupt();
+        _superseded.TrySetResult();
+    }
 
     /// <summary>Sends the poll and waits for its result. Does not fail.</summary>
     public async Task RunAsync(ClusterAccess access, string subscription, ReceiverOptions options)
@@ -155,10 +163,13 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
         ClusterAccess access, BrokerConnection connection, ReceiveRequest request)
     {
         var answering = SendAsync(request);
-        if (request.PollId != 0 && await Task.WhenAny(answering, _interrupted.Task).ConfigureAwait(false) != answering)
+        if (await Task.WhenAny(answering, _interrupted.Task).ConfigureAwait(false) != answering)
         {
             // If the interrupt fails, the poll fails too or ends with its wait.
-            Task interrupting = SendAsync(request with { Partitions = [], MaxWaitMs = 0 });
+            var interrupting = request.PollId == 0
+                ? Task.CompletedTask
+                : SendAsync(request with { Partitions = [], MaxWaitMs = 0 });
+            await CloseIfFrozenAsync(access, connection, answering).ConfigureAwait(false);
             await interrupting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -168,5 +179,24 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
 
         Task<ReceiveResponse> SendAsync(ReceiveRequest sent) => connection.SendAsync<ReceiveRequest, ReceiveResponse>(
             sent, TimeSpan.FromMilliseconds(sent.MaxWaitMs) + access.Options.RequestTimeout, access.Stopping);
+    }
+
+    /// <summary>
+    /// Closes the connection to a former leader that answers nothing. The settlements that wait on it then go to the
+    /// new leader.
+    /// </summary>
+    private async Task CloseIfFrozenAsync(ClusterAccess access, BrokerConnection connection, Task answering)
+    {
+        await Task.WhenAny(answering, _superseded.Task).ConfigureAwait(false);
+        var responses = connection.ResponseCount;
+        await answering.WaitAsync(LeaderCall.FormerLeaderSilenceMax, access.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!answering.IsCompleted && connection.ResponseCount == responses)
+        {
+            access.Connections.Abandon(connection, new ClusterLogException(
+                ErrorCode.RequestTimedOut,
+                $"Broker {Broker} does not answer, and another broker has replaced it as leader.",
+                new TimeoutException()));
+        }
     }
 }

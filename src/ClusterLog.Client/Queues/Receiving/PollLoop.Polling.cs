@@ -147,7 +147,7 @@ internal sealed partial class PollLoop
             }
 
             // A poll that is still open is at an earlier leader.
-            partition.Poll?.Interrupt();
+            partition.Poll?.Supersede();
             (partition.Poll, partition.Leader) = (null, leader);
             if (leader is null)
             {
