@@ -213,7 +213,12 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         MetadataService = new MetadataService(
             NewMetadataOptions(), Metadata, Leaders, Mesh, Time, new IdRandom(),
             loggers.CreateLogger(LogCategories.MetadataService));
-        Sessions = new(Options.BrokerId, Metadata, MetadataService, Mesh, Shards, Time);
+        Sessions = new(Options.BrokerId, Metadata, MetadataService, Mesh, Shards, Time)
+        {
+            Ids = new IdRandom(),
+            BytesFrom = peer =>
+                Mesh.Status.FirstOrDefault(link => link.Peer.Value == peer)?.Counters.BytesReceived ?? 0,
+        };
         SessionRounds = Sessions.CreateRounds(logger);
         Groups = NewGroupServices();
         Health = NewHealthMonitor(logger);

@@ -82,6 +82,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             Time,
             broker.RandomFor(BrokerStream.Service, broker.Starts),
             loggers.CreateLogger<MetadataService>());
+        Sessions = new(this, broker, loggers.Logger);
         Shard = new Shard(0, ToServices(loggers), new ShardInbox());
         _turn = new ShardTurn(this);
         Storage.Lane.Wake = _steps[0].Wake;
@@ -105,6 +106,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
         {
             Clocks = _clocks,
+            Catalog = Sessions.Peers,
+            Silence = Sessions.Keeper.Vote,
             Uploads = store is null ? null : new(store, broker.Id, Mesh, () => Metadata.Snapshot),
             MasterKeys = store is null ? null
                 : new(broker.Id, () => _world.Tiered!.Keys.MasterKeyOf(broker.Id), Mesh, () => Metadata.Snapshot, Time),
@@ -167,6 +170,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
     public AssignmentReports Reports { get; }
 
     public TransactionDriver Transactions { get; }
+
+    public SimulatedSessions Sessions { get; }
 
     /// <summary>What peers ask this broker.</summary>
     public PeerQuestions Questions { get; }
@@ -270,6 +275,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
             >= FeatureLevel.Gateways => FeatureLevel.Gateways,
             _ => FeatureLevel.Safeguards,
         },
+        HasSessionEnded = id => Sessions.Keeper.Live.HasEnded(id),
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
         OnDamaged = OnDamaged,

@@ -13,4 +13,5 @@ internal enum BrokerStream
     Compaction,
     Horizons,
     Pauses,
+    Sessions,
 }

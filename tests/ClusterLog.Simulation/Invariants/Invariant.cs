@@ -156,6 +156,11 @@ internal enum Invariant
     /// <summary>Catalog updates apply once and whole, entries have their owners, and an exclusive consumer is alone.</summary>
     CatalogIsConsistent,
 
+    /// <summary>
+    /// No lease or temporary queue is freed while its broker session is open, and no session ends without a fault.
+    /// </summary>
+    SessionsHold,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

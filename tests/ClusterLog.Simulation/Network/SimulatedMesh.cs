@@ -37,6 +37,9 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     /// <summary>What the messages that arrive are made of.</summary>
     public SpareMessages Spares { get; } = new();
 
+    /// <summary>Changes with every frame from that peer.</summary>
+    public long LastHeardFrom(int peer) => _lastHeard[peer];
+
     public void Start() => _world.After(_random.Between(0, _world.Settings.BeatInterval), this);
 
     /// <summary>Sends a beat to everyone, and looks who has been silent too long.</summary>
@@ -182,9 +185,19 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     /// <summary>Answers a peer's request; whoever asked may be gone by then.</summary>
     public async void AnswerAsync(int peer, BrokerLife asker, long id, ReadOnlyMemory<byte> body)
     {
-        var answer = DiskReport.IsKindOf(body)
-            ? await _life.Disks.AnswerAsync(new ReplicaId(peer), body)
-            : await _life.Questions.OnRequestAsync(new ReplicaId(peer), body, CancellationToken.None);
+        ReadOnlyMemory<byte> answer;
+        try
+        {
+            answer = DiskReport.IsKindOf(body)
+                ? await _life.Disks.AnswerAsync(new ReplicaId(peer), body)
+                : await _life.Questions.OnRequestAsync(new ReplicaId(peer), body, CancellationToken.None);
+        }
+        catch (OperationCanceledException)
+        {
+            // The handler has timed out, and so will the request.
+            return;
+        }
+
         if (!_life.IsDead)
         {
             _world.Network.Send(new ResponseFrame(_world, _broker.Id, peer, asker, id, answer));

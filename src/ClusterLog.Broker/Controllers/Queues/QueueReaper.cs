@@ -52,7 +52,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     private static bool IsRestoring(MetadataSnapshot snapshot, string queue) =>
         snapshot.Topics.GetValueOrDefault(snapshot.Subscriptions[queue].Topic) is { Config.IsRestoring: true };
 
-    private async Task RunOnceAsync(CancellationToken cancellationToken)
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         if (metadata.Snapshot is var snapshot && !ReferenceEquals(snapshot, _watched.Source))
         {

@@ -6,7 +6,6 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +17,7 @@ namespace ClusterLog.Broker.Controllers.Sessions;
 /// Thread safe.
 /// </summary>
 internal sealed class SessionKeeper(
-    int self, IMetadataGroup metadata, MetadataService service, PeerMesh peers, IShards shards, TimeProvider time)
+    int self, IMetadataGroup metadata, MetadataService service, IPeerRequests peers, IShards shards, TimeProvider time)
 {
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(2);
 
@@ -27,6 +26,12 @@ internal sealed class SessionKeeper(
     private LiveSessions _announced = LiveSessions.None;
     private Task<long> _opening = Task.FromResult(0L);
     private long _own;
+
+    /// <summary>Gives the total bytes received from a broker.</summary>
+    public required Func<int, long> BytesFrom { get; init; }
+
+    /// <summary>The source of change ids. Must be thread safe.</summary>
+    public required Random Ids { get; init; }
 
     public SilenceVote Vote { get; } = new(self, metadata, peers);
 
@@ -59,14 +64,7 @@ internal sealed class SessionKeeper(
     public Rounds CreateRounds(ILogger logger) =>
         new(PeerSilence.Interval, time, token => RunOnceAsync(logger, token), logger.SessionKeeperFailed);
 
-    private async Task<long> CommitOpenAsync()
-    {
-        // Conditional, so that an attempt that has timed out cannot replace a later session.
-        var change = CatalogChange.Put(new(LiveSessions.KeyOf(self), default), expected: Live.IdOf(self));
-        return _own = await TryCommitAsync(change, CancellationToken.None);
-    }
-
-    private async Task RunOnceAsync(ILogger logger, CancellationToken cancellationToken)
+    public async Task RunOnceAsync(ILogger logger, CancellationToken cancellationToken)
     {
         var live = Live;
         Announce(live);
@@ -83,6 +81,13 @@ internal sealed class SessionKeeper(
         }
     }
 
+    private async Task<long> CommitOpenAsync()
+    {
+        // Conditional, so that an attempt that has timed out cannot replace a later session.
+        var change = CatalogChange.Put(new(LiveSessions.KeyOf(self), default), expected: Live.IdOf(self));
+        return _own = await TryCommitAsync(change, CancellationToken.None);
+    }
+
     /// <summary>Whether a session of this broker is from before its restart, or from a timed-out attempt.</summary>
     private bool IsLeftOver(long id)
     {
@@ -91,9 +96,6 @@ internal sealed class SessionKeeper(
             return metadata.HasCaughtUp && _opening.IsCompleted && _own != id;
         }
     }
-
-    private long BytesFrom(int broker) =>
-        peers.Status.FirstOrDefault(link => link.Peer.Value == broker)?.Counters.BytesReceived ?? 0;
 
     private void Announce(LiveSessions live)
     {
@@ -117,7 +119,7 @@ internal sealed class SessionKeeper(
     {
         try
         {
-            var command = new AlterCatalogCommand(SecurityChange.NewId(), [change]);
+            var command = new AlterCatalogCommand(Ids.NextInt64(1, long.MaxValue), [change]);
             return (await service.CommitAsync(command, CommitTimeout, cancellationToken)).Payload;
         }
         catch (BrokerException)
