@@ -84,7 +84,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes a connection to a frozen broker, and its main one, where metadata requests would hang too.</summary>
+    /// <summary>Closes a frozen broker's connection, and its main one, where other requests would hang too.</summary>
     public void Abandon(BrokerConnection connection, ClusterLogException reason)
     {
         FindOpen(connection.Address, Lane.Main)?.Close(reason);
