@@ -50,7 +50,10 @@ internal sealed partial class PeerConnection : IDisposable
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
         _fairness = new SocketFairness(mesh.Time);
-        _detector = new PeerFailureDetector(mesh.Time, DetectorTiming.For(mesh.Options, hello.Levels), OnSuspected);
+        _detector = new PeerFailureDetector(mesh.Time, DetectorTiming.For(mesh.Options, hello.Levels), OnSuspected)
+        {
+            HasUnreadBytes = () => _context is PeerSocket { HasUnreadBytes: true },
+        };
     }
 
     public ReplicaId Peer { get; }

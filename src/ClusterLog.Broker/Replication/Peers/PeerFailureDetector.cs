@@ -55,6 +55,9 @@ internal sealed class PeerFailureDetector : IDisposable
         _recheck = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>Asked before a suspicion: bytes that wait for a busy socket thread are no silence.</summary>
+    public Func<bool> HasUnreadBytes { get; init; } = static () => false;
+
     /// <summary>The time since the peer's last byte.</summary>
     public TimeSpan Silence => _time.GetElapsedTime(Volatile.Read(ref _heardAt));
 
@@ -100,7 +103,7 @@ internal sealed class PeerFailureDetector : IDisposable
         {
             var (now, heardAt, wasOverdue) = (_time.GetTimestamp(), Volatile.Read(ref _heardAt), _isOverdue);
             var isLate = _time.GetElapsedTime(_checkedAt, now) > _timing.CheckInterval * ((wasOverdue ? RecheckDelay : 1) + LatenessMax);
-            if (isLate || _isReaderBusy)
+            if (isLate || _isReaderBusy || (wasOverdue && HasUnreadBytes()))
             {
                 // This broker was paused or is not reading: the peer's bytes may be waiting in the socket.
                 _excusedAt = now;

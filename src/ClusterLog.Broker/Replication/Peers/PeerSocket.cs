@@ -42,6 +42,23 @@ internal sealed class PeerSocket : DefaultConnectionContext, IConnectionSocketFe
     /// <summary>Null for plaintext.</summary>
     public TlsStream? Tls => _transport.Input as TlsStream;
 
+    /// <summary>Whether the OS has received bytes that nobody has read yet. Any thread.</summary>
+    public bool HasUnreadBytes
+    {
+        get
+        {
+            try
+            {
+                return Socket.Available > 0;
+            }
+            catch (Exception error) when (error is SocketException or ObjectDisposedException)
+            {
+                // The connection has ended, which its reader reports.
+                return false;
+            }
+        }
+    }
+
     /// <summary>Memory for some of them to share.</summary>
     public static SocketMemory NewMemory() => new(BlockBytes, FreeBytesMax);
 

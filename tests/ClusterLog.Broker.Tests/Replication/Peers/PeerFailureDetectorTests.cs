@@ -13,6 +13,7 @@ public sealed class PeerFailureDetectorTests : IDisposable
     private readonly ITimer _checks;
     private PeerFailureDetector? _detector;
     private bool _isPaused;
+    private bool _hasUnreadBytes;
 
     public PeerFailureDetectorTests()
     {
@@ -90,6 +91,19 @@ public sealed class PeerFailureDetectorTests : IDisposable
     }
 
     [Fact]
+    public void Silence_WhileBytesWaitUnread_DoesNotCount()
+    {
+        Start(Defaults);
+        _hasUnreadBytes = true;
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Empty(_suspectedAfterMs);
+
+        _hasUnreadBytes = false;
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Single(_suspectedAfterMs);
+    }
+
+    [Fact]
     public void Silence_WithALongElectionTimeout_IsToleratedUpToTheMinimum()
     {
         Start(Defaults with { SuspectAfterMin = TimeSpan.FromSeconds(2) });
@@ -108,7 +122,12 @@ public sealed class PeerFailureDetectorTests : IDisposable
     private void Start(PeerOptions options, int level = FeatureLevel.Safeguards)
     {
         _detector = new PeerFailureDetector(
-            _time, DetectorTiming.For(options, new FeatureLevels(1, level)), silence => _suspectedAfterMs.Add(silence.TotalMilliseconds));
+            _time,
+            DetectorTiming.For(options, new FeatureLevels(1, level)),
+            silence => _suspectedAfterMs.Add(silence.TotalMilliseconds))
+        {
+            HasUnreadBytes = () => _hasUnreadBytes,
+        };
         Hear(times: 20, gapMs: 250);
     }
 
