@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Amqp.Consuming;
 
@@ -95,6 +96,7 @@ internal sealed class LargeReceives(ConnectionState connection, Receiver receive
 
     private bool TryReserve()
     {
+        PoolHeadroom.Raise();
         _turn = connection.LargeDeliveryTurn.TryReserve(1);
         _memory = _turn is null ? null : connection.Budget.Large.Outgoing.TryReserve(_expectedBytes);
         if (_memory is null)

@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Amqp.Publishing;
 
@@ -105,7 +106,12 @@ internal sealed class ContentAssembler(ConnectionState connection)
     {
         connection.BeforePause?.Invoke();
         await connection.WaitForMemoryAsync();
-        _large = IsLarge ? await connection.Incoming.ReserveAsync(_size) : null;
+        if (IsLarge)
+        {
+            PoolHeadroom.Raise();
+            _large = await connection.Incoming.ReserveAsync(_size);
+        }
+
         connection.HoldMessage(_heldBytes = headerBytes + (IsLarge ? 0 : _size));
     }
 }

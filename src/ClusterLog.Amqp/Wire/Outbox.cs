@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using ClusterLog.Client.Connections;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Amqp.Wire;
 
@@ -168,6 +169,7 @@ internal sealed class Outbox
         var (frame, step) = (new FrameWriter(), body.FrameBytesMax - Frame.OverheadBytes);
         for (var start = 0; start < body.Bytes.Length && !_isGone; start += step)
         {
+            await SocketThread.Leave();
             var part = body.Bytes.Slice(start, Math.Min(step, body.Bytes.Length - start));
             frame.Clear();
             frame.BeginFrame(Frame.BodyType, body.Channel).Raw(part.Span).End();

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Connections;
@@ -27,7 +28,9 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
     /// <summary>Waits until the broker has memory for the frame.</summary>
     public async Task ReserveAsync(CancellationToken cancellationToken)
     {
+        PoolHeadroom.Raise();
         await services.Large.Requests.TakeAsync(length, Timeout.InfiniteTimeSpan, cancellationToken);
+        await SocketThread.Leave();
         _bytes = services.Payloads.Rent(length);
     }
 
@@ -37,6 +40,7 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
         for (var filled = 0; filled < length;)
         {
             var read = await input.ReadAsync(cancellationToken);
+            await SocketThread.Leave();
             var part = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, length - filled));
             part.CopyTo(_bytes.Span[filled..]);
             filled += (int)part.Length;

@@ -114,10 +114,12 @@ internal sealed class ReplyWriter
     {
         try
         {
+            await SocketThread.Leave();
             using var whole = new FrameBuffer();
             reply.Write(whole, scratch);
             foreach (var piece in whole.Split(FlushBytes))
             {
+                await SocketThread.Leave();
                 _output.Write(piece.Span);
                 if (!await FlushAsync())
                 {

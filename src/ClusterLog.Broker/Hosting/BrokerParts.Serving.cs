@@ -13,6 +13,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
@@ -183,6 +184,7 @@ internal sealed partial class BrokerParts
     private void Maintain()
     {
         Stalls.Log();
+        PoolHeadroom.Tick();
         Payloads.Trim();
         Reads.Trim();
         Tiering?.Log.Memory.Trim();

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services;
@@ -116,6 +117,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
             return true;
         }
 
+        PoolHeadroom.Raise();
         _largeBytes = services.Large.Responses.TryTake(bytes) ? bytes : 0;
         return HoldsLargeResponse;
     }

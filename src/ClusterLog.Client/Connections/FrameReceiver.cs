@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Connections;
 
@@ -12,6 +13,7 @@ namespace ClusterLog.Client.Connections;
 internal sealed class FrameReceiver
 {
     private const int BufferBytes = 64 * 1024;
+    private const int LargeStepBytes = 512 * 1024;
 
     private readonly Stream _stream;
     private readonly BrokerAddress _broker;
@@ -63,6 +65,12 @@ internal sealed class FrameReceiver
             return;
         }
 
+        if (length > ProtocolLimits.LargeBytesMin)
+        {
+            Frame = await ReadLargeAsync(length, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         var frame = FrameMemory.Rent(length);
         await ReadIntoAsync(frame, cancellationToken).ConfigureAwait(false);
         Frame = frame;
@@ -87,6 +95,21 @@ internal sealed class FrameReceiver
 
         _start += FrameReader.PrefixBytes;
         return (int)length;
+    }
+
+    // A gateway's client shares its socket threads with the broker.
+    private async Task<Memory<byte>> ReadLargeAsync(int length, CancellationToken cancellationToken)
+    {
+        await SocketThread.Leave();
+        Memory<byte> frame = FrameMemory.Rent(length);
+        for (var start = 0; start < length; start += LargeStepBytes)
+        {
+            var part = frame.Slice(start, Math.Min(LargeStepBytes, length - start));
+            await ReadIntoAsync(part, cancellationToken).ConfigureAwait(false);
+            await SocketThread.Leave();
+        }
+
+        return frame;
     }
 
     private async ValueTask ReadIntoAsync(Memory<byte> rest, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -15,6 +16,9 @@ internal sealed class FrameJoiner(PayloadMemory? payloads)
     private Memory<byte> _frame;
     private int _filled;
 
+    /// <summary>Whether parts of a frame are missing.</summary>
+    public bool IsJoining => _filled > 0;
+
     /// <summary>Copies a part. Returns why the connection must end, or null.</summary>
     /// <param name="whole">The frame after its last part, else empty.</param>
     public string? Add(FramePart part, out ReadOnlyMemory<byte> whole)
@@ -23,6 +27,8 @@ internal sealed class FrameJoiner(PayloadMemory? payloads)
         if (_frame.IsEmpty
             && part is { Position: 0, TotalBytes: > 0 and <= FrameBytesMax, Bytes.Span: [_, var type, ..] })
         {
+            PoolHeadroom.Raise();
+
             // Only appends give their memory back when they are done with it.
             _frame = (PeerFrameType)type == PeerFrameType.AppendRequest && payloads is not null
                 ? payloads.Rent(part.TotalBytes, isForFollower: true)

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 using Microsoft.AspNetCore.Connections;
@@ -49,6 +50,10 @@ internal sealed partial class PeerConnection
             if (_fairness.MustYield)
             {
                 await Task.Yield();
+            }
+            else if (_frameJoiner.IsJoining)
+            {
+                await SocketThread.Leave();
             }
 
             if (_mesh.Throttle is { } throttle)
