@@ -240,6 +240,28 @@ public sealed class DurabilityFaultTests
     }
 
     [Fact]
+    public void Fault25_AllDisksWriteALargeEntry_TheLeaderStaysUntilTheExcuseEnds()
+    {
+        var cluster = new SimulatedCluster(3);
+        cluster.Elect(1);
+        var term = cluster.Core(1).Term;
+        cluster[1].IsDiskStalled = cluster[2].IsDiskStalled = cluster[3].IsDiskStalled = true;
+        var entry = cluster.Propose(1);
+
+        for (var tick = 0; tick < 5 * cluster.Options.ElectionTicks; tick++)
+        {
+            Array.ForEach([1, 2, 3], (int id) => cluster.Core(id).ExcuseStorageDelay());
+            cluster.TickAll(1);
+        }
+
+        Assert.Equal((RaftRole.Leader, term), (cluster.Core(1).Role, cluster.Core(1).Term));
+        Assert.True(cluster.Core(1).Commit < entry.Index);
+
+        cluster.TickAll(3 * cluster.Options.ElectionTicks);
+        Assert.NotEqual(RaftRole.Leader, cluster.Core(1).Role);
+    }
+
+    [Fact]
     public void Fault25_SingleVotersDiskHangs_KeepsItsSeatAndCommitsLater()
     {
         var cluster = new SimulatedCluster(1);
