@@ -44,6 +44,7 @@ public sealed class ProduceSpoolTests : IDisposable
     [InlineData("--acks", "none")]
     [InlineData("--linger", "5")]
     [InlineData("--spool-bytes", "0")]
+    [InlineData("--spool-record-bytes", "18MiB")]
     public async Task Produce_UnsuitableOption_IsAUsageError(string option, string value)
     {
         using var runner = new CommandRunner();

@@ -18,14 +18,21 @@ internal sealed class SpoolSettings
         "--spool-bytes", "BYTES", "Maximum pending bytes in the spool. Default: 1GiB", $"{SizeParser.Expected}, at least {BytesMin}",
         (string text, out long? value) => (value = SizeParser.TryParse(text, out var bytes) && bytes >= BytesMin ? bytes : null) is not null);
 
-    public IReadOnlyList<Option> All => [_directory, _bytes];
+    private readonly Option<int?> _recordBytes = Options.Size(
+        "--spool-record-bytes",
+        "Largest record that the spool accepts. Default: 1MiB, or 17MiB with --format json",
+        BytesMin,
+        ProtocolLimits.LargeRecordBytesMax);
+
+    public IReadOnlyList<Option> All => [_directory, _bytes, _recordBytes];
 
     /// <summary>Null without --spool.</summary>
     public SpoolOptions? ToOptions(ParseResult parse, ProduceRequest request)
     {
         if (parse.GetValue(_directory) is not { } directory)
         {
-            return parse.GetValue(_bytes) is null ? null : throw new UsageException("--spool-bytes needs --spool.");
+            var given = All.FirstOrDefault(option => parse.GetResult(option) is { Implicit: false });
+            return given is null ? null : throw new UsageException($"{given.Name} needs --spool.");
         }
 
         if (request.Options.Acks != Acks.All || parse.GetValue<TimeSpan?>("--linger") is not null || parse.GetValue<int?>("--batch-bytes") is not null)
@@ -37,7 +44,7 @@ internal sealed class SpoolSettings
         {
             Directory = directory,
             Compression = request.Options.Compression,
-            RecordBytesMax = request.Options.RecordBytesMax,
+            RecordBytesMax = parse.GetValue(_recordBytes) ?? request.Options.RecordBytesMax,
             AllowDuplicateHeaders = request.Options.AllowDuplicateHeaders,
             WrapPartitions = request is { Format: InputFormat.Json, KeepPartitions: false, Template.Partition: null },
         };
