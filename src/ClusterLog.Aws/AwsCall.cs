@@ -1,6 +1,7 @@
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
@@ -15,6 +16,9 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
 
     /// <summary>The request's X-Amzn-Trace-Id header, which its messages carry as AWSTraceHeader.</summary>
     public string? Trace { get; init; }
+
+    /// <summary>Counts the large messages of the response until it is written.</summary>
+    public required LargeResponses.Share Memory { get; init; }
 
     public Admin Admin => Lease.Client.Admin;
 

@@ -27,10 +27,12 @@ internal sealed class AwsEndpoint(
     private const int TraceLengthMax = 512;
 
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+    private readonly LargeResponses _responses = new();
 
     public async Task HandleAsync(HttpContext context)
     {
         var (response, id, isJson) = (context.Response, Guid.NewGuid().ToString(), AwsRequest.IsJson(context.Request));
+        using var memory = _responses.Open();
         AwsRequest? request = null;
         ReadOnlyMemory<byte> output;
         try
@@ -44,7 +46,7 @@ internal sealed class AwsEndpoint(
 
             var body = await ReadBodyAsync(context);
             request = AwsRequest.Decode(context.Request, body.Span, actions.IsSns);
-            var result = await RunAsync(context, request, body);
+            var result = await RunAsync(context, request, body, memory);
             output = isJson ? (result ?? new()).ToJson()
                 : XmlReply.Encode(request.Action, request.IsSns, new() { [request.Action + "Result"] = result, ["ResponseMetadata"] = new Reply { ["RequestId"] = id } });
         }
@@ -96,7 +98,8 @@ internal sealed class AwsEndpoint(
             : throw new ClusterLogException(
                 ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.")));
 
-    private async Task<Reply?> RunAsync(HttpContext context, AwsRequest request, ReadOnlyMemory<byte> body)
+    private async Task<Reply?> RunAsync(
+        HttpContext context, AwsRequest request, ReadOnlyMemory<byte> body, LargeResponses.Share memory)
     {
         // A stale catalog would report existing queues as missing.
         var action = broker.IsServing ? actions.Find(request) : throw new AwsException("ServiceUnavailable", "The broker is starting or stopping.", 503);
@@ -117,6 +120,7 @@ internal sealed class AwsEndpoint(
                 return await action(new(request, http.Path.Value ?? "", names, lease, broker, now, aborted.Token)
                 {
                     Trace = TraceOf(http),
+                    Memory = memory,
                 });
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)

@@ -42,6 +42,7 @@ internal sealed class Receiving : IDisposable
             };
             var received = await call.Lease.Client.ReceiveOnceAsync(queue.Topic, options, limit, wait, call.Aborted);
             records = received.ConvertAll(static one => one.Leased);
+            await call.Memory.HoldAsync(call.Lease.Client, queue.Topic, records);
             await FillAsync(call, queue, options, records, limit);
             if (attempt is not null && records.Count > 0)
             {
@@ -58,14 +59,15 @@ internal sealed class Receiving : IDisposable
 
     /// <summary>
     /// A long poll asks for few bytes, because the broker reserves them while it waits. If that has cut the batch
-    /// short, this adds the messages that are ready.
+    /// short, this adds the messages that are ready, as far as the broker has memory for them.
     /// </summary>
     private static async Task FillAsync(
         AwsCall call, Queue queue, ReceiverOptions options, List<LeasedRecord> records, int limit)
     {
         var added = BytesOf(records);
         while (added >= ResponseBytesMax / 2 && records.Count < limit && options.Lease > TimeSpan.Zero
-            && BytesOf(records) < Batch.EntriesMax * QueueAttributes.MessageBytesMax)
+            && BytesOf(records) < Batch.EntriesMax * QueueAttributes.MessageBytesMax
+            && call.Memory.TryHold(BytesOf(records) + ResponseBytesMax))
         {
             List<ReceivedRecord> more;
             try

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.Consuming;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Text;
 
@@ -13,6 +14,9 @@ internal sealed record ApiCall(ClientLease Lease, TimeProvider Time, Cancellatio
 
     /// <summary>Resolves the queue names of a body or a query. Those of the path are resolved already.</summary>
     public required RequestNames Names { get; init; }
+
+    /// <summary>Counts the large records of the response until it is written.</summary>
+    public required LargeResponses.Share Memory { get; init; }
 
     public ClusterLogClient Client => Lease.Client;
 

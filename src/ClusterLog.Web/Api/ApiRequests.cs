@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
@@ -16,6 +17,8 @@ namespace ClusterLog.Web.Api;
 internal sealed class ApiRequests(
     RequestDelegate next, ClientPool pool, JsonBodies bodies, ILocalBroker broker, TimeProvider time)
 {
+    private readonly LargeResponses _responses = new();
+
     public Task InvokeAsync(HttpContext context) =>
         context.Request.Path.StartsWithSegments(ApiSetup.Root) && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);
 
@@ -79,7 +82,13 @@ internal sealed class ApiRequests(
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
-        var call = new ApiCall(lease, time, aborted.Token) { WasRecovered = broker.WasRecovered, Names = names };
+        using var memory = _responses.Open();
+        var call = new ApiCall(lease, time, aborted.Token)
+        {
+            WasRecovered = broker.WasRecovered,
+            Names = names,
+            Memory = memory,
+        };
         context.Features.Set(call);
         try
         {

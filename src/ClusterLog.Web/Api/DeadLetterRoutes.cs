@@ -32,7 +32,7 @@ internal static class DeadLetterRoutes
             next = isRouted ? $"{letter.Topic}:{letter.Offset.Value + 1}" : $"{letter.Offset.Value + 1}";
             return letter;
         });
-        var hasMore = await RecordJson.FillAsync(records, letters, Require.Limit(limit));
+        var hasMore = await RecordJson.FillAsync(call, records, letters, Require.Limit(limit));
         return new(records, hasMore ? next : null);
     }
 

@@ -49,6 +49,7 @@ internal static class QueueRoutes
         };
         var (credit, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
         var received = await call.Client.ReceiveOnceAsync(subscription, options, credit, wait, call.Aborted);
+        await call.Memory.HoldAsync(call.Client, subscription, received.ConvertAll(static one => one.Leased));
         return new(received.ConvertAll(one => new Delivery(
             Receipt.Of(subscription, one.Leased), one.LeasedUntil.UtcDateTime, one.Leased.Deliveries, one.Leased.Failures, new(one.Leased.Record))));
     }

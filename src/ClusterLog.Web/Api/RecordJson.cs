@@ -44,13 +44,15 @@ internal sealed class RecordJson(ConsumedRecord source)
     public string? MessageId => source.MessageId;
 
     /// <summary>Adds records. True if it stopped at the limit or at <see cref="ResponseBytesMax"/>.</summary>
-    public static async Task<bool> FillAsync(List<RecordJson> taken, IAsyncEnumerable<ConsumedRecord> records, int limit)
+    public static async Task<bool> FillAsync(
+        ApiCall call, List<RecordJson> taken, IAsyncEnumerable<ConsumedRecord> records, int limit)
     {
         var bytes = 0;
         await foreach (var record in records)
         {
+            call.Memory.Hold(bytes += record.PayloadBytes);
             taken.Add(new(record));
-            if (taken.Count == limit || (bytes += record.PayloadBytes) >= ResponseBytesMax)
+            if (taken.Count == limit || bytes >= ResponseBytesMax)
             {
                 return true;
             }

@@ -78,7 +78,7 @@ internal static class RecordRoutes
         List<RecordJson> records = [];
         try
         {
-            await RecordJson.FillAsync(records, call.Client.ConsumeAsync(options, either.Token), limit);
+            await RecordJson.FillAsync(call, records, call.Client.ConsumeAsync(options, either.Token), limit);
             return records;
         }
         catch (OperationCanceledException) when (!call.Aborted.IsCancellationRequested)
@@ -100,7 +100,9 @@ internal static class RecordRoutes
         var binary = keyBase64?.Replace(' ', '+') is not { } text ? null
             : Base64.IsValid(text) ? Convert.FromBase64String(text) : throw new ArgumentException("keyBase64 is not Base64.");
         var bytes = NewRecord.BytesOf(key, binary, nameof(key)) ?? throw new ArgumentException("Give the query parameter key or keyBase64.");
-        return await call.Client.GetAsync(topic, bytes, call.Aborted) is { } record
+        var found = await call.Client.GetAsync(topic, bytes, call.Aborted);
+        call.Memory.Hold(found?.PayloadBytes ?? 0);
+        return found is { } record
             ? TypedResults.Ok(new RecordJson(record))
             : new Problem(StatusCodes.Status404NotFound, "UnknownKey", $"Topic '{topic}' has no record with this key.");
     }

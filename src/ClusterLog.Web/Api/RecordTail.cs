@@ -37,6 +37,8 @@ internal sealed class RecordTail(ApiCall call, RecordCursor cursor, JsonSerializ
         await using var records = call.Client.ConsumeAsync(cursor.ToOptions(), call.Aborted).GetAsyncEnumerator(call.Aborted);
         while (await KeepAliveAsync(response, records.MoveNextAsync().AsTask()))
         {
+            using var memory = call.Memory;
+            memory.Hold(records.Current.PayloadBytes);
             var record = new RecordJson(records.Current);
             cursor.Advance(record);
             await response.WriteAsync($"id: {cursor}\ndata: {JsonSerializer.Serialize(record, json)}\n\n", call.Aborted);

@@ -81,7 +81,7 @@ internal static class SubscriptionRoutes
             }
 
             items.Add(new(one.State, one.Deliveries, one.Failures, one.At, one.Reason, new(one.Record)));
-            bytes += one.Record.PayloadBytes;
+            call.Memory.Hold(bytes += one.Record.PayloadBytes);
         }
 
         return new(items, IsTruncated: false);
