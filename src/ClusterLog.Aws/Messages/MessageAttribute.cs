@@ -68,7 +68,10 @@ internal sealed record MessageAttribute(string Name, string Type, ReadOnlyMemory
         }
 
         var isBinary = type.StartsWith("Binary", StringComparison.Ordinal);
-        var attribute = new MessageAttribute(name, type, isBinary ? input["BinaryValue"].Bytes : MessageText.Encode(input["StringValue"].Text ?? ""));
+        var value = isBinary ? input["BinaryValue"].Bytes
+            : isSns ? Encoding.UTF8.GetBytes(input["StringValue"].Text ?? "")
+            : MessageText.Encode(input["StringValue"].Text ?? "");
+        var attribute = new MessageAttribute(name, type, value);
         var problem = !IsType(type) ? "has an invalid message attribute type, the set of supported type prefixes is Binary, Number, and String"
             : IsReserved(name, isSns) ? "has a reserved prefix"
             : input["StringListValues"].Items().Count + input["BinaryListValues"].Items().Count > 0 ? "has list values, which are not supported"

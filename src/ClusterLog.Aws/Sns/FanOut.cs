@@ -13,8 +13,8 @@ namespace ClusterLog.Aws.Sns;
 
 /// <summary>
 /// Stores one request's copies. As in SNS, a copy that its destination refuses goes to the subscription's dead-letter
-/// queue or is dropped. A restore, a missing right or another tenant's limit fails the publisher, but only if no copy
-/// was stored. The limit of the topic's own tenant always does.
+/// queue or is dropped. A restore, a missing right, a record limit or another tenant's limit fails the publisher, but
+/// only if no copy was stored. The limit of the topic's own tenant always does.
 /// </summary>
 internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates certificates)
 {
@@ -44,6 +44,11 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         if (!topic.IsFifo && routes.Exists(static route => route.Exists(static one => !one.IsRaw)))
         {
             _key = await certificates.GetKeyAsync(call.Aborted);
+        }
+
+        foreach (var (notification, route) in notifications.Zip(routes))
+        {
+            HttpQueue.CheckEnvelopeSizes(call, notification, route, _key);
         }
 
         List<Task> results = [];
@@ -127,6 +132,11 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             call.AuthorizeStored(denied, AclOperation.Write);
             throw new AwsException("ServiceUnavailable", "No queue stored the message: rights have changed.", 503);
         }
+
+        if (outcomes.Any(static one => one is { Refusal: DropReason.TooLarge, IsByAttributes: false }))
+        {
+            throw AwsException.Invalid("No queue stored the message: it exceeds a subscribed queue's record limit.");
+        }
     }
 
     private async ValueTask<CopyPath> PrepareAsync(string target)
@@ -154,7 +164,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
     {
         var (message, bytes) = (notification.CopyFor(call, subscription, _key), notification.BytesFor(subscription));
         var first = subscription.QueueName is { } name
-            ? await SendAsync(subscription, name, message, bytes)
+            ? await SendAsync(subscription, name, message, bytes, isLetter: false)
             : new(subscription.Destination, await StoreAsync(
                 subscription, HttpQueue.ToRecord(call, topic, subscription, "Notification", notification.Id, message)));
         if (first.Refusal is not { } reason)
@@ -163,7 +173,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         }
 
         Outcome[] attempts = subscription is { QueueName: not null, DeadLetterQueue: { } letters }
-            ? [first, await SendAsync(subscription, letters, message, bytes)]
+            ? [first, await SendAsync(subscription, letters, message, bytes, isLetter: true)]
             : [first];
         if (attempts[^1].Refusal is not null)
         {
@@ -173,17 +183,18 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         return attempts;
     }
 
-    private async Task<Outcome> SendAsync(Subscription subscription, string name, QueueMessage message, int bytes)
+    private async Task<Outcome> SendAsync(
+        Subscription subscription, string name, QueueMessage message, int bytes, bool isLetter)
     {
         var queue = Queue.FindDestination(call, name);
         if (FindRefusal(queue, bytes) is { } reason)
         {
-            return new(queue?.Topic ?? QueueNames.Of(name), reason);
+            return new(queue?.Topic ?? QueueNames.Of(name), reason, IsByAttributes: true);
         }
 
         var record = queue!.ToRecord(message, Guid.NewGuid().ToString(), call.Lease.User);
-        return new(
-            queue.Topic, await StoreAsync(subscription, record with { MessageId = DeduplicationId(queue, message) }));
+        var id = DeduplicationId(queue, message, isLetter ? subscription : null);
+        return new(queue.Topic, await StoreAsync(subscription, record with { MessageId = id }));
     }
 
     private DropReason? FindRefusal(Queue? queue, int bytes)
@@ -192,7 +203,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         {
             return queue is null ? DropReason.Missing
                 : queue.Number("DelaySeconds") > DelaySecondsMax ? DropReason.Invalid
-                : !queue.AllowedTopics.Allows(topic.Name) ? DropReason.Rejected
+                : !queue.Policy.AllowsTopic(topic.Name) ? DropReason.Rejected
                 : bytes > queue.Number("MaximumMessageSize") ? DropReason.TooLarge
                 : null;
         }
@@ -262,18 +273,22 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
     }
 
     /// <summary>
-    /// Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart.
+    /// Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart,
+    /// and a dead-letter queue the subscriptions that failed.
     /// </summary>
-    private string? DeduplicationId(Queue queue, QueueMessage message)
+    private string? DeduplicationId(Queue queue, QueueMessage message, Subscription? failed)
     {
         var isPerQueue = queue["DeduplicationScope"] == "queue";
         var id = topic.Definition.Get("FifoThroughputScope") == "MessageGroup" && !isPerQueue
             ? message.DeduplicationIdInGroup
             : message.DeduplicationId;
-        return id is null || isPerQueue ? id : MessageText.Sha256($"{topic.Name}\n{id}");
+        return id is null || (isPerQueue && failed is null)
+            ? id
+            : MessageText.Sha256($"{failed?.Name ?? topic.Name}\n{id}");
     }
 
     /// <param name="Topic">The topic that was to store the copy.</param>
     /// <param name="Refusal">Null if it did.</param>
-    private readonly record struct Outcome(string Topic, DropReason? Refusal);
+    /// <param name="IsByAttributes">Whether the queue's attributes refused it, as they would in SQS.</param>
+    private readonly record struct Outcome(string Topic, DropReason? Refusal, bool IsByAttributes = false);
 }

@@ -17,6 +17,12 @@ internal static class HttpQueue
     /// <summary>As in SNS, only queues can subscribe to a topic with larger messages.</summary>
     private const int MessageBytesMax = 256 << 10;
 
+    /// <summary>The queue has the default record limit. The rest is for the headers.</summary>
+    private const int EnvelopeBytesMax = 1000 << 10;
+
+    /// <summary>JSON writes a control character as six bytes. The envelope's own fields count as two more.</summary>
+    private const int GrowthMax = 8;
+
     public static string NameOf(Subscription subscription) => subscription.Destination;
 
     /// <summary>Creates or updates it. Without <paramref name="deadLetters"/>, failed notifications go to the topic <c>sns.NAME.dead</c>.</summary>
@@ -98,6 +104,27 @@ internal static class HttpQueue
             throw AwsException.Invalid(
                 $"Invalid parameter: A topic with a MaximumMessageSize above {MessageBytesMax} can have only SQS "
                 + "subscriptions");
+        }
+    }
+
+    /// <summary>Refuses a message whose envelope the queue of an HTTP subscription could not store.</summary>
+    public static void CheckEnvelopeSizes(
+        AwsCall call, Notification notification, List<Subscription> route, SigningKey? key)
+    {
+        if (notification.Message.Bytes <= EnvelopeBytesMax / GrowthMax)
+        {
+            return;
+        }
+
+        foreach (var subscription in route)
+        {
+            if (subscription.QueueName is null
+                && notification.CopyFor(call, subscription, key).Body.Length > EnvelopeBytesMax)
+            {
+                throw AwsException.Invalid(
+                    $"Invalid parameter: Message too long. Escaped as JSON, it exceeds the {EnvelopeBytesMax} bytes "
+                    + "that an HTTP subscription takes.");
+            }
         }
     }
 

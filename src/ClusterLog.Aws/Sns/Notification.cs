@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
@@ -20,7 +21,10 @@ internal sealed class Notification
     public Notification(Topic topic, Parameters input, string? trace)
     {
         _topic = topic;
-        var (body, id) = (MessageText.Encode(input["Message"].Required), MessageText.Id(input["MessageDeduplicationId"]));
+
+        // Unlike SQS, SNS takes any Unicode text.
+        var body = Encoding.UTF8.GetBytes(input["Message"].Required);
+        var id = MessageText.Id(input["MessageDeduplicationId"]);
         Message = new(body, MessageAttribute.ReadAll(input["MessageAttributes"], AttributesMax, isSns: true))
         {
             Trace = trace,
@@ -109,7 +113,7 @@ internal sealed class Notification
 
         foreach (var body in bodies.Members().Where(static one => one.IsText))
         {
-            _bodies[body.Name] = MessageText.Encode(body.Required);
+            _bodies[body.Name] = Encoding.UTF8.GetBytes(body.Required);
         }
     }
 

@@ -26,8 +26,6 @@ internal sealed record Queue(CatalogEntry Entry, Definition Definition)
 
     public AwsAccessPolicy Policy { get; } = AwsAccessPolicy.Parse(Definition.Get("Policy"));
 
-    public SourcePolicy AllowedTopics => field ??= new(Policy.Topics);
-
     public string this[string attribute] => Definition.Get(attribute, QueueAttributes.Default(attribute, IsFifo));
 
     public static bool IsFifoName(string name) => name.EndsWith(".fifo", StringComparison.Ordinal);

@@ -3,7 +3,7 @@ using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Aws.Sqs;
 
-/// <summary>Which queues may dead-letter into a queue, or which SNS topics may deliver to it. An empty policy allows all.</summary>
+/// <summary>Which queues may dead-letter into a queue. An empty policy allows all.</summary>
 internal sealed class SourcePolicy(IEnumerable<string> patterns)
 {
     private readonly List<GlobPattern> _patterns = [.. patterns.Select(static pattern => new GlobPattern(pattern))];

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
-using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Aws.Wire;
 
@@ -40,49 +38,7 @@ internal sealed class Reply
     public ReadOnlyMemory<byte> ToJson()
     {
         var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, JsonText.WriterOptions))
-        {
-            Write(json, this);
-        }
-
+        JsonReply.Write(buffer, this);
         return buffer.WrittenMemory;
-    }
-
-    private static void Write(Utf8JsonWriter json, object value)
-    {
-        switch (value)
-        {
-            case string text:
-                json.WriteStringValue(text);
-                break;
-            case ReadOnlyMemory<byte> utf8:
-                json.WriteStringValue(utf8.Span);
-                break;
-            case long number:
-                json.WriteNumberValue(number);
-                break;
-            case bool flag:
-                json.WriteBooleanValue(flag);
-                break;
-            case Reply reply:
-                json.WriteStartObject();
-                foreach (var (name, member) in reply.Members)
-                {
-                    json.WritePropertyName(name);
-                    Write(json, member);
-                }
-
-                json.WriteEndObject();
-                break;
-            default:
-                json.WriteStartArray();
-                foreach (var item in (IEnumerable<object>)value)
-                {
-                    Write(json, item);
-                }
-
-                json.WriteEndArray();
-                break;
-        }
     }
 }

@@ -1,20 +1,20 @@
+using ClusterLog.Protocol.Text;
+
 namespace ClusterLog.Protocol.Routing;
 
 /// <summary>
 /// What the cluster enforces of the IAM policy of a queue or topic. An Allow statement gives nobody access, which only
 /// ACLs do. A Deny statement must be enforced, so one that cannot be is refused.
 /// </summary>
-/// <param name="Topics">Patterns for the SNS topics that may deliver to the queue.</param>
+/// <param name="Grants">The statements that let SNS topics deliver to the queue. Null if any topic may.</param>
 /// <param name="RequiresTls">Whether it denies requests without TLS.</param>
-internal sealed record AwsAccessPolicy(IReadOnlyList<string> Topics, bool RequiresTls)
+internal sealed record AwsAccessPolicy(SnsGrant[]? Grants, bool RequiresTls)
 {
-    private const string AnyTopic = "*";
-
     /// <exception cref="FormatException">It is malformed, or it is refused.</exception>
     public static AwsAccessPolicy Parse(string json)
     {
         var statements = PolicyJson.Parse("Policy", json).Only("Version", "Id", "Statement")["Statement"].Items;
-        List<string> topics = [];
+        List<SnsGrant> grants = [];
         var requiresTls = false;
         foreach (var statement in statements)
         {
@@ -24,7 +24,11 @@ internal sealed record AwsAccessPolicy(IReadOnlyList<string> Topics, bool Requir
             switch (statement["Effect"].Text)
             {
                 case "Allow":
-                    topics.AddRange(TopicsOf(statement));
+                    if (SnsGrant.Of(statement) is { } grant)
+                    {
+                        grants.Add(grant);
+                    }
+
                     break;
                 case "Deny" when DeniesOnlyPlaintext(statement):
                     requiresTls = true;
@@ -39,43 +43,34 @@ internal sealed record AwsAccessPolicy(IReadOnlyList<string> Topics, bool Requir
         }
 
         // Statements about other senders leave SNS as it is without a policy. A policy without any allows nothing.
-        var isOpen = json.Length == 0 || (statements.Count > 0 && topics.Count == 0);
-        return new(isOpen ? [AnyTopic] : topics, requiresTls);
+        var isOpen = json.Length == 0 || (statements.Count > 0 && grants.Count == 0);
+        return new(isOpen ? null : [.. grants], requiresTls);
     }
 
-    private static IEnumerable<string> TopicsOf(PolicyJson statement)
+    /// <summary>Also refuses a condition on SNS deliveries that cannot be evaluated, which would drop them.</summary>
+    public static AwsAccessPolicy ParseForQueue(string json)
     {
-        if (!statement["Action"].Texts.Exists(CoversSending))
-        {
-            return [];
-        }
-
-        var sources = statement["Condition"].Members
-            .Where(static test => !test.Name.Contains("Not", StringComparison.Ordinal) && test.Name != "Null")
-            .SelectMany(static test => test.Members)
-            .Where(static key => key.Name.Equals("aws:SourceArn", StringComparison.OrdinalIgnoreCase))
-            .SelectMany(static key => key.Texts)
-            .ToList();
-        if (sources.Count > 0)
-        {
-            return sources.Select(TopicIn).OfType<string>();
-        }
-
-        var principal = statement["Principal"];
-        var names = principal.IsObject ? principal.Members.SelectMany(static kind => kind.Texts) : principal.Texts;
-        return names.Any(static name => name is "*" or "sns.amazonaws.com") ? [AnyTopic] : [];
+        var policy = Parse(json);
+        return policy.Grants?.Select(static grant => grant.UnknownCondition).OfType<string>().FirstOrDefault()
+            is { } condition
+            ? throw new AwsRefusalException(
+                $"The condition {PrintableText.Shorten(condition)} cannot be evaluated in a Policy statement that lets "
+                + "SNS deliver. Select topics by their ARNs in aws:SourceArn.")
+            : policy;
     }
 
-    private static bool CoversSending(string action) =>
-        new Patterns.GlobPattern(action.ToUpperInvariant()).Matches("SQS:SENDMESSAGE");
-
-    // A cluster has one namespace, so the region and account do not count. Null for the ARN of another service.
-    private static string? TopicIn(string arn) => arn.Split(':', 6) switch
+    public bool AllowsTopic(string topic)
     {
-        ["arn", _, "sns" or "*", _, _, var name] => name.Replace('?', '*'),
-        ["*"] or ["arn", "*"] or ["arn", _, "*"] or ["arn", _, "sns", .., "*"] => AnyTopic,
-        _ => null,
-    };
+        foreach (var grant in Grants ?? [])
+        {
+            if (grant.Allows(topic))
+            {
+                return true;
+            }
+        }
+
+        return Grants is null;
+    }
 
     private static bool DeniesOnlyPlaintext(PolicyJson statement) =>
         statement["Condition"].Members.ToList() is [{ Name: "Bool" or "BoolIfExists" } test]

@@ -26,7 +26,7 @@ internal static class AwsAttributes
         // The gateway validates these two, because they name other queues.
         ["RedrivePolicy"] = new(Honored, AnyText),
         ["RedriveAllowPolicy"] = new(Honored, AnyText),
-        ["Policy"] = new(Honored, CheckedBy(AwsAccessPolicy.Parse)),
+        ["Policy"] = new(Honored, CheckedBy(AwsAccessPolicy.ParseForQueue)),
         ["SqsManagedSseEnabled"] = new(StoredIfEncrypted, Flag, "false"),
         ["KmsMasterKeyId"] = new(StoredIfEncrypted, AnyText),
         ["KmsDataKeyReusePeriodSeconds"] = new(Stored, EmptyOr(Between(60, 86_400))),

@@ -11,6 +11,7 @@ public sealed class PolicyTests(AwsCluster aws)
 {
     private const string Allow = "'Effect':'Allow','Action':'sqs:SendMessage','Principal':";
     private const string FromSns = Allow + "{'Service':'sns.amazonaws.com'}";
+    private const string When = FromSns + ",'Condition':{";
     private const string Sales = "{'aws:SourceArn':'arn:aws:sns:r:0:sales'}";
     private const string DenyPlaintext = "'Effect':'Deny','Condition':{'Bool':{'aws:SecureTransport':'false'}}";
 
@@ -21,15 +22,23 @@ public sealed class PolicyTests(AwsCluster aws)
     [InlineData(FromSns, "*", true)]
     [InlineData(Allow + "'*','Condition':{'ArnLike':" + Sales + "}", "sales", true)]
     [InlineData(FromSns + ",'Condition':{'ForAllValues:ArnEquals':" + Sales + "}", "sales", false)]
-    [InlineData(FromSns + ",'Condition':{'ArnEquals':" + Sales + ",'StringEquals':{'a':'0'}}", "sales", false)]
+    [InlineData(When + "'ArnEquals':" + Sales + ",'StringEquals':{'aws:SourceAccount':'0'}}", "sales", false)]
+    [InlineData(When + "'ArnNotEquals':" + Sales + "}", "salt other", false)]
+    [InlineData(When + "'ArnNotLikeIfExists':{'aws:SourceArn':['arn:aws:sns:*:*:s*']}}", "other", false)]
+    [InlineData(When + "'ArnLike':{'aws:SourceArn':'arn:aws:sns:r:0:s*'},'ArnNotLike':" + Sales + "}", "salt", false)]
+    [InlineData(When + "'ArnLike':{'aws:SourceArn':'arn:aws:sns:r:0:sal?'}}", "salt", false)]
+    [InlineData(Allow + "'*','Condition':{'IpAddress':{'aws:SourceIp':'10.0.0.0/8'}}", "", false)]
     [InlineData(Allow + "'*','Condition':{'ArnLike':{'aws:SourceArn':'arn:aws:s3:::bucket'}}", "*", false)]
     [InlineData(Allow + "{'AWS':'1'}},{" + FromSns + ",'Condition':{'ArnLike':" + Sales + "}", "sales", false)]
     [InlineData(DenyPlaintext, "*", false)]
-    public void Parse_Statements_AllowTheirTopics(string statements, string topic, bool isLegacy)
+    public void Parse_Statements_AllowTheirTopics(string statements, string allowed, bool isLegacy)
     {
         var json = PolicyOf(statements);
+        string[] topics = ["sales", "salt", "other"];
 
-        Assert.Equal([topic], AwsAccessPolicy.Parse(json).Topics);
+        var found = topics.Where(AwsAccessPolicy.ParseForQueue(json).AllowsTopic);
+
+        Assert.Equal(allowed == "*" ? "sales salt other" : allowed, string.Join(' ', found));
         Assert.Equal(isLegacy, LegacyPolicy.IsReadable(json));
     }
 
@@ -39,6 +48,20 @@ public sealed class PolicyTests(AwsCluster aws)
     [InlineData("'Effect':'Deny','Condition':{'NotIpAddress':{'aws:SourceIp':'10.0.0.0/8'}}")]
     public void Parse_DenialThatCannotBeEnforced_IsRefused(string statement) =>
         Assert.Throws<AwsRefusalException>(() => AwsAccessPolicy.Parse(PolicyOf(statement)));
+
+    [Theory]
+    [InlineData("'ArnEquals':" + Sales + ",'StringEquals':{'a':'0'}")]
+    [InlineData("'DateLessThan':{'aws:CurrentTime':'2020-01-01T00:00:00Z'}")]
+    [InlineData("'StringNotEquals':{'aws:SourceAccount':'0'}")]
+    [InlineData("'StringNotLike':{'aws:SourceArn':'*sales'}")]
+    [InlineData("'Null':{'aws:SourceArn':'true'}")]
+    public void Parse_ConditionThatCannotBeEvaluated_IsRefusedOnQueuesAndAllowsNoTopic(string condition)
+    {
+        var json = PolicyOf(When + condition + "}");
+
+        Assert.Throws<AwsRefusalException>(() => AwsAccessPolicy.ParseForQueue(json));
+        Assert.False(AwsAccessPolicy.Parse(json).AllowsTopic("sales"));
+    }
 
     [Fact]
     public void Of_TopicAndSubscription_TakesEachPartFromTheSubscriptionIfItMay()

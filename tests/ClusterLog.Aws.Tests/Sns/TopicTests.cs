@@ -126,6 +126,13 @@ public sealed class TopicTests(AwsCluster aws)
         var arn = (await aws.Sns[0].ListSubscriptionsByTopicAsync(topic, Token)).Subscriptions[0].SubscriptionArn;
         await aws.Sns[0].SetSubscriptionAttributesAsync(arn, Redrive(dead).Name, Redrive(dead).Value, Token);
 
+        await aws.Sns[0].SetSubscriptionAttributesAsync(arn, "RawMessageDelivery", "false", Token);
+        var escapes = new string('\u001b', 200_000);
+        var unfit = await Assert.ThrowsAsync<InvalidParameterException>(
+            () => aws.Sns[2].PublishAsync(topic, escapes, Token));
+        Assert.Contains("an HTTP subscription", unfit.Message, StringComparison.Ordinal);
+        await aws.Sns[0].SetSubscriptionAttributesAsync(arn, "RawMessageDelivery", "true", Token);
+
         await aws.Sns[2].PublishAsync(topic, "good", Token);
         Assert.Equal(("Notification", "good"), await NextAsync());
         MessageAttributeValue store = new() { DataType = "String", StringValue = "eu" };

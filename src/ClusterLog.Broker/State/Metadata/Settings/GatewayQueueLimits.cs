@@ -10,8 +10,8 @@ internal static class GatewayQueueLimits
     private const string AmqpKind = "amqp.queue";
     private const string SqsKind = "sqs.queue";
 
-    /// <summary>SQS's 1 MiB can triple in the JSON envelope of an SNS notification.</summary>
-    private const int SqsRecordBytesMax = 4 << 20;
+    /// <summary>An SNS message of 1 MiB of control characters takes 6 MiB in its JSON envelope.</summary>
+    private const int SqsRecordBytesMax = 8 << 20;
 
     /// <summary>The kinds of the catalog entries that define such queues.</summary>
     public static IReadOnlyList<string> Kinds { get; } = [AmqpKind, SqsKind];
