@@ -61,11 +61,15 @@ internal sealed class PolicySet
     public QueuePolicies Select(QueueName name, QueueDefinition queue, Func<StoredPolicy, bool> mayApply)
     {
         // A stream's limits are settings of its topic, which policies do not change.
-        var kind = queue.Type == QueueDefinition.Classic ? Policy.ClassicQueues : Policy.QuorumQueues;
         return queue.IsStream ? default : new(Find(_regular, queue.Policy), Find(_operator, queue.OperatorPolicy));
 
         StoredPolicy? Find(StoredPolicy[] policies, PolicyMark? applied) => Array.Find(
-            policies, one => one.Policy.Matches(name.Name, kind) && (one.Policy.Mark == applied || mayApply(one)));
+            policies, one => Matches(one.Policy) && (one.Policy.Mark == applied || mayApply(one)));
+
+        // Release 0.2.0 did not store the type, so its queues can be either.
+        bool Matches(Policy policy) =>
+            (queue.Type != QueueDefinition.Quorum && policy.Matches(name.Name, Policy.ClassicQueues))
+            || (queue.Type != QueueDefinition.Classic && policy.Matches(name.Name, Policy.QuorumQueues));
     }
 
     /// <inheritdoc cref="Select(QueueName, QueueDefinition, Func{StoredPolicy, bool})"/>

@@ -11,10 +11,12 @@ internal static class QueueSettings
             queue.DeliveryLimit is { } limit ? Math.Min(limit, QueueDefinition.CountedDeliveriesMax) + 1 : 0;
         var (records, bytes) = queue.IsStream ? (null, null) : (Depth(queue.MaxLength), Depth(queue.MaxLengthBytes));
 
+        // The subscription's TTL also covers the backlog, so a policy's TTL goes only into each new record.
         // Without room, a message lives only as long as it takes to reach a waiting consumer.
+        var declared = queue.WithPolicy([]);
         var ttl = queue is { HasNoRoom: true, RejectsPublish: false, IsStream: false }
-            ? queue.TtlOf(QueueDefinition.ZeroTtlMs)
-            : queue.MessageTtl;
+            ? declared.TtlOf(QueueDefinition.ZeroTtlMs)
+            : declared.MessageTtl;
         return Present(
             (SubscriptionSetting.Requeue, "offset"),
             (SubscriptionSetting.Backoff, 0),

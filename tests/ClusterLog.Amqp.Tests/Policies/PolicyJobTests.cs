@@ -42,6 +42,20 @@ public sealed class PolicyJobTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    public async Task MessageTtl_ExpiresNewMessages_AndKeepsTheBacklog()
+    {
+        await Task.WhenAll(One.DeclareAsync("q"), Two.DeclareAsync("dead"));
+        await One.FillAsync("q", "ab");
+        await PutAsync("message-ttl=1 dead-letter-exchange= dead-letter-routing-key=dead", "^q$");
+        await UntilAsync("q", queue => queue.MessageTtl == 1);
+
+        await One.SendAsync("q", "c");
+
+        Assert.Equal("c", (await (await Two.ListenAsync("dead")).NextAsync()).Body);
+        Assert.Equal("ab", await One.DrainAsync("q"));
+    }
+
+    [Fact]
     public async Task Declaration_RacingWithChanges_EndsWithTheLastPolicy()
     {
         var declared = One.DeclareAsync("q");

@@ -80,6 +80,33 @@ public sealed class PolicyTests
     }
 
     [Theory]
+    [InlineData("max-length=1", Policy.ClassicQueues)]
+    [InlineData("max-length=1", Policy.QuorumQueues)]
+    [InlineData("max-length=1 ha-mode=all", Policy.Queues)]
+    [InlineData("max-length=1 delivery-limit=3", Policy.Queues)]
+    public void Select_ForAQueueOfRelease020_TakesAPolicyOfEitherType(string definition, string applyTo)
+    {
+        var queue = new QueueDefinition(Durable: true, Exclusive: false, AutoDelete: false);
+
+        var applied = SetOf(PolicyOf(definition, applyTo: applyTo)).Select(new("q"), queue, _ => true).ApplyTo(queue);
+
+        Assert.Equal((1, null), (applied.MaxLength, applied.Type));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("x-message-ttl=60000")]
+    public void MessageTtl_LimitsNewMessages_AndLeavesTheSubscriptionAlone(string arguments)
+    {
+        var queue = QueueOf(arguments);
+
+        var applied = queue.WithPolicy(TableOf("message-ttl=5"));
+
+        Assert.Equal(5, applied.TtlOf(expiration: null));
+        Assert.Equal(queue.ToSettings(), applied.ToSettings());
+    }
+
+    [Theory]
     [InlineData("max-length=5", "max-length=9", "max-length=5")]
     [InlineData("max-length=9", "max-length=5 expires=1", "max-length=5 expires=1")]
     [InlineData("delivery-limit=-1", "delivery-limit=5", "delivery-limit=5")]

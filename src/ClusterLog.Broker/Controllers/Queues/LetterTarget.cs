@@ -25,7 +25,8 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
         return new(queue.Name, partition, declared?.MaxPriority ?? 0, declared?.MessageTtl)
         {
             Type = declared?.Type,
-            PassesOn = queue.Settings.Policy is { TtlMs: > 0, DeadLettersDiscards: true },
+            PassesOn = queue.Settings.Policy is { DeadLettersDiscards: true } policy
+                && (policy.TtlMs > 0 || declared?.MessageTtl is not null),
             IsTemporary = declared is { Exclusive: true } or { AutoDelete: true },
         };
     }
