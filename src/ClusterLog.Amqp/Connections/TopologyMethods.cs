@@ -137,7 +137,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         name = name.Length > 0 ? name : isPassive ? _lastDeclared : QueueDeclarations.NewName("amq.gen-");
         if (!isPassive)
         {
-            var definition = new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments);
+            var definition = new QueueDefinition(isDurable, isExclusive, autoDelete)
+                .With(arguments, host.DefaultQueueType);
             host.Mentioned.Add(name);
             host.Mentioned.Add(definition.DeadLetterExchange);
             await queues.DeclareAsync(name, definition, connection.Closing);

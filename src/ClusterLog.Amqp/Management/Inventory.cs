@@ -1,7 +1,9 @@
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Amqp.Management;
 
@@ -33,10 +35,18 @@ internal static class Inventory
     [
         .. queues.Select(static queue => queue.VirtualHost)
             .Concat(routes.Select(VirtualHostOf).OfType<string>())
+            .Concat(ConfiguredHosts(call))
             .Append(call.VirtualHostName ?? QueueNames.DefaultVirtualHost)
             .Distinct()
             .Order(StringComparer.Ordinal),
     ];
+
+    private static IEnumerable<string> ConfiguredHosts(ManagementCall call) =>
+        from entry in call.Broker.Catalog.List(PolicyEntries.HostKind)
+        let host = VirtualHostDefinition.Of(entry)
+        where host is not null && call.Covers(host.Name)
+        where call.Broker.Allows(call.Lease.Caller, entry.Key.Type, entry.Key.Resource, AclOperation.Describe)
+        select host.Name;
 
     private static string? VirtualHostOf(RouteDefinition route) => route switch
     {

@@ -40,7 +40,7 @@ internal static class ManagementRoutes
 
         new("GET", "vhosts", VirtualHostResource.ListAsync),
         new("GET", "vhosts/{vhost}", VirtualHostResource.GetAsync),
-        new("PUT", "vhosts/{vhost}", VirtualHostResource.Put),
+        new("PUT", "vhosts/{vhost}", VirtualHostResource.PutAsync),
 
         new("GET", "connections", ConnectionResource.ListConnections) { IsLocal = true },
         new("GET", "connections/{connection}", ConnectionResource.GetConnection) { IsLocal = true },

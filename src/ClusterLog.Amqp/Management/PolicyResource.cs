@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -69,10 +70,23 @@ internal sealed class PolicyResource(bool isOperator)
         json["effective_policy_definition"] = FieldJson.ToJson(definition);
     }
 
+    /// <summary>Changes an entry that needs the rights of a policy, and waits until this broker has it.</summary>
+    public static async Task CommitAsync(ManagementCall call, CatalogChange change)
+    {
+        try
+        {
+            var version = await call.Admin.Catalog.ChangeAsync([change], call.Aborted);
+            await call.Host.UntilAsync(() => call.Broker.Version >= version, call.Aborted);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            throw PolicyRights.Denial(change.Entry.Key, error);
+        }
+    }
+
     private static async Task ChangeAsync(ManagementCall call, CatalogChange change)
     {
-        var version = await call.Admin.Catalog.ChangeAsync([change], call.Aborted);
-        await call.Host.UntilAsync(() => call.Broker.Version >= version, call.Aborted);
+        await CommitAsync(call, change);
         await call.Host.WaitForPoliciesAsync(target: null, call.Aborted);
     }
 

@@ -9,6 +9,10 @@ namespace ClusterLog.Amqp.Management;
 /// <summary>Lists, declares, purges and deletes queues.</summary>
 internal static class QueueResource
 {
+    /// <summary>RabbitMQ refuses these on a classic queue.</summary>
+    private static readonly string[] QuorumArguments =
+        ["x-delivery-limit", "x-quorum-initial-group-size", "x-dead-letter-strategy"];
+
     public static async Task<ManagementReply> ListAsync(ManagementCall call) => ManagementReply.List(
         from queue in await Inventory.QueuesAsync(call)
         let host = call.HostOf(queue.VirtualHost)
@@ -50,17 +54,17 @@ internal static class QueueResource
     }
 
     /// <summary>Without a connection to own it, the queue cannot be exclusive.</summary>
-    public static QueueDefinition Parse(string name, JsonBody body) =>
+    public static QueueDefinition Parse(string name, JsonBody body, string defaultType) =>
         ManagementRoute.RequireShort("queue", name).Length == 0 || body.Flag("exclusive", false)
             ? throw ManagementException.BadRequest("a queue that is declared here needs a name and cannot be exclusive")
             : new QueueDefinition(body.Flag("durable", true), Exclusive: false, body.Flag("auto_delete", false))
-                .With(body.Table("arguments"));
+                .With(body.Table("arguments"), defaultType);
 
     /// <summary>Returns whether the queue is new.</summary>
     public static async Task<bool> DeclareAsync(
         VirtualHost host, string name, JsonBody body, CancellationToken cancellationToken)
     {
-        var definition = Parse(name, body);
+        var definition = Parse(name, body, host.DefaultQueueType);
         host.Mentioned.Add(name);
         host.Mentioned.Add(definition.DeadLetterExchange);
         await using var queues = new QueueDeclarations(host);
@@ -80,6 +84,10 @@ internal static class QueueResource
         var host = call.HostOf(queue.VirtualHost);
         return Definition(host, queue.Name, DefinitionOf(host, queue.StoredName));
     }
+
+    /// <summary>The type to report for a queue whose declared arguments name none.</summary>
+    public static string TypeThatTakes(JsonObject arguments) =>
+        Array.Exists(QuorumArguments, arguments.ContainsKey) ? QueueDefinition.Quorum : QueueDefinition.Classic;
 
     /// <summary>The queue of the path. Unlike AMQP's methods, it finds the exclusive queues of connections.</summary>
     public static Queue Find(ManagementCall call)
@@ -111,7 +119,7 @@ internal static class QueueResource
     {
         var definition = DefinitionOf(host, stored);
         var queue = Definition(host, name, definition);
-        queue["type"] = definition.Type ?? "quorum";
+        queue["type"] = definition.Type ?? TypeThatTakes(queue["arguments"]!.AsObject());
         queue["exclusive"] = definition.Exclusive;
         queue["state"] = depth is null ? "down" : "running";
         queue["consumers"] = host.FindQueue(name) is { } found

@@ -91,8 +91,17 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     public static CatalogKey KeyOf(string subscription) => new("amqp.queue", AclResourceType.Subscription, subscription);
 
     /// <summary>Validates, stores and applies the arguments of a declaration.</summary>
-    public QueueDefinition With(FieldTable arguments)
+    /// <param name="arguments">As the client sent them.</param>
+    /// <param name="defaultType">The virtual host's. As in RabbitMQ, a temporary queue stays classic.</param>
+    public QueueDefinition With(FieldTable arguments, string defaultType = Classic)
     {
+        if (defaultType != Classic && Durable && !Exclusive && !AutoDelete
+            && arguments.Find(QueueArguments.QueueType) is { Type: '\0' or 'V' } or { Text: "undefined" })
+        {
+            arguments = FieldTable.Decode(arguments.Encode());
+            arguments[QueueArguments.QueueType] = Field.Of(defaultType);
+        }
+
         var type = arguments.Find(QueueArguments.QueueType).Text is { } given and not "undefined" ? given : Classic;
         QueueArguments.Validate(arguments, type);
         if (type == Stream && (!Durable || Exclusive || AutoDelete))

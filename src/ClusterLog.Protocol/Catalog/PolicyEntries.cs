@@ -15,6 +15,9 @@ internal static class PolicyEntries
     /// </summary>
     public const string VersionKind = "amqp.policy-version";
 
+    /// <summary>A virtual host's default queue type. It decides which policies reach new queues.</summary>
+    public const string HostKind = "amqp.vhost";
+
     /// <summary>What a policy can do to a queue: change, empty, delete or tap it, and send letters to it.</summary>
     public static IReadOnlyList<(AclResourceType Type, AclOperation Operation)> Rights { get; } =
     [
@@ -29,7 +32,7 @@ internal static class PolicyEntries
         (AclResourceType.Topic, AclOperation.Delete),
     ];
 
-    public static bool IsKind(string kind) => kind is Kind or OperatorKind or VersionKind;
+    public static bool IsKind(string kind) => kind is Kind or OperatorKind or VersionKind or HostKind;
 
     /// <summary>The resource of a virtual host's policies: its prefix, or <c>*</c> for the default one.</summary>
     public static string ScopeOfHost(string virtualHost) =>

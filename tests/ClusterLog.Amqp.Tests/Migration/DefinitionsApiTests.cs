@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Tests.Clusters;
+using ClusterLog.Protocol;
+using RabbitMQ.Client;
 
 namespace ClusterLog.Amqp.Tests.Migration;
 
@@ -66,6 +68,57 @@ public sealed class DefinitionsApiTests(SharedCluster shared) : AmqpTest(shared)
         Assert.Equal(("cap", "^q$"), ((string?)with["policy"], (string?)listed[0]!["pattern"]));
         Assert.Null(without["policy"]);
         await SendAsync(HttpMethod.Delete, path, expected: HttpStatusCode.NotFound);
+    }
+
+    [Fact]
+    public async Task DefaultQueueType_ReachesLaterDurableQueues_AndIsReportedAndExported()
+    {
+        await One.QueueDeclareAsync("before", durable: true, exclusive: false, autoDelete: false);
+        var imported = await PostAsync("definitions", $$$"""
+            {"vhosts": [{"name": "{{{Host}}}", "metadata": {"default_queue_type": "quorum"}}],
+             "queues": [{"vhost": "{{{Host}}}", "name": "imported"}],
+             "policies": [{"vhost": "{{{Host}}}", "name": "p", "pattern": "later", "apply-to": "quorum_queues",
+                           "definition": {"max-length": 5}}]}
+            """);
+        await PutHostAsync("{}");
+        await Cluster.SyncAsync();
+
+        foreach (var name in new[] { "before", "later", "later", "transient" })
+        {
+            await One.QueueDeclareAsync(name, durable: name != "transient", exclusive: false, autoDelete: false);
+        }
+
+        await Cluster.SyncAsync();
+        var export = await SendAsync(HttpMethod.Get, $"definitions/{Host}");
+        Assert.Equal(
+            ["before classic", "imported quorum", "later quorum", "transient classic"],
+            export["queues"]!.AsArray().Select(one => $"{one!["name"]} {one["arguments"]!["x-queue-type"]}").Order());
+        Assert.Equal("quorum", (string?)export["metadata"]!["default_queue_type"]);
+        Assert.Equal("p", (string?)(await SendAsync(HttpMethod.Get, $"queues/{Host}/later"))["policy"]);
+        Assert.Contains("Amqp.DefaultDeliveryLimit=20", imported["warnings"]!.ToJsonString());
+        Assert.Contains("Amqp.ConsumerTimeout=30m", imported["warnings"]!.ToJsonString());
+
+        await PutHostAsync("""{"default_queue_type": "heap"}""", HttpStatusCode.BadRequest);
+        foreach (var type in new[] { "stream", "classic" })
+        {
+            await PutHostAsync($$"""{"default_queue_type": "{{type}}"}""");
+            Assert.Equal(type, (string?)(await SendAsync(HttpMethod.Get, $"vhosts/{Host}"))["default_queue_type"]);
+        }
+
+        Task PutHostAsync(string json, HttpStatusCode expected = HttpStatusCode.NoContent) =>
+            SendAsync(HttpMethod.Put, $"vhosts/{Host}", new StringContent(json), expected);
+    }
+
+    [Fact]
+    public async Task QueueWithoutAStoredType_HasOneTypeInTheApiAndTheExport()
+    {
+        await Cluster.Client.Admin.Queues.CreateAsync(QueueNames.Of("q", Host), new());
+        await Cluster.SyncAsync();
+
+        var queue = await SendAsync(HttpMethod.Get, $"queues/{Host}/q");
+        var exported = (await SendAsync(HttpMethod.Get, $"definitions/{Host}"))["queues"]![0]!["arguments"]!;
+
+        Assert.Equal(("classic", "classic"), ((string?)queue["type"], (string?)exported["x-queue-type"]));
     }
 
     private Task<JsonNode> PostAsync(string path, string json, HttpStatusCode expected = HttpStatusCode.OK) =>

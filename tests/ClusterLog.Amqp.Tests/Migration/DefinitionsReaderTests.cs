@@ -35,6 +35,17 @@ public sealed class DefinitionsReaderTests
     }
 
     [Fact]
+    public void Read_OfAByteLimitThatCanReachAStream_Warns()
+    {
+        var (_, report) = Read("""
+            {"queues": [{"name": "s", "type": "stream"}],
+             "policies": [{"name": "p", "pattern": "s", "definition": {"max-length-bytes": 9}}]}
+            """u8.ToArray(), "target");
+
+        Assert.Contains("policies do not change streams", Assert.Single(report.Warnings));
+    }
+
+    [Fact]
     public void Read_WithSeveralProblems_NamesEach()
     {
         var json = """
@@ -99,6 +110,6 @@ public sealed class DefinitionsReaderTests
     private static (DefinitionsFile File, ImportReport Report) Read(byte[] bytes, string? host = null)
     {
         var report = new ImportReport();
-        return (new DefinitionsReader(host, report).Read(DefinitionsText.Parse(bytes)), report);
+        return (new DefinitionsReader(host, report, _ => "classic").Read(DefinitionsText.Parse(bytes)), report);
     }
 }

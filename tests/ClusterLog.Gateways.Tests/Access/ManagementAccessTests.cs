@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Management;
 
 namespace ClusterLog.Gateways.Tests.Access;
@@ -26,7 +27,7 @@ public sealed class ManagementAccessTests(AccessCluster cluster) : IClassFixture
         Of("GET nodes", "Describe Cluster *"),
         Of("GET nodes/{name}", "Describe Cluster *"),
         .. new[] { "overview", "vhosts", "vhosts/{vhost}" }.Select(static path => Open($"GET {path}", Filtered)),
-        Open("PUT vhosts/{vhost}", "It changes nothing."),
+        Open("PUT vhosts/{vhost}", "Without a default queue type it changes nothing."),
         .. new[]
         {
             "connections", "connections/{connection}/channels", "vhosts/{vhost}/connections", "channels",
@@ -76,6 +77,25 @@ public sealed class ManagementAccessTests(AccessCluster cluster) : IClassFixture
     [Theory]
     [MemberData(nameof(Operations), DisableDiscoveryEnumeration = true)]
     public Task Route_NeedsItsRights_AndRevealsNoOtherName(string name) => Table.CheckAsync(cluster, name);
+
+    [Theory]
+    [InlineData("PUT policies/shop/p", """{"pattern":"q","definition":{"expires":1}}""", "All on the prefix 'shop._.'")]
+    [InlineData("PUT vhosts/shop", """{"default_queue_type":"quorum"}""", "All on the prefix 'shop._.'")]
+    [InlineData("POST definitions", """{"vhosts":[{"name":"/","default_queue_type":"quorum"}]}""", "the name '*'")]
+    [InlineData("POST definitions/shop", """{"exchanges":[{"name":"x","type":"topic"}]}""", "topic 'x' in vhost")]
+    public async Task Refusal_SaysWhatToGrant(string route, string body, string expected)
+    {
+        var words = route.Split(' ');
+        using var request = new HttpRequestMessage(new(words[0]), $"{cluster.Gateways.ManagementUrl()}/api/{words[1]}");
+        request.Content = new StringContent(body);
+        request.Headers.Authorization = AccessCluster.Basic(AccessCluster.Stranger);
+
+        using var response = await cluster.Http.SendAsync(request, AccessCluster.Token);
+
+        var reply = JsonNode.Parse(await response.Content.ReadAsStringAsync(AccessCluster.Token))!;
+        Assert.Equal((401, "not_authorised"), ((int)response.StatusCode, (string?)reply["error"]));
+        Assert.Contains(expected, (string?)reply["reason"], StringComparison.Ordinal);
+    }
 
     private static Operation[] Bindings(string destination, string suffix, string toSee, string toChange)
     {

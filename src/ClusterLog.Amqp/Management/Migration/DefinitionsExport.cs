@@ -9,10 +9,6 @@ namespace ClusterLog.Amqp.Management.Migration;
 /// <summary>Writes the topology that the caller may describe, as a file that RabbitMQ 4 accepts.</summary>
 internal static class DefinitionsExport
 {
-    /// <summary>RabbitMQ refuses these on a classic queue.</summary>
-    private static readonly string[] QuorumArguments =
-        ["x-delivery-limit", "x-quorum-initial-group-size", "x-dead-letter-strategy"];
-
     public static async Task<ManagementReply> GetAsync(ManagementCall call)
     {
         var queues = (await Inventory.QueuesAsync(call))
@@ -29,11 +25,17 @@ internal static class DefinitionsExport
             .Union(policies.Concat(ofOperators).Select(static policy => (string)policy["vhost"]!));
 
         JsonObject file = call.VirtualHostName is { } only
-            ? new() { ["rabbitmq_definition_format"] = "single_virtual_host", ["original_vhost_name"] = only }
+            ? new()
+            {
+                ["rabbitmq_definition_format"] = "single_virtual_host",
+                ["original_vhost_name"] = only,
+                ["metadata"] = Metadata(only),
+            }
             : new()
             {
                 ["rabbitmq_definition_format"] = "cluster",
-                ["vhosts"] = Section(hosts.Select(static host => new JsonObject { ["name"] = host })),
+                ["vhosts"] = Section(
+                    hosts.Select(host => new JsonObject { ["name"] = host, ["metadata"] = Metadata(host) })),
                 ["users"] = new JsonArray(),
                 ["permissions"] = new JsonArray(),
             };
@@ -43,6 +45,9 @@ internal static class DefinitionsExport
         file["exchanges"] = Section(exchanges.Select(ExchangeResource.Definition));
         file["bindings"] = Section(bindings.Select(BindingResource.Definition));
         return ManagementReply.Json(file);
+
+        JsonObject Metadata(string host) =>
+            VirtualHostResource.Metadata(call.HostOf(host), queues.Exists(one => one.VirtualHost == host));
 
         JsonArray Section(IEnumerable<JsonObject> items) => [.. items.Select(WithHost)];
 
@@ -88,12 +93,13 @@ internal static class DefinitionsExport
         return new() { ["vhost"] = host, ["component"] = "operator_policy", ["name"] = name, ["value"] = policy };
     }
 
+    /// <summary>A queue without a type would get the default of the virtual host that imports it.</summary>
     private static JsonObject WithType(JsonObject queue)
     {
         var arguments = queue["arguments"]!.AsObject();
-        if (Array.Exists(QuorumArguments, arguments.ContainsKey))
+        if (arguments[QueueArguments.QueueType]?.ToString() is null or "undefined")
         {
-            arguments.TryAdd(QueueArguments.QueueType, QueueDefinition.Quorum);
+            arguments[QueueArguments.QueueType] = QueueResource.TypeThatTakes(arguments);
         }
 
         return queue;

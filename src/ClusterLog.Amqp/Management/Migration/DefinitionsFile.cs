@@ -8,6 +8,9 @@ namespace ClusterLog.Amqp.Management.Migration;
 /// <summary>The valid content of a RabbitMQ definitions file.</summary>
 internal sealed class DefinitionsFile
 {
+    /// <summary>Those that name a default queue type.</summary>
+    public List<VirtualHostDefinition> Hosts { get; } = [];
+
     public Dictionary<QueueName, QueueDefinition> Queues { get; } = [];
 
     public Dictionary<QueueName, ExchangeDefinition> Exchanges { get; } = [];

@@ -27,12 +27,17 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
             MaxDegreeOfParallelism = ParallelDeclarationsMax,
             CancellationToken = cancellationToken,
         };
+        foreach (var host in file.Hosts)
+        {
+            await CommitAsync(
+                hostOf(host.Name), [host], ImportItem.Of, static one => [one.ToChange()], cancellationToken);
+        }
+
         await Parallel.ForEachAsync(file.Exchanges, options, (exchange, token) => TryAsync(
-            "exchanges",
-            ImportReport.Describe("exchange", exchange.Key),
+            ImportItem.Of(exchange.Key, exchange.Value),
             () => new ExchangeDeclarations(hostOf(exchange.Key.VirtualHost)).DeclareAsync(exchange.Value, token)));
         await Parallel.ForEachAsync(file.Queues, options, (queue, token) => TryAsync(
-            "queues", ImportReport.Describe("queue", queue.Key), () => DeclareAsync(queue.Key, queue.Value, token)));
+            ImportItem.Of(queue.Key, queue.Value), () => DeclareAsync(queue.Key, queue.Value, token)));
 
         foreach (var policies in file.Policies.GroupBy(static policy => policy.VirtualHost))
         {
@@ -42,8 +47,7 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
         foreach (var bindings in file.Bindings.GroupBy(static binding => binding.VirtualHost))
         {
             var host = hostOf(bindings.Key);
-            await CommitAsync(
-                host, "bindings", bindings, ImportReport.Describe, one => Bind(host, one), cancellationToken);
+            await CommitAsync(host, bindings, ImportItem.Of, one => Bind(host, one), cancellationToken);
         }
     }
 
@@ -67,10 +71,9 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
         // A policy takes effect when it is stored. In this order, none reaches a queue that a later one takes over.
         await CommitAsync(
             host,
-            "policies",
             policies.OrderByDescending(static one => one.Priority)
                 .ThenBy(static one => one.Name, StringComparer.Ordinal),
-            ImportReport.Describe,
+            ImportItem.Of,
             static policy => [CatalogChange.Put(policy.ToEntry())],
             cancellationToken);
         if (!await host.WaitForPoliciesAsync(target: null, cancellationToken))
@@ -82,9 +85,8 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
     /// <summary>Commits in batches. A refused batch is repeated item by item, to name those at fault.</summary>
     private async Task CommitAsync<T>(
         VirtualHost host,
-        string section,
         IEnumerable<T> items,
-        Func<T, string> describe,
+        Func<T, ImportItem> describe,
         Func<T, CatalogChange[]> plan,
         CancellationToken cancellationToken)
     {
@@ -93,13 +95,13 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
             try
             {
                 await UpdateAsync(batch);
-                report.Count(section, isNew: true, batch.Length);
+                report.Count(describe(batch[0]).Section, isNew: true, batch.Length);
             }
             catch (Exception error) when (IsRefusal(error))
             {
                 foreach (var item in batch)
                 {
-                    await TryAsync(section, describe(item), () => UpdateAsync([item]));
+                    await TryAsync(describe(item), () => UpdateAsync([item]));
                 }
             }
         }
@@ -113,16 +115,16 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
             cancellationToken);
     }
 
-    private async ValueTask TryAsync(string section, string what, Func<Task> create)
+    private async ValueTask TryAsync(ImportItem item, Func<Task> create)
     {
         try
         {
             await create();
-            report.Count(section, isNew: true);
+            report.Count(item.Section, isNew: true);
         }
         catch (Exception error) when (IsRefusal(error))
         {
-            report.Fail(what, error);
+            report.Fail(item, error, hostOf(item.Host));
         }
     }
 }

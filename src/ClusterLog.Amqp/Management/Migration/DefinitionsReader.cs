@@ -15,13 +15,14 @@ namespace ClusterLog.Amqp.Management.Migration;
 /// </summary>
 /// <param name="targetHost">The virtual host that takes all definitions; null for those that the file names.</param>
 /// <param name="report">Takes the problems and warnings.</param>
-internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
+/// <param name="defaultTypeOf">The current default queue type of a virtual host.</param>
+internal sealed class DefinitionsReader(string? targetHost, ImportReport report, Func<string, string> defaultTypeOf)
 {
     private const string Reserved = "amq.";
     private const string NoAcls = "not imported, because ACLs cannot express regular expressions; use 'clusterlog acl'";
 
     private readonly DefinitionsFile _file = new();
-    private readonly Dictionary<string, string> _defaultTypes = [];
+    private readonly Dictionary<string, VirtualHostDefinition> _hosts = [];
     private readonly Dictionary<(string Kind, QueueName Name), JsonElement> _seen = [];
     private string? _fileHost;
 
@@ -61,6 +62,10 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
             report.Fail("the file", "it has none of the sections of a definitions file, such as 'queues'");
         }
 
+        _file.Hosts.AddRange(
+            from host in _hosts.Values
+            where targetHost is null || host.Name == (_fileHost ?? targetHost)
+            select host with { Name = targetHost ?? host.Name });
         return _file;
     }
 
@@ -69,6 +74,10 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
         : throw new FormatException($"'{field}' must have 1 to 255 bytes");
 
     private static bool IsReserved(string name) => name.StartsWith(Reserved, StringComparison.Ordinal);
+
+    /// <summary>Older versions write the name of a type's module.</summary>
+    private static string? TypeOfModule(string? type) =>
+        type?.Split('_') is ["rabbit", var module, "queue"] ? module : type;
 
     private void Try(string what, Action read)
     {
@@ -113,12 +122,11 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
 
     private void ReadHost(JsonBody item, string name, string what)
     {
-        const string Field = "default_queue_type";
+        const string Field = VirtualHostResource.TypeField;
         var type = Shown(Member(item.Element, "metadata"), Field) ?? Shown(item.Element, Field);
-        if (type is not (null or QueueDefinition.Classic or "undefined"))
+        if (VirtualHostDefinition.Parse(name, TypeOfModule(type)) is { } host)
         {
-            _defaultTypes[name] = type;
-            report.Warn(what, $"the default queue type '{type}' applies only to the queues in this file");
+            _hosts[Short(name, "name")] = host;
         }
 
         var limits = Member(item.Element, "limits");
@@ -186,17 +194,18 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
         {
             var (arguments, isDurable) = (item.Table("arguments"), item.Flag("durable", true));
             var autoDelete = item.Flag("auto_delete", false);
-            var defaultType = _defaultTypes.GetValueOrDefault(item.Text("vhost") ?? _fileHost ?? name.VirtualHost);
+            var defaultType = _hosts.GetValueOrDefault(item.Text("vhost") ?? _fileHost ?? name.VirtualHost)
+                ?.DefaultQueueType ?? defaultTypeOf(name.VirtualHost);
 
-            // rabbitmqctl writes the type beside the arguments, and older versions write the name of its module.
-            var type = item.Text("type") ?? (isDurable && !autoDelete ? defaultType : null);
-            type = type?.Split('_') is ["rabbit", var module, "queue"] ? module : type;
+            // rabbitmqctl writes the type beside the arguments.
+            var type = TypeOfModule(item.Text("type"));
             if (type is not (null or QueueDefinition.Classic))
             {
                 arguments.TryAdd(QueueArguments.QueueType, Field.Of(type));
             }
 
-            _file.Queues[name] = new QueueDefinition(isDurable, Exclusive: false, autoDelete).With(arguments);
+            _file.Queues[name] = new QueueDefinition(isDurable, Exclusive: false, autoDelete)
+                .With(arguments, type is null ? defaultType : QueueDefinition.Classic);
         }
     }
 
@@ -246,7 +255,10 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report)
 
         var policy = PolicyResource.Read(name, isOperator, value, definition);
         _file.Policies.Add(policy);
-        if (policy.ApplyTo == Policy.Streams || definition.ContainsKey("max-age"))
+        var limitsStream = policy.ApplyTo is Policy.All or Policy.Queues
+            && definition.ContainsKey("max-length-bytes")
+            && _file.Queues.Any(one => one.Value.IsStream && one.Key.VirtualHost == name.VirtualHost);
+        if (policy.ApplyTo == Policy.Streams || definition.ContainsKey("max-age") || limitsStream)
         {
             report.Warn(what, "policies do not change streams; set the retention on their topics");
         }

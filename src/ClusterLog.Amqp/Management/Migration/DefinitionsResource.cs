@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Policies;
+using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Security;
@@ -29,13 +30,10 @@ internal static class DefinitionsResource
         call.Reserve(2 * call.BodyBytes.Length);
         var bytes = await DefinitionsText.ExtractAsync(call.BodyBytes.ToArray(), call.ContentType);
         var report = new ImportReport();
-        var file = new DefinitionsReader(targetHost, report).Read(DefinitionsText.Parse(bytes));
+        var file = new DefinitionsReader(targetHost, report, host => call.HostOf(host).DefaultQueueType)
+            .Read(DefinitionsText.Parse(bytes));
         new ImportCheck(call.HostOf, file, report).Run();
-        if (file.HasPermissions && IsOpen(call))
-        {
-            report.Warn("access", "the file has permissions, but this cluster lets every client use every vhost");
-        }
-
+        WarnOfSettings(call, file, report);
         if (report.Problems.Count > 0 && !isPartial)
         {
             return Failed(report, "Nothing was imported; add ?partial=true to import the rest.");
@@ -70,6 +68,30 @@ internal static class DefinitionsResource
             : ManagementReply.Json(report.ToJson());
     }
 
+    /// <summary>Names the server settings that make the new definitions act differently than in RabbitMQ.</summary>
+    private static void WarnOfSettings(ManagementCall call, DefinitionsFile file, ImportReport report)
+    {
+        if (file.HasPermissions && IsOpen(call))
+        {
+            report.Warn("access", "the file has permissions, but this cluster lets every client use every vhost");
+        }
+
+        if (call.Broker.DefaultDeliveryLimit is null
+            && (file.Queues.Values.Any(static one => one is { Type: QueueDefinition.Quorum, DeliveryLimit: null })
+                || file.Hosts.Exists(static one => one.DefaultQueueType == QueueDefinition.Quorum)))
+        {
+            report.Warn(
+                "delivery limit",
+                "quorum queues have no default limit here. For RabbitMQ's, set Amqp.DefaultDeliveryLimit=20 before "
+                    + "they are created, or add a 'delivery-limit' policy");
+        }
+
+        if (call.Gateway.Options.ConsumerTimeoutMs is null && file.Queues.Count > 0)
+        {
+            report.Warn("consumer timeout", "there is no default here. For RabbitMQ's, set Amqp.ConsumerTimeout=30m");
+        }
+    }
+
     /// <summary>A mistyped dry run must not import anything.</summary>
     private static bool Flag(ManagementCall call, string name) => call.Query(name) is { } text
         && (bool.TryParse(text, out var value) ? value : throw JsonBody.Invalid(name, "true or false"));
@@ -88,7 +110,7 @@ internal static class DefinitionsResource
         var json = report.ToJson();
         var reason = $"{outcome} {HumanFormat.Count(report.Problems.Count, "problem")}: "
             + string.Join("; ", report.Problems.Take(RepeatedMax));
-        json.Insert(0, "error", "bad_request");
+        json.Insert(0, "error", report.IsDenied ? "not_authorised" : "bad_request");
         json.Insert(1, "reason", JsonValue.Create(reason));
         return new(report.IsDenied ? 401 : 400, json);
     }

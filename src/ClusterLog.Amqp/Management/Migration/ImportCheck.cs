@@ -19,20 +19,27 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
 
     public void Run()
     {
+        file.Hosts.RemoveAll(host => !Keep(ImportItem.Of(host), () => IsNew(host)));
         foreach (var (name, exchange) in file.Exchanges)
         {
-            _ = Keep("exchanges", ImportReport.Describe("exchange", name), () => IsNew(name, exchange))
-                || file.Exchanges.Remove(name);
+            _ = Keep(ImportItem.Of(name, exchange), () => IsNew(name, exchange)) || file.Exchanges.Remove(name);
         }
 
         foreach (var (name, queue) in file.Queues)
         {
-            _ = Keep("queues", ImportReport.Describe("queue", name), () => IsNew(name, queue))
-                || file.Queues.Remove(name);
+            _ = Keep(ImportItem.Of(name, queue), () => IsNew(name, queue)) || file.Queues.Remove(name);
         }
 
-        file.Policies.RemoveAll(policy => !Keep("policies", ImportReport.Describe(policy), () => IsNew(policy)));
-        file.Bindings.RemoveWhere(binding => !Keep("bindings", ImportReport.Describe(binding), () => IsNew(binding)));
+        file.Policies.RemoveAll(policy => !Keep(ImportItem.Of(policy), () => IsNew(policy)));
+        file.Bindings.RemoveWhere(binding => !Keep(ImportItem.Of(binding), () => IsNew(binding)));
+    }
+
+    private static void RequireWhole(VirtualHost host)
+    {
+        foreach (var (type, operation) in PolicyEntries.Rights)
+        {
+            host.Authorize(Action, PolicyEntries.ScopeOfHost(host.Name), operation, type);
+        }
     }
 
     private static void Require(
@@ -44,7 +51,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
         }
     }
 
-    private bool Keep(string section, string what, Func<bool> isNew)
+    private bool Keep(ImportItem item, Func<bool> isNew)
     {
         try
         {
@@ -53,14 +60,26 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
                 return true;
             }
 
-            report.Count(section, isNew: false);
+            report.Count(item.Section, isNew: false);
         }
         catch (Exception error) when (error is AmqpException or ClusterLogException { IsTransient: false })
         {
-            report.Fail(what, error);
+            report.Fail(item, error, hostOf(item.Host));
         }
 
         return false;
+    }
+
+    private bool IsNew(VirtualHostDefinition wanted)
+    {
+        var host = hostOf(wanted.Name);
+        if (host.DefaultQueueType == wanted.DefaultQueueType)
+        {
+            return false;
+        }
+
+        RequireWhole(host);
+        return true;
     }
 
     private bool IsNew(QueueName name, ExchangeDefinition exchange)
@@ -75,7 +94,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
 
         if (existing != exchange)
         {
-            report.Warn(ImportReport.Describe("exchange", name), "it exists with other properties, which it keeps");
+            report.Warn(ImportItem.Of(name, exchange).What, "it exists with other properties, which it keeps");
         }
 
         return false;
@@ -104,7 +123,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
         catch (AmqpException error)
         {
             // As in RabbitMQ, an import never replaces a queue.
-            report.Warn(ImportReport.Describe("queue", name), $"it exists and keeps its properties; {error.Message}");
+            report.Warn(ImportItem.Of(name, queue).What, $"it exists and keeps its properties; {error.Message}");
         }
 
         return false;
@@ -113,11 +132,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
     private bool IsNew(Policy policy)
     {
         var host = hostOf(policy.VirtualHost);
-        foreach (var (type, operation) in PolicyEntries.Rights)
-        {
-            host.Authorize(Action, policy.Key.Resource, operation, type);
-        }
-
+        RequireWhole(host);
         if (policy.IsOperator)
         {
             host.Authorize(Action, SecurityNames.Any, AclOperation.Alter, AclResourceType.Cluster);

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Amqp.Management.Migration;
@@ -27,22 +25,12 @@ internal sealed class ImportReport
     /// <summary>Whether a problem is a missing right.</summary>
     public bool IsDenied { get; private set; }
 
-    public static string Describe(string kind, QueueName name) =>
-        $"{kind} '{PrintableText.Shorten(name.Name)}' in vhost '{PrintableText.Shorten(name.VirtualHost)}'";
-
-    public static string Describe(Policy policy) =>
-        Describe(policy.IsOperator ? "operator policy" : "policy", new(policy.Name, policy.VirtualHost));
-
-    public static string Describe(BindingDefinition binding) => Describe(
-        $"binding of '{PrintableText.Shorten(binding.Source)}' to {(binding.ToExchange ? "exchange" : "queue")}",
-        new(binding.Destination, binding.VirtualHost));
-
     public void Fail(string what, string reason) => _problems.Enqueue(PrintableText.ForError($"{what}: {reason}"));
 
-    public void Fail(string what, Exception error)
+    public void Fail(ImportItem item, Exception error, VirtualHost host)
     {
         IsDenied = IsDenied || error is ClusterLogException { Code: ErrorCode.AccessDenied };
-        Fail(what, (error is ClusterLogException refusal ? AmqpException.From(refusal) : error).Message);
+        Fail(item.What, error is ClusterLogException refusal ? item.Explain(refusal, host) : error.Message);
     }
 
     public void Warn(string what, string reason) => _warnings.Enqueue(PrintableText.ForError($"{what}: {reason}"));

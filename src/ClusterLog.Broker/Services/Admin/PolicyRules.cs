@@ -35,7 +35,7 @@ internal static class PolicyRules
 
         var versions =
             from key in keys
-            where key.Kind != PolicyEntries.VersionKind
+            where key.Kind is PolicyEntries.Kind or PolicyEntries.OperatorKind
             select CatalogChange.Put(new(PolicyEntries.VersionKeyOf(key.Resource), default));
         return [.. changes, .. versions];
     }
@@ -64,7 +64,8 @@ internal static class PolicyRules
             AuthorizePrefix(request, PolicyEntries.PrefixOf(key.Resource));
         }
 
-        FeatureGate.Require(FeatureLevel.Compatibility, "a policy", metadata);
+        var feature = key.Kind == PolicyEntries.HostKind ? "a default queue type" : "a policy";
+        FeatureGate.Require(FeatureLevel.Compatibility, feature, metadata);
         if (!user.IsAnonymous && !metadata.Snapshot.Security.Users.ContainsKey(user.Name))
         {
             throw new BrokerException(ErrorCode.UnknownUser, $"{user} needs an account to change policies.");
