@@ -115,7 +115,8 @@ internal sealed class LegacyLetterForwarder(
         {
             var message = ToMessage(route, letter, host.Broker.Clock.GetUtcNow());
             var routed = route.Exchange is null ? [] : new Router(host).Route(message);
-            var queues = routed.FindAll(queue => !Deaths.IsCycle(message, queue.Name));
+            var queues = routed.FindAll(queue => !Deaths.IsCycle(message, queue.Name))
+                .ConvertAll(static queue => queue.Definition.IsStream ? queue with { DelayMs = 0 } : queue);
 
             // Routes grant nothing here, even if the feature level rises during this batch.
             queues.ForEach(queue => writer.Access.Authorize(queue.Topic));

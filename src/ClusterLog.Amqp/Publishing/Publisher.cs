@@ -64,6 +64,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             refusal = _router.RemoveUnauthorized(message, writer.Access);
         }
 
+        RefuseDelayedStream(queues);
         if (canRoute && queues.Count == 0 && publication.IsMandatory)
         {
             lock (connection.Gate)
@@ -93,6 +94,16 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             }
 
             throw;
+        }
+    }
+
+    /// <summary>A copy gets its offset now, so a consumer that resumes after a later offset would skip it.</summary>
+    private void RefuseDelayedStream(List<Queue> queues)
+    {
+        if (queues.Find(static queue => queue is { DelayMs: > 0, Definition.IsStream: true }) is { } stream)
+        {
+            throw AmqpException.Precondition(
+                $"a message with 'x-delay' cannot be routed to a stream: {host.Describe("queue", stream.Name)}");
         }
     }
 }

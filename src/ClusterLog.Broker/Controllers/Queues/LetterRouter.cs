@@ -36,7 +36,9 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
                     : Allows(AclResourceType.Topic, topic, AclOperation.Write) || IsGranted(route, letter, name) ? null
                     : $"User '{entry.Writer}', who declared the queue, may not write to topic '{topic}'.";
                 targets.Add((target, refusal));
-                if (isDelayed)
+
+                // A stream's consumers resume by offset, so they would skip a letter that is due after later ones.
+                if (isDelayed && target.Type != "stream")
                 {
                     letter.DelayFor(target);
                 }
