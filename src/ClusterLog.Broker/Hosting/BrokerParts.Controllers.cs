@@ -234,7 +234,7 @@ internal sealed partial class BrokerParts
         Applied = Keys,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         HasSessionEnded = id => Sessions.Live.HasEnded(id),
-        StartsTtlWhenDue = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
+        IsAmqpQueue = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,
         OnDurabilityReached = OnDurabilityReached,

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterLog.Amqp.Tests.Clusters;
 using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
 
 namespace ClusterLog.Amqp.Tests.Clients;
 
@@ -57,6 +58,52 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
 
         var got = await (await Two.ListenAsync("retry")).NextAsync();
         Assert.Equal(("soon", -200), (got.Body, got.Properties.Headers!["x-delay"]));
+    }
+
+    [Fact]
+    public async Task Delayed_ToAStream_IsRefusedWhole_AndALetterIsNotDelayed()
+    {
+        await DeclareDelayedAsync("plain");
+        await DeclareDelayedAsync("log", ("x-queue-type", "stream"));
+        await One.DeclareAsync("work", ("x-dead-letter-exchange", "later"), ("x-dead-letter-routing-key", "k"));
+        await Two.BasicQosAsync(0, 10, false);
+        var inbox = await Two.ListenAsync("log");
+        var refused = await OpenAsync();
+
+        await Rabbit.FailsAsync(406, () => refused.SendAsync("k", "refused", Delay(1), "later"));
+        await One.SendAsync("k", "now", Delay(0), "later");
+        await One.SendAsync("work", "letter", Delay(Hour));
+        await One.BasicRejectAsync((await One.BasicGetAsync("work", false))!.DeliveryTag, false);
+
+        Assert.Equal(("now", "letter"), ((await inbox.NextAsync()).Body, (await inbox.NextAsync()).Body));
+        Assert.Equal("now", await One.DrainAsync("plain"));
+    }
+
+    [Theory]
+    [InlineData("reject-publish")]
+    [InlineData("drop-head")]
+    public async Task LengthLimits_CountOnlyTheBodiesOfDueMessages(string overflow)
+    {
+        await DeclareDelayedAsync("work", ("x-max-length", 3), ("x-max-length-bytes", 3), ("x-overflow", overflow));
+
+        await One.FillAsync("work", "a");
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => One.SendAsync("k", "never", Delay(Hour), "later")));
+        await One.FillAsync("work", "bc");
+
+        Assert.Equal("abc", await Two.DrainAsync("work"));
+    }
+
+    [Fact]
+    public async Task LengthInBytes_OnceTheBodiesExceedIt_DropsOrRefuses()
+    {
+        await One.DeclareAsync("drops", ("x-max-length-bytes", 3));
+        await One.DeclareAsync("refuses", ("x-max-length-bytes", 3), ("x-overflow", "reject-publish"));
+
+        await One.FillAsync("drops", "abcde");
+        await One.FillAsync("refuses", "abcd");
+
+        await Assert.ThrowsAsync<PublishException>(() => One.SendAsync("refuses", "e"));
+        Assert.Equal("cde", await Two.DrainAsync("drops"));
     }
 
     [Fact]

@@ -60,6 +60,9 @@ internal sealed class HandCluster : IDisposable
 
     public long TailBytesMax { get; init; }
 
+    /// <summary>Whether subscriptions count as declared through AMQP.</summary>
+    public bool HasAmqpQueues { get; set; }
+
     /// <summary>Changes what brokers have of storage: files and segments are tiny unless a test wants others.</summary>
     public Action<StorageOptions> Configure { get; init; } = static _ => { };
 

@@ -46,8 +46,8 @@ internal sealed class ShardServices
     /// <summary>Gives the cluster's feature level, as far as this broker has heard.</summary>
     public Func<int> FeatureLevel { get; init; } = static () => Foundation.Features.FeatureLevel.First;
 
-    /// <summary>Whether a subscription's TTL starts when a delayed record is due, as in an AMQP queue.</summary>
-    public Func<string, bool> StartsTtlWhenDue { get; init; } = static _ => false;
+    /// <summary>Whether a subscription was declared through AMQP. Its TTL and length follow RabbitMQ's rules.</summary>
+    public Func<string, bool> IsAmqpQueue { get; init; } = static _ => false;
 
     /// <summary>Says whether a broker session has ended, as far as this broker has heard.</summary>
     public Func<long, bool> HasSessionEnded { get; init; } = static _ => false;

@@ -189,7 +189,7 @@ internal sealed class DepthGate(Partition partition)
     {
         foreach (var limited in _limited)
         {
-            if (IsFull(limited.Limits, limited.Age, WaitingOf(limited), unixNow))
+            if (IsFull(limited, WaitingOf(limited), unixNow))
             {
                 return limited;
             }
@@ -207,10 +207,14 @@ internal sealed class DepthGate(Partition partition)
             : partition.Records.Find(partition.StartOffset, end);
     }
 
-    private bool IsFull(DepthLimits limits, AgeLimit? age, WaitingRecords waiting, long unixNow) => waiting.Count > 0
-        && ((limits.Records != DepthLimits.Unlimited && waiting.Count >= limits.Records)
-            || (limits.Bytes != DepthLimits.Unlimited && partition.Estimator.BytesOf(waiting) >= limits.Bytes)
-            || (age is not null && age.IsExceeded(waiting.First, unixNow)));
+    private bool IsFull(Limited limited, WaitingRecords waiting, long unixNow) => waiting.Count > 0
+        && (IsFullBySize(limited, waiting) || (limited.Age is { } age && age.IsExceeded(waiting.First, unixNow)));
+
+    private bool IsFullBySize(Limited limited, WaitingRecords waiting) =>
+        partition.Estimator.Reaches(waiting, limited.Limits)
+        && (limited.Subscription is not { } queue
+            || !partition.Replica.Services.IsAmqpQueue(queue.Name)
+            || partition.AmqpLength.IsFull(queue));
 
     private long UnixNow => partition.UnixNow;
 

@@ -23,6 +23,9 @@ internal sealed partial class Partition
     /// <summary>Made when they are first needed: most partitions have none.</summary>
     public PartitionQueues Queues => _queues ??= new PartitionQueues(this, new QueueShedder(this));
 
+    /// <inheritdoc/>
+    public AmqpLength AmqpLength => field ??= new AmqpLength(this);
+
     /// <summary><see cref="Queues"/> if it exists, without creating it.</summary>
     public PartitionQueues? ExistingQueues => _queues;
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;
@@ -27,29 +28,38 @@ internal sealed class RecordEstimator(IQueueHost partition)
         return records <= 0 ? 0 : (long)((double)BytesFrom(waiting.First) * waiting.Count / records);
     }
 
+    /// <summary>Whether waiting records reach the limit of records, or by their estimate that of bytes.</summary>
+    public bool Reaches(WaitingRecords waiting, DepthLimits limits) =>
+        (limits.Records != DepthLimits.Unlimited && waiting.Count >= limits.Records)
+        || (limits.Bytes != DepthLimits.Unlimited && BytesOf(waiting) >= limits.Bytes);
+
     /// <summary>
     /// The offset below which records are surely beyond a limit of bytes; 0 for none. For those who delete: no average enters it.
     /// </summary>
     /// <param name="ranges">The records that count, all committed, the last ones first.</param>
     /// <param name="bytesMax">The limit.</param>
-    public long PassExcess(IEnumerable<(long First, long End)> ranges, long bytesMax)
+    public long PassExcess(IEnumerable<(long First, long End)> ranges, long bytesMax) =>
+        PassExcess(ranges.Take(RangesWeighedMax), bytesMax, BytesWithin);
+
+    /// <summary>The same for any measure of a range of offsets.</summary>
+    public static long PassExcess(IEnumerable<(long First, long End)> ranges, long max, Func<long, long, long> measure)
     {
-        foreach (var (first, end) in ranges.Take(RangesWeighedMax))
+        foreach (var (first, end) in ranges)
         {
-            var bytes = BytesWithin(first, end);
-            if (bytes > bytesMax)
+            var size = measure(first, end);
+            if (size > max)
             {
                 var (low, high) = (first + 1, end);
                 while (low < high)
                 {
                     var middle = low + ((high - low) / 2);
-                    (low, high) = BytesWithin(middle, end) <= bytesMax ? (low, middle) : (middle + 1, high);
+                    (low, high) = measure(middle, end) <= max ? (low, middle) : (middle + 1, high);
                 }
 
                 return low;
             }
 
-            bytesMax -= bytes;
+            max -= size;
         }
 
         return 0;

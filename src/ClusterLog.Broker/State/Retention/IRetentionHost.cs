@@ -15,6 +15,9 @@ internal interface IRetentionHost : IQueueHost
 
     DelayIndex Delays { get; }
 
+    /// <summary>Created on first use.</summary>
+    AmqpLength AmqpLength { get; }
+
     /// <summary>The existing queues; creates none.</summary>
     IReadOnlyCollection<PartitionQueue> OpenQueues { get; }
 

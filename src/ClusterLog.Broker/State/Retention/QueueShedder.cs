@@ -121,6 +121,12 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         }
 
         var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.StableOffset));
+        if (partition.Delays.MayHaveFrom(waiting.First) && NeedsAmqpLength(subscription, waiting))
+        {
+            // Delayed messages start to count when they are due.
+            return RecheckMilliseconds;
+        }
+
         return age != DepthLimits.Unlimited && waiting.Count > 0 && partition.Ages.TimeAt(waiting.First) is { } oldest
             ? oldest - Excess.CutoffOf(age, partition.ConfirmedNow) + 1
             : long.MaxValue;
@@ -137,6 +143,12 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
         var cutoff = Excess.CutoffOf(limits.AgeMs, partition.ConfirmedNow);
         var excess = new Excess(0, cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(waiting.First, cutoff) : 0, cutoff);
+        if (NeedsAmqpLength(subscription, waiting))
+        {
+            excess = excess with { BySize = partition.AmqpLength.PassExcess(subscription) };
+            return excess.End > waiting.First ? (excess, 0) : null;
+        }
+
         var max = limits.Records == DepthLimits.Unlimited ? long.MaxValue : limits.Records;
         if (limits.Bytes != DepthLimits.Unlimited && partition.Estimator.BytesOf(waiting) is var bytes && bytes > limits.Bytes)
         {
@@ -155,6 +167,12 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
         return excess.End > waiting.First || waiting.Count > max ? (excess, waiting.Count - max) : null;
     }
+
+    /// <summary>Whether an AMQP queue seems full, but perhaps only by its overhead or its delayed messages.</summary>
+    private bool NeedsAmqpLength(SubscriptionInfo subscription, WaitingRecords waiting) =>
+        (subscription.Settings.Depth.Bytes != DepthLimits.Unlimited || partition.Delays.MayHaveFrom(waiting.First))
+        && partition.Estimator.Reaches(waiting, subscription.Settings.Depth)
+        && Replica.Services.IsAmqpQueue(subscription.Name);
 
     private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)
     {
