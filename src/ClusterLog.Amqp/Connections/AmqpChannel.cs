@@ -23,15 +23,12 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
 
     public ValueTask HandleContentAsync(in Frame frame)
     {
-        if (frame.Type == Frame.BodyType)
+        if (frame.Type != Frame.BodyType)
         {
-            _content.AddBody(frame);
-        }
-        else if (_content.AddHeaderAsync(frame) is { IsCompletedSuccessfully: false } reserving)
-        {
-            return PublishAfterAsync(reserving);
+            return PublishAfterAsync(_content.AddHeaderAsync(frame));
         }
 
+        _content.AddBody(frame);
         return PublishIfCompleteAsync();
     }
 

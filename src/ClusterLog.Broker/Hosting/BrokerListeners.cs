@@ -67,16 +67,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
         BrokerDescriptors.AddTransports(
             builder.Services, [clientEndPoint, .. kafkaEndPoints, .. external.Values], peerEndPoint, httpEndPoint, gateways.EndPoints, clients.Refusals);
         ListenOptions? client = null, peer = null, http = null, lastKafka = null;
-        builder.Services.AddSingleton(new GatewayAccess(
-            () => options.ClientAdvertised ?? options.ClientListen with { Port = client!.IPEndPoint!.Port },
-            clients.HttpLogin,
-            parts.Clients,
-            parts.Certificates?.ClientDialer is { } dial
-                ? new GatewayDialer(dial, parts.Clients.Time, parts.Clients.Logger).ConnectAsync
-                : null)
-        {
-            Sessions = parts.Sessions,
-        });
+        builder.Services.AddSingleton(NewGatewayAccess(parts, () => client!.IPEndPoint!.Port));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             HttpListenerSetup.Configure(kestrel.Limits);
@@ -125,6 +116,17 @@ internal sealed class BrokerListeners : IAsyncDisposable
         await _application.DisposeAsync();
         DescriptorBudget.Process.Release(_descriptors);
     }
+
+    private static GatewayAccess NewGatewayAccess(BrokerParts parts, Func<int> clientPort) => new(
+        () => parts.Options.ClientAdvertised ?? parts.Options.ClientListen with { Port = clientPort() },
+        parts.ClientConnections.HttpLogin,
+        parts.Clients,
+        parts.Certificates?.ClientDialer is { } dial
+            ? new GatewayDialer(dial, parts.Clients.Time, parts.Clients.Logger).ConnectAsync
+            : null)
+    {
+        Sessions = parts.Sessions,
+    };
 
     private static WebApplicationBuilder CreateBuilder(BrokerOptions options, SocketMemory memory, ILoggerFactory loggers)
     {

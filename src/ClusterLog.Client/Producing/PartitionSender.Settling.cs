@@ -89,17 +89,7 @@ internal sealed partial class PartitionSender
                 StopCompressing(batch, error, now);
             }
 
-            if (error.Code == ErrorCode.StorageFull && _options.OnStorageFull is not null)
-            {
-                _storageFullAt = now;
-                SetStorageFull(true);
-            }
-
-            if (error.Code == ErrorCode.QuotaExceeded)
-            {
-                _throttledUntil = now + _access.Time.ToTimestamps(10 * error.RetryAfter);
-            }
-
+            NoteBackpressure(error, now);
             if (error.Leader is { } leader)
             {
                 // Where it is news, all go there as soon as the last of them has come back, without a pause.
@@ -124,6 +114,20 @@ internal sealed partial class PartitionSender
         else
         {
             Refuse(batch, error);
+        }
+    }
+
+    private void NoteBackpressure(ClusterLogException error, long now)
+    {
+        if (error.Code == ErrorCode.StorageFull && _options.OnStorageFull is not null)
+        {
+            _storageFullAt = now;
+            SetStorageFull(true);
+        }
+
+        if (error.Code == ErrorCode.QuotaExceeded)
+        {
+            _throttledUntil = now + _access.Time.ToTimestamps(10 * error.RetryAfter);
         }
     }
 

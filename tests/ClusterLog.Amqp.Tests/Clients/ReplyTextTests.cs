@@ -26,7 +26,7 @@ public sealed class ReplyTextTests(SharedCluster shared) : AmqpTest(shared)
         var text = await ReplyTextAsync(() => One.ExchangeDeclareAsync("e", "delayed"));
 
         Assert.StartsWith("PRECONDITION_FAILED - Invalid exchange '", text, StringComparison.Ordinal);
-        Assert.EndsWith("the types are direct, fanout, topic and headers", text, StringComparison.Ordinal);
+        Assert.EndsWith("x-modulus-hash, x-random, x-local-random", text, StringComparison.Ordinal);
     }
 
     [Fact]

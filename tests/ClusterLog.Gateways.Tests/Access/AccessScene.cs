@@ -109,6 +109,11 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
         {
             await Admin.Catalog.ChangeAsync(changes, Token);
         }
+
+        // The controller raises the size limits of queues that have become a gateway's.
+        await GatewayCluster.UntilAsync(() => Task.FromResult(GatewayQueueLimits.Kinds.SelectMany(Snapshot.Catalog.List)
+            .Select(entry => Snapshot.Subscriptions[entry.Key.Resource])
+            .All(one => !QueueRules.OwnsTopic(Snapshot, one) || Snapshot.Topics[one.Topic].Config.MaxRecordBytes > 0)));
     }
 
     public async Task AddDeadLetterAsync()

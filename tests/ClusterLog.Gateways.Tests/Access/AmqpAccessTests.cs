@@ -17,7 +17,10 @@ public sealed class AmqpAccessTests(AccessCluster cluster) : IClassFixture<Acces
 
     // Methods that only the server sends. The server's other answers end in "Ok".
     private static readonly Method[] FromServer =
-        [None, ConnectionStart, ConnectionTune, BasicReturn, BasicDeliver, BasicGetEmpty];
+    [
+        None, ConnectionStart, ConnectionTune, ConnectionBlocked, ConnectionUnblocked,
+        BasicReturn, BasicDeliver, BasicGetEmpty,
+    ];
 
     private static readonly Method[] ClientAnswers =
         [ConnectionStartOk, ConnectionTuneOk, ConnectionCloseOk, ChannelCloseOk];
@@ -29,6 +32,7 @@ public sealed class AmqpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Open(ConnectionUpdateSecret, "It repeats the login.", static (w, _) =>
             w.Begin(0, ConnectionUpdateSecret).LongBytes(Encoding.UTF8.GetBytes(AccessCluster.Password))
                 .Text("").End()),
+        Open(AccessRequest, "It has no effect.", static (w, _) => w.Begin(1, AccessRequest).Text("/").Octet(0).End()),
         Open(ChannelFlow, Channel, static (w, _) => w.Begin(1, ChannelFlow).Bit(true).End()),
         Open(BasicQos, Channel, static (w, _) => w.Begin(1, BasicQos).Long(0).Short(1).Bit(false).End()),
         Open(BasicCancel, Channel, static (w, _) => w.Begin(1, BasicCancel).Text("tag").Bit(false).End()),

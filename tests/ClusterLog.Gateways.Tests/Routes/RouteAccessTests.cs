@@ -92,7 +92,7 @@ public sealed class RouteAccessTests(SecureCluster secure)
         var binding = new BindingDefinition("rta-x", "rta-q").ToEntry();
         CatalogChange[] invalid =
         [
-            Put(new ExchangeDefinition("rta-y", "x-random")),
+            Put(new ExchangeDefinition("rta-y", "x-unknown")),
             Put(With(own, "FilterPolicy", """{"a":"not an array"}""")),
             CatalogChange.Put(binding with { Value = "{}"u8.ToArray() }),
             CatalogChange.Put(binding with { OwnerSubscription = "" }),

@@ -119,6 +119,23 @@ internal static partial class GoldenMessages
         Response(ApiKey.CreateQueue, 66, new CreateQueueResponse(9)),
         new GoldenRequest<AttachQueueRequest>("AttachQueueRequest", 67, new(Mails, 9, 7, AttachmentRole.Consumer, 30000, 5)),
         Response(ApiKey.AttachQueue, 67, new AttachQueueResponse(9)),
+        new GoldenRequest<AlterSubscriptionRequest>(
+            "AlterSubscriptionRequest.Changes", 28, new(Mails, [], 5) { Changes = [CatalogChange.Put(Binding, 3)] }),
+        new GoldenRequest<ReceiveRequest>(
+            "ReceiveRequest.Isolates.PollId.KeyBatches.Consumer",
+            31,
+            new(Mails, [], -1, 2, 3, 4) { ConsumerId = 7, Priority = -8, Session = 9 }),
+        Response(
+            ApiKey.Receive,
+            1,
+            new ReceiveResponse(Topic, 3, 5, [], []) { TopicId = TopicId, IsReserved = true },
+            "ReceiveResponse.None.Ids.Reserved"),
+        new GoldenRequest<CreateQueueRequest>(
+            "CreateQueueRequest.Session", 66, new(Mails, 7, 1, 3, [], [], [], 30000, 5) { OwnerSession = 9 }),
+        new GoldenRequest<AttachQueueRequest>(
+            "AttachQueueRequest.Session",
+            67,
+            new(Mails, 9, 7, AttachmentRole.Consumer, 30000, 5) { Session = 8, Priority = -2 }),
         new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
         Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
         new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),

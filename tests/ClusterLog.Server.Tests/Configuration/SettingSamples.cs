@@ -13,6 +13,7 @@ internal static class SettingSamples
     {
         var type when type == typeof(int) && setting.Form.StartsWith("bytes", StringComparison.Ordinal) =>
             ("77 KiB", 77 << 10),
+        var type when type == typeof(int?) => ("77 KiB", 77 << 10),
         var type when type == typeof(int) => ("77", 77),
         var type when type == typeof(long) => ("77 KiB", 77L << 10),
         var type when type == typeof(TimeSpan) => ("77 ms", TimeSpan.FromMilliseconds(77)),

@@ -85,7 +85,7 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST subscriptions/x/nack", "{'receipts':[],'action':'release,reject'}", "one of")]
     [InlineData("POST subscriptions/x/receive", "{'waitMs':-1}", "waitMs")]
     [InlineData("POST acls", "{'acls':[{'principal':'User:x','resourceType':'topic','resourceName':'x','operation':'read,write'}]}", "one of")]
-    [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "the types are direct, fanout, topic and headers")]
+    [InlineData("POST exchanges", "{'name':'x','type':'delayed'}", "the types are direct, fanout, topic, headers")]
     [InlineData("POST bindings", "{'source':'amq.headers','destination':'x','arguments':{'a':[1]}}", "must be a string")]
     [InlineData("POST sns/topics", "{'name':'a b'}", "name")]
     [InlineData("POST tenants", "{'name':'x','limits':{'partitions':-1}}", "negative")]

@@ -160,13 +160,7 @@ internal sealed class ReceiveService(ClientServices services)
 
             // Where retention has deleted what was leased, there may be more.
             nextDueAt = Math.Min(nextDueAt, received.Leases.Count > 0 ? 0 : received.NextDueAt);
-            isBeingSorted |= received.Unsorted is { } unsorted && partition.HadBefore(unsorted);
-            isBeingSorted |= received.HasUndelivered || (received.Leases.Count > 0 && received.Expiry != default);
-        }
-
-        if (refusal is not null)
-        {
-            throw refusal;
+            isBeingSorted |= MayHaveMoreSoon(partition, received);
         }
 
         if (awaitedUrgency < 0)
@@ -174,9 +168,20 @@ internal sealed class ReceiveService(ClientServices services)
             partitions.ForEach(static partition => partition.AwaitedEnd = long.MaxValue);
         }
 
-        var due = Math.Clamp(nextDueAt - services.Clock.EarliestMs, 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
-        return isLast ? AnswerEmpty(body, isBeingSorted, overdue: -left)
-            : (null, due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left);
+        return refusal is not null ? throw refusal
+            : isLast ? AnswerEmpty(body, isBeingSorted, overdue: -left)
+            : (null, PauseUntil(nextDueAt, left, holdsSuspect));
+    }
+
+    private static bool MayHaveMoreSoon(AskedPartition partition, Received received) =>
+        (received.Unsorted is { } unsorted && partition.HadBefore(unsorted))
+        || received.HasUndelivered
+        || (received.Leases.Count > 0 && received.Expiry != default);
+
+    private TimeSpan PauseUntil(long dueAt, TimeSpan left, bool holdsSuspect)
+    {
+        var due = Math.Clamp(dueAt - services.Clock.EarliestMs, 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
+        return due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left;
     }
 
     private (ReceiveResult? Result, TimeSpan Pause) AnswerEmpty(

@@ -134,7 +134,13 @@ internal sealed partial class PartitionQueues
 
     private void ReleaseAbandoned(long nowMilliseconds)
     {
-        if (Replica.Leads && Table.Queues.Count(queue => SessionLeases.Release(queue.Subscription)) > 0)
+        var hasReleased = false;
+        foreach (var queue in Replica.Leads ? Table.Queues : [])
+        {
+            hasReleased |= SessionLeases.Release(queue.Subscription);
+        }
+
+        if (hasReleased)
         {
             Propose(nowMilliseconds);
             Replica.CallAt(nowMilliseconds + ReleaseRetryMs);

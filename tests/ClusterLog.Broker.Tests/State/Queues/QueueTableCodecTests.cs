@@ -82,7 +82,7 @@ public sealed class QueueTableCodecTests
     [Fact]
     public void Read_OfFieldsAppendedLater_PassesOverThem()
     {
-        const string Run = "dc0010" + "0002015a07010000" + "a000a00000c200" + "c0";
+        const string Run = "dc0011" + "0002015a07010000" + "a000a00000c20000" + "c0";
         var table = QueueTableHex.Read("91" + "96070a00" + "91" + Run + "90c0", 0, out _);
         Assert.Equal("91" + "94070a00" + "91" + "980002015a07010000", QueueTableHex.Of(table));
     }
