@@ -244,7 +244,8 @@ cluster_formation.peer_discovery_backend = classic_config
         subprocess.run(["epmd", "-kill"], env={**os.environ, **self.environment(0, self.folder)}, stdout=subprocess.DEVNULL)
 
     def control(self, *arguments):
-        return subprocess.run([str(self.programs / "rabbitmqctl"), *arguments], env={**os.environ, **self.environment(0, self.folder / "0")},
+        return subprocess.run([str(self.programs / "rabbitmqctl"), *arguments],
+                              env={**os.environ, **self.environment(0, self.folder / "0")},
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 

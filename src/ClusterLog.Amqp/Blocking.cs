@@ -15,7 +15,9 @@ internal sealed class Blocking(ConnectionState connection)
 
     public bool IsBlocked => Volatile.Read(ref _causes) > 0;
 
-    /// <summary>A partition has begun or ceased to refuse the connection's messages because its disks are full.</summary>
+    /// <summary>
+    /// A partition has begun or ceased to refuse the connection's messages because its disks are full.
+    /// </summary>
     public void OnStorageFull(bool isFull) => Count(isFull ? 1 : -1, "low on disk");
 
     /// <summary>Waits for a task to end, and blocks the connection if nobody makes progress meanwhile.</summary>

@@ -2,7 +2,9 @@ using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp;
 
-/// <summary>A connection's share of <see cref="LargeBodies.Incoming"/>. Only its reader reserves. Thread safe.</summary>
+/// <summary>
+/// A connection's share of <see cref="LargeBodies.Incoming"/>. Only its reader reserves. Thread safe.
+/// </summary>
 internal sealed class IncomingBodies(ConnectionState connection, LargeBodies memory)
 {
     private IDisposable? _overdraft;

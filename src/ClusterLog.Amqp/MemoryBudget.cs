@@ -15,7 +15,9 @@ internal sealed class MemoryBudget(AmqpOptions options) : IDisposable
     /// <summary>New messages then wait. The rest is kept for deliveries, which free a full disk.</summary>
     public bool IsLow => Used > options.MemoryBytesMax / 4 * 3;
 
-    /// <summary>Deliveries then pause, and a connection that starts a second message or opens a channel is closed.</summary>
+    /// <summary>
+    /// Deliveries then pause, and a connection that starts a second message or opens a channel is closed.
+    /// </summary>
     public bool IsFull => Used > options.MemoryBytesMax;
 
     public void Add(long bytes) => Interlocked.Add(ref _used, bytes);

@@ -21,7 +21,8 @@ internal static class Overview
             <header class="{style}">
             <p>ClusterLog under chaos</p>
             <h1>{Promises.Mark(style)}{title}</h1>
-            <p>{Amounts.Duration(summary.Seconds * 1000)} of load, {Faults(verdict)}, {Amounts.Count(summary.Operations)} operations judged.{Elections(summary)}</p>
+            <p>{Amounts.Duration(summary.Seconds * 1000)} of load, {Faults(verdict)},
+            {Amounts.Count(summary.Operations)} operations judged.{Elections(summary)}</p>
             </header>
             <div class="tiles">
             {Tile(Amounts.Count(summary.Records), "records acknowledged", $"{Amounts.Count(summary.RecordsPerSecond)} a second")}

@@ -10,7 +10,9 @@ internal sealed class StallWatch(ConnectionState connection, TimeSpan interval)
     private Progress _reading;
 
     /// <summary>Call it once per interval. Returns why the connection must close, or null.</summary>
-    /// <param name="awaitsInput">False while the broker itself has paused reading, which is not held against it.</param>
+    /// <param name="awaitsInput">
+    /// False while the broker itself has paused reading, which is not held against it.
+    /// </param>
     public string? Check(bool awaitsInput)
     {
         var (incoming, outbox, options) = (connection.Incoming, connection.Outbox, connection.Options);

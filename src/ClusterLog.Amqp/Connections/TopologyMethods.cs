@@ -15,7 +15,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         : throw new AmqpException(ReplyCode.NotFound, "no previously declared queue");
 
     /// <summary>Reads the reserved field and a queue name. The empty name stands for the channel's last declared queue.</summary>
-    public string ReadQueue(ref FieldReader reader) => ReadName(ref reader) is { Length: > 0 } name ? name : LastDeclared;
+    public string ReadQueue(ref FieldReader reader) =>
+        ReadName(ref reader) is { Length: > 0 } name ? name : LastDeclared;
 
     public Task HandleAsync(Method method, FieldReader reader) => method switch
     {
@@ -145,7 +146,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         var queue = queues.Get(_lastDeclared = name);
-        var (messages, consumers) = (await queues.CountAsync(queue, connection.Closing), queues.Streams.CountConsumers(queue));
+        var (messages, consumers) =
+            (await queues.CountAsync(queue, connection.Closing), queues.Streams.CountConsumers(queue));
         connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
     }
 

@@ -20,7 +20,8 @@ internal sealed class Consumer(
     /// <summary>How long a queue that does not answer holds up the channel's other consumers.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
 
-    private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, registration.Lost);
+    private readonly CancellationTokenSource _stopping =
+        CancellationTokenSource.CreateLinkedTokenSource(connection.Closing, registration.Lost);
     private readonly LargeReceives _large = new(connection, source.Receiver);
     private CancellationTokenSource? _receiving;
     private IReadOnlyList<LeasedRecord> _batch = [];

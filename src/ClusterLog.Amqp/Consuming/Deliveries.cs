@@ -158,7 +158,8 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     private static SettleVerb VerbOf(Entry entry) => entry.Source.Queue.Definition switch
     {
         { IsStream: true } => SettleVerb.Ack,
-        var queue when entry.Verb == SettleVerb.Release && queue.CountsRequeue(entry.Leased.Deliveries) => SettleVerb.Fail,
+        var queue when entry.Verb == SettleVerb.Release && queue.CountsRequeue(entry.Leased.Deliveries) =>
+            SettleVerb.Fail,
         _ => entry.Verb,
     };
 

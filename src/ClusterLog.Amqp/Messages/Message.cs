@@ -91,7 +91,8 @@ internal sealed class Message(string exchange, string routingKey) : IRoutedMessa
         WriteHeader(writer, channel);
         for (var (start, step) = (0, frameBytesMax - Frame.OverheadBytes); start < Body.Length; start += step)
         {
-            writer.BeginFrame(Frame.BodyType, channel).Raw(Body.Span.Slice(start, Math.Min(step, Body.Length - start))).End();
+            writer.BeginFrame(Frame.BodyType, channel)
+                .Raw(Body.Span.Slice(start, Math.Min(step, Body.Length - start))).End();
         }
     }
 

@@ -87,7 +87,9 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
     }
 
-    /// <summary>Leaves the latest publish and any later ones without a confirm. Earlier ones still get theirs.</summary>
+    /// <summary>
+    /// Leaves the latest publish and any later ones without a confirm. Earlier ones still get theirs.
+    /// </summary>
     public void CloseAtLast()
     {
         lock (connection.Gate)

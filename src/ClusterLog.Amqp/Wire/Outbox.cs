@@ -93,7 +93,8 @@ internal sealed class Outbox
     }
 
     /// <summary>Sends frames. Once the client is gone it discards them, so that the reader can finish what the client had sent.</summary>
-    public async Task RunAsync(PipeWriter output, Action<long> charge, TimeProvider time, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        PipeWriter output, Action<long> charge, TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {

@@ -26,7 +26,10 @@ internal sealed record RedrivePolicy(string TargetArn, string Target, int Receiv
         var problem = target is null ? "does not exist"
             : name is "none" or "default" ? "has a name that subscription settings reserve"
             : target.IsFifo != Queue.IsFifoName(source) ? "must be the same type of queue as the source"
-            : !(isOfQueue ? name != source && SourcePolicy.ForRedrive(target["RedriveAllowPolicy"]).Allows(source) : target.Policy.AllowsTopic(source)) ? "does not allow this source"
+            : !(isOfQueue
+                ? name != source && SourcePolicy.ForRedrive(target["RedriveAllowPolicy"]).Allows(source)
+                : target.Policy.AllowsTopic(source))
+                ? "does not allow this source"
             : null;
         return problem is null ? target!.Topic : throw AwsException.Invalid("RedrivePolicy", name, $"Dead letter target {problem}.");
     }

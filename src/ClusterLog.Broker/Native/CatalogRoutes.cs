@@ -21,7 +21,9 @@ internal static class CatalogRoutes
 
         ApiRoute.Async<CreateQueueRequest>(async (request, body) => request.Succeed(new CreateQueueResponse(await queues.CreateAsync(
             request,
-            new(body.Name, body.CreationId, body.Partitions, body.Replicas, body.TopicConfig, body.Settings, body.Changes, body.OwnerTimeoutMs)
+            new(
+                body.Name, body.CreationId, body.Partitions, body.Replicas,
+                body.TopicConfig, body.Settings, body.Changes, body.OwnerTimeoutMs)
             {
                 OwnerSession = body.OwnerSession,
             },

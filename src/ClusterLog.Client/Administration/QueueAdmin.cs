@@ -66,7 +66,8 @@ public sealed class QueueAdmin
 
     /// <summary>Registers a consumer until the result is disposed. Receiving does not require this, and is not restricted by it.</summary>
     /// <exception cref="ClusterLogException"><see cref="ErrorCode.QueueInUse"/>: there is another consumer, and one of them is exclusive.</exception>
-    public Task<QueueAttachment> AttachAsync(string name, bool isExclusive = false, CancellationToken cancellationToken = default) =>
+    public Task<QueueAttachment> AttachAsync(
+        string name, bool isExclusive = false, CancellationToken cancellationToken = default) =>
         AttachInSessionAsync(name, isExclusive, session: 0, priority: 0, cancellationToken);
 
     /// <summary>For gateways: registers a consumer that also ends with a broker session.</summary>
@@ -74,7 +75,8 @@ public sealed class QueueAdmin
         string name, bool isExclusive, long session, int priority, CancellationToken cancellationToken)
     {
         var role = isExclusive ? AttachmentRole.ExclusiveConsumer : AttachmentRole.Consumer;
-        var request = new AttachQueueRequest(name, 0, NewId(), role, QueueAttachment.TimeoutMsDefault, _access.BrokerTimeoutMs)
+        var request = new AttachQueueRequest(
+            name, 0, NewId(), role, QueueAttachment.TimeoutMsDefault, _access.BrokerTimeoutMs)
         {
             Session = session,
             Priority = priority,
@@ -102,7 +104,8 @@ public sealed class QueueAdmin
         ArgumentException.ThrowIfNullOrEmpty(name);
         CatalogChange[] changes = [.. options.Entries.Select(static entry => CatalogChange.Put(entry))];
         var request = new CreateQueueRequest(
-            name, id, options.Partitions, options.Replicas, [.. options.TopicConfig], [.. options.Settings], changes, ownerTimeoutMs, _access.BrokerTimeoutMs)
+            name, id, options.Partitions, options.Replicas,
+            [.. options.TopicConfig], [.. options.Settings], changes, ownerTimeoutMs, _access.BrokerTimeoutMs)
         {
             OwnerSession = options.OwnerSession,
         };

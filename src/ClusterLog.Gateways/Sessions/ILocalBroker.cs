@@ -57,7 +57,9 @@ internal interface ILocalBroker
     /// <summary>Whether this broker and all others that answer have encryption at rest.</summary>
     Task<bool> EncryptsAtRestAsync(CancellationToken cancellationToken);
 
-    /// <summary>Commits changes as the broker itself: without checking ACLs, and with no user as their writer.</summary>
+    /// <summary>
+    /// Commits changes as the broker itself: without checking ACLs, and with no user as their writer.
+    /// </summary>
     Task ChangeCatalogAsync(CatalogChange[] changes, CancellationToken cancellationToken);
 
     /// <summary>

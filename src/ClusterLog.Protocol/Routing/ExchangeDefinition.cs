@@ -61,7 +61,9 @@ public sealed record ExchangeDefinition(string Name, string Type) : RouteDefinit
     /// <summary>The policy that set <see cref="AlternateExchange"/>; null if the declaration did.</summary>
     internal string? AlternatePolicy { get; init; }
 
-    /// <summary>Every virtual host has them. One has a catalog entry only while a policy gives it an alternate.</summary>
+    /// <summary>
+    /// Every virtual host has them. One has a catalog entry only while a policy gives it an alternate.
+    /// </summary>
     internal static IReadOnlyList<string> BuiltInNames { get; } =
         ["amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match"];
 

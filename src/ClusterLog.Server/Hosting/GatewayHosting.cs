@@ -40,7 +40,8 @@ internal static class GatewayHosting
         if (options.Aws is { Listen: not null } aws)
         {
             options.AddHttpServices += services =>
-                AwsSetup.AddServices(services, new(aws.Region, aws.AccountId, aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null)
+                AwsSetup.AddServices(services, new(aws.Region, aws.AccountId,
+                    aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null)
                 {
                     SigningCertUrl = aws.SigningCertUrl.Length > 0 ? aws.SigningCertUrl.TrimEnd('/') : null,
                 });

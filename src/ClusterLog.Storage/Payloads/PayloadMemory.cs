@@ -92,7 +92,9 @@ internal sealed class PayloadMemory
 
     private long SharedBytes => Interlocked.Read(ref _blocksInUse) * BlockBytes;
 
-    /// <summary>The memory of one payload, with anything in it. An array of its own where it is huge, or blocks are used up.</summary>
+    /// <summary>
+    /// The memory of one payload, with anything in it. An array of its own where it is huge, or blocks are used up.
+    /// </summary>
     /// <param name="isForFollower">Followers fill separate blocks, so that what a leader holds for a slow peer does not pin their bytes too.</param>
     public Memory<byte> Rent(int bytes, bool isForFollower = false)
     {

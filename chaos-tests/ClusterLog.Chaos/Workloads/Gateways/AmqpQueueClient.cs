@@ -40,7 +40,8 @@ internal sealed class AmqpQueueClient(GatewayTargets targets, string queue, bool
                 await Task.WhenAll(batch.Select(async body =>
                 {
                     // Not mandatory: a broker that routes by stale bindings must show up as a loss.
-                    await channel.BasicPublishAsync(_exchange, "", false, new BasicProperties { Persistent = true }, Encode(body), cancellationToken);
+                    var properties = new BasicProperties { Persistent = true };
+                    await channel.BasicPublishAsync(_exchange, "", false, properties, Encode(body), cancellationToken);
                     confirmed(body);
                 }));
             }

@@ -34,7 +34,9 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         {
             var held = Attachment.Of(entry);
             var ended = (held with { Role = AttachmentRole.None }).ToEntry() with { Writer = entry.Writer };
-            yield return new(QueueActivity.IdOf(held), held.Queue, held.TimeoutMs, new AttachQueueCommand(snapshot.Subscriptions[held.Queue].Id, ended))
+            yield return new(
+                QueueActivity.IdOf(held), held.Queue, held.TimeoutMs,
+                new AttachQueueCommand(snapshot.Subscriptions[held.Queue].Id, ended))
             {
                 IsAbandoned = sessions.HasEnded(held.Session),
             };

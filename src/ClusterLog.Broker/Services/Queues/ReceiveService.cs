@@ -209,7 +209,8 @@ internal sealed class ReceiveService(ClientServices services)
         ConsumerCount consumers)
     {
         var (partition, subscription) = asked.Found;
-        var work = new ReceiveWork(partition, subscription, body.MaxRecords, body.MaxBytes, body.LeaseMsOf(subscription), waiter)
+        var work = new ReceiveWork(
+            partition, subscription, body.MaxRecords, body.MaxBytes, body.LeaseMsOf(subscription), waiter)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             Holder = HolderOf(request),
@@ -239,7 +240,8 @@ internal sealed class ReceiveService(ClientServices services)
                 services.LeaseOwners.Add(asked, request.Caller.Principal.IsAnonymous ? [] : leases, request.Caller.Principal.Name);
             }
 
-            if (leases is [{ IsSuspect: true } suspect] && body.IsolationOf(asked.Subscription) == IsolationMode.ByBroker
+            if (leases is [{ IsSuspect: true } suspect]
+                && body.IsolationOf(asked.Subscription) == IsolationMode.ByBroker
                 && !request.Caller.Suspects.TryAdd(asked, suspect))
             {
                 return null;

@@ -23,7 +23,9 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>The token before this lease. It is valid again if the records are returned undelivered.</summary>
     public ulong PreviousToken { get; init; }
 
-    /// <summary>The <see cref="Metadata.LiveSessions">broker session</see> that leased records end with; else 0.</summary>
+    /// <summary>
+    /// The <see cref="Metadata.LiveSessions">broker session</see> that leased records end with; else 0.
+    /// </summary>
     public long Session { get; init; }
 
     /// <summary>
