@@ -47,7 +47,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             {
                 throw new AmqpException(
                     ReplyCode.ResourceLocked,
-                    $"cannot obtain exclusive access to locked {host.Describe("queue", name)}. The exclusive flag differs.");
+                    $"cannot obtain exclusive access to locked {host.Describe("queue", name)}. "
+                    + "The exclusive flag differs.");
             }
 
             var current = ReferenceEquals(queue.Definition, QueueDefinition.Native)
@@ -224,7 +225,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
     }
 
     /// <summary>The name is unique, because the buffer of a deleted queue lives on until it is empty.</summary>
-    public async Task<string> CreateDeadLetterBufferAsync(string name, QueueDefinition definition, CancellationToken cancellationToken)
+    public async Task<string> CreateDeadLetterBufferAsync(
+        string name, QueueDefinition definition, CancellationToken cancellationToken)
     {
         if (definition.DeadLetterExchange is { Length: > 0 } exchange)
         {
