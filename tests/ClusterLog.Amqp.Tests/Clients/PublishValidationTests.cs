@@ -1,5 +1,4 @@
 using ClusterLog.Amqp.Tests.Clusters;
-using RabbitMQ.Client;
 using static ClusterLog.Amqp.Tests.Clusters.Rabbit;
 
 namespace ClusterLog.Amqp.Tests.Clients;

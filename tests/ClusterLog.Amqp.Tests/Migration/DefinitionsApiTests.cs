@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Tests.Clusters;
 using ClusterLog.Protocol;
-using RabbitMQ.Client;
 
 namespace ClusterLog.Amqp.Tests.Migration;
 

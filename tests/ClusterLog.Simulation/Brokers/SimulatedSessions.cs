@@ -9,14 +9,13 @@ internal sealed class SimulatedSessions
 {
     private readonly BrokerLife _life;
     private readonly ILogger _logger;
-    private readonly QueueReaper _reaper;
     private bool _isStarted;
 
     public SimulatedSessions(BrokerLife life, SimulatedBroker broker, ILogger logger)
     {
         (_life, _logger) = (life, logger);
         Peers = new(life.Metadata, life.Mesh, life, life.Time);
-        _reaper = new(life.Metadata, life.MetadataService, Peers, life.Time, logger);
+        Reaper = new(life.Metadata, life.MetadataService, Peers, life.Time, logger);
         Keeper = new(broker.Id, life.Metadata, life.MetadataService, life.Mesh, life, life.Time)
         {
             BytesFrom = life.Mesh.LastHeardFrom,
@@ -28,6 +27,9 @@ internal sealed class SimulatedSessions
 
     public CatalogPeers Peers { get; }
 
+    /// <summary>Its own loop is never started, so there is nothing to dispose.</summary>
+    private QueueReaper Reaper { get; }
+
     /// <summary>Does nothing the second time.</summary>
     public void Start()
     {
@@ -35,7 +37,7 @@ internal sealed class SimulatedSessions
         {
             _isStarted = true;
             Repeat(PeerSilence.Interval, () => Keeper.RunOnceAsync(_logger, CancellationToken.None));
-            Repeat(2 * PeerSilence.Interval, () => _reaper.RunOnceAsync(CancellationToken.None));
+            Repeat(2 * PeerSilence.Interval, () => Reaper.RunOnceAsync(CancellationToken.None));
         }
     }
 
