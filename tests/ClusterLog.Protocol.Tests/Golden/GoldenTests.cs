@@ -67,10 +67,10 @@ public class GoldenTests
         var message = GoldenMessages.Find(name);
         var payload = message.Payload;
 
-        // Every golden frame's array is short enough for the header of one byte, and for two more fields in it.
-        Assert.InRange(payload[0], 0x90, 0x9D);
-        payload[0] += 2;
-        byte[] later = [.. payload, 0x93, 0x01, 0xA1, 0x61, 0xC0, 0xCB, 0, 0, 0, 0, 0, 0, 0, 0];
+        // Every golden frame's array is short enough for the header of one byte. Two more fields may not be.
+        Assert.InRange(payload[0], 0x90, 0x9F);
+        byte[] header = payload[0] <= 0x9D ? [(byte)(payload[0] + 2)] : [0xDC, 0, (byte)(payload[0] - 0x90 + 2)];
+        byte[] later = [.. header, .. payload[1..], 0x93, 0x01, 0xA1, 0x61, 0xC0, 0xCB, 0, 0, 0, 0, 0, 0, 0, 0];
         Assert.Equal(message.ToJson(), message.Decode(new(later), out _));
     }
 

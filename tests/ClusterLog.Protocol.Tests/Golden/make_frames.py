@@ -235,6 +235,13 @@ FRAMES = {
     "CreateQueueResponse": [66, 0, 9],
     "AttachQueueRequest": [67, 1, 67, "mails", 9, 7, 1, 30000, 5],
     "AttachQueueResponse": [67, 0, 9],
+    "AlterSubscriptionRequest.Changes": [28, 1, 28, "mails", {}, 5, [[1, BINDING, 3]]],
+    "ReceiveRequest.Isolates.PollId.KeyBatches.Consumer": [
+        31, 1, 31, "mails", [], -1, 2, 3, 4, False, 0, False, 7, -8, 9,
+    ],
+    "ReceiveResponse.None.Ids.Reserved": [1, 0, TOPIC, 3, 5, [], [], TOPIC_ID, True],
+    "CreateQueueRequest.Session": [66, 1, 66, "mails", 7, 1, 3, {}, {}, [], 30000, 5, 9],
+    "AttachQueueRequest.Session": [67, 1, 67, "mails", 9, 7, 1, 30000, 5, 8, -2],
     "CountQueueRequest": [68, 1, 68, "mails", TOPIC, 3, True, 5],
     "CountQueueResponse": [68, 0, 1, 2, 3, 4, 5, 6],
     "DeadLettersRequest": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]]],
@@ -278,13 +285,6 @@ FRAMES = {
     "DescribeTopicResponse.Config.Ids": [1, 0, TOPIC, 1, [], {}, TOPIC_ID],
     "ReceiveResponse.None.Ids": [1, 0, TOPIC, 3, 5, [], [], TOPIC_ID],
     "WatchMetadataResponse.Ids": [1, 0, 1, 2, True, ["cluster-1", 3, 4, [], [[TOPIC, 0, 1, [], 0, TOPIC_ID]]], 7, 8],
-    "AlterSubscriptionRequest.Changes": [28, 1, 28, "mails", {}, 5, [[1, BINDING, 3]]],
-    "ReceiveRequest.Isolates.PollId.KeyBatches.Consumer": [
-        31, 1, 31, "mails", [], -1, 2, 3, 4, False, 0, False, 7, -8, 9,
-    ],
-    "ReceiveResponse.None.Ids.Reserved": [1, 0, TOPIC, 3, 5, [], [], TOPIC_ID, True],
-    "CreateQueueRequest.Session": [66, 1, 66, "mails", 7, 1, 3, {}, {}, [], 30000, 5, 9],
-    "AttachQueueRequest.Session": [67, 1, 67, "mails", 9, 7, 1, 30000, 5, 8, -2],
     "ErrorBody": [12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 50],
     "ErrorBody.Leader": [
         12, 17, "Partition orders/3 is led by broker 2, and this is broker 1.", 0, [2, 7, "10.0.0.2", 9400]],
