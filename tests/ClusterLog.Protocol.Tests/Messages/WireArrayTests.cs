@@ -29,7 +29,7 @@ public class WireArrayTests
         HoldAppended(new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
-            plain => plain with { CreatedAt = 4, TopicId = id });
+            plain => plain with { CreatedAt = 4, TopicId = id, RecordBytesMax = 5 });
         HoldAppended(
             new StatusBroker(1, "h", 2, "p", "q", true),
             plain => plain with { Rack = "r", IsDraining = true });
@@ -38,8 +38,10 @@ public class WireArrayTests
             plain => plain with { LeaderMs = 12, Followers = [new(1, true, false, 2, 3)] });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
-            plain => plain with { Aside = 9, Delayed = 10, Parked = 11 });
-        HoldAppended(new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8), plain => plain with { Uncounted = 9 });
+            plain => plain with { Aside = 9, Delayed = 10, Parked = 11, Produced = 12 });
+        HoldAppended(
+            new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
+            plain => plain with { Uncounted = 9, Produced = 10 });
     }
 
     [Fact]
