@@ -65,6 +65,9 @@ internal sealed class ConnectionState : IDisposable
     /// <summary>Started after the latest socket read, so it covers all of that read's messages. For the reader only.</summary>
     public Task<bool>? MetadataSync { get; set; }
 
+    /// <summary>Completes when the connection's latest queue.delete has been answered, or has failed.</summary>
+    public Task QueueDeletion { get; set; } = Task.CompletedTask;
+
     /// <summary>Ends the reader's wait for input.</summary>
     public Action? WakeReader { get; set; }
 

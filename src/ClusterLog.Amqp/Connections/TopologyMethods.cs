@@ -163,7 +163,16 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
     private async Task DeleteQueueAsync(FieldReader reader)
     {
         var (name, (ifUnused, ifEmpty, noWait, _, _)) = (ReadQueue(ref reader), reader.Bits());
-        var count = await queues.DeleteAsync(name, ifUnused, ifEmpty, connection.Closing);
-        connection.Reply(noWait, channel, Method.QueueDeleteOk, writer => writer.Long(count));
+        var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        connection.QueueDeletion = answered.Task;
+        try
+        {
+            var count = await queues.DeleteAsync(name, ifUnused, ifEmpty, connection.Closing);
+            connection.Reply(noWait, channel, Method.QueueDeleteOk, writer => writer.Long(count));
+        }
+        finally
+        {
+            answered.SetResult();
+        }
     }
 }

@@ -94,6 +94,8 @@ internal sealed class Consumer(
     /// <summary>Clients recover their consumers after a lost connection, but not after a basic.cancel.</summary>
     private async Task NotifyCancelledAsync()
     {
+        // As in RabbitMQ, delete-ok comes first. A client that closes on the cancel would lose that reply.
+        await connection.QueueDeletion;
         if (!HasEnded && registration.Lost.IsCancellationRequested)
         {
             // Another broker may have refused the heartbeat because it knows that the session has ended.

@@ -8,8 +8,10 @@ internal static class Samples
 {
     private static readonly string[] Names = ["a", "", "ü", "amqp.types", "amqp.user-id", "amqp.header.a", "clusterlog.failed.reason", "x-death"];
 
-    public static FrameWriter Open(int heartbeat = 0) => new FrameWriter().Raw(Frame.ProtocolHeader)
-        .Begin(0, Method.ConnectionStartOk).Table([]).Text("PLAIN").LongBytes("\0guest\0guest"u8).Text("en_US").End()
+    public static FrameWriter Open(int heartbeat = 0, FieldTable? client = null) => new FrameWriter()
+        .Raw(Frame.ProtocolHeader)
+        .Begin(0, Method.ConnectionStartOk).Table(client ?? [])
+        .Text("PLAIN").LongBytes("\0guest\0guest"u8).Text("en_US").End()
         .Begin(0, Method.ConnectionTuneOk).Short(0).Long(0).Short(heartbeat).End()
         .Begin(0, Method.ConnectionOpen).Text("/").Text("").Octet(0).End()
         .Begin(1, Method.ChannelOpen).Text("").End();
