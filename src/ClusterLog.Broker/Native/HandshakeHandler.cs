@@ -27,13 +27,14 @@ internal sealed class HandshakeHandler(ClientServices services)
             return;
         }
 
+        // Frames that follow a repeated handshake may be under way already, so their size limit stays.
+        request.Caller.KnowsLargeRecords |= !request.Connection.HasShakenHands && body.ResponseBytesMax > 0;
         request.Connection.HasShakenHands = true;
         request.Caller.WantsIds = body.WantsIds;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
 
         // A client that does not say what it accepts is taken to match the broker, as it had to before it could say.
-        request.Caller.KnowsLargeRecords = body.ResponseBytesMax > 0;
         var responseBytesMax = body.ResponseBytesMax > 0
             ? body.ResponseBytesMax
             : Math.Max(options.Limits.FrameBytesMax, ProtocolLimits.FrameBytesMax);
