@@ -40,6 +40,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 23     tenants; master key ids of tiered objects (partition command 67)
 /// 24     large records, and peer frames in parts; broker sessions (in the catalog, leases and runs); AMQP streams,
 ///        policies and exchange types; a queue altered with its entries (metadata command 135); new SNS attributes
+/// 25     Kafka's topic settings; share groups; the range assignor, and groups that change their protocol
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -126,6 +127,9 @@ internal static class FeatureLevel
     /// <summary>Enables large records, and the replicated state that RabbitMQ and SQS applications rely on.</summary>
     public const int Compatibility = 24;
 
+    /// <summary>Enables the replicated state for Kafka's topic settings, admin tools and share groups.</summary>
+    public const int KafkaTools = 25;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Compatibility);
+    public static FeatureLevels Spoken { get; } = new(First, KafkaTools);
 }
