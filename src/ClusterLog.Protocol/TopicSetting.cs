@@ -8,19 +8,20 @@ public static class TopicSetting
 {
     /// <summary>
     /// How records are removed: <c>delete</c> (by retention), <c>compact</c> (keep each key's latest record and ignore
-    /// retention), <c>compact,delete</c> (both), or <c>acked</c> (by retention, and once all subscriptions have
-    /// acknowledged, dead-lettered or skipped them).
+    /// retention), <c>compact,delete</c> (both), <c>acked</c> (by retention, and once all subscriptions have
+    /// acknowledged, dead-lettered or skipped them), or <c>none</c> (never).
     /// </summary>
     public const string Cleanup = "cleanup";
 
     /// <summary>
-    /// Maximum bytes kept per partition replica, such as <c>64MiB</c>, or <c>-1</c> for no limit.
+    /// Maximum bytes kept per partition replica, such as <c>64MiB</c>, or <c>-1</c> for no limit. <c>0</c> deletes
+    /// all records.
     /// </summary>
     public const string RetentionBytes = "retention.bytes";
 
     /// <summary>
     /// How long a record is kept after it is appended, or after its delivery time if it is delayed, such as
-    /// <c>7d</c>. At least <c>1ms</c>, or <c>-1</c> for no limit.
+    /// <c>7d</c>, or <c>-1</c> for no limit. <c>0</c> deletes all records.
     /// </summary>
     public const string RetentionTime = "retention.time";
 
@@ -84,10 +85,42 @@ public static class TopicSetting
     /// <summary>Age at which an uploaded record is deleted from local disk, or <c>-1</c> for no limit.</summary>
     public const string LocalRetentionTime = "local.retention.time";
 
+    /// <summary>
+    /// Age at which a segment file is closed, so that it can be compacted or deleted, or <c>-1</c> to let the broker
+    /// choose. Descriptions list it, and the compaction and timestamp settings, only when they are set.
+    /// </summary>
+    public const string SegmentTime = "segment.time";
+
+    /// <summary>How long compaction leaves a new record alone. It also removes no older record until then.</summary>
+    public const string CompactionLagMin = "compaction.lag.min";
+
+    /// <summary>
+    /// Time within which every replica removes a value from its segments after it is overwritten or deleted, or
+    /// <c>-1</c> for no limit.
+    /// </summary>
+    public const string CompactionLagMax = "compaction.lag.max";
+
+    /// <summary>
+    /// The uncompacted fraction of a partition at which compaction starts, from <c>0</c> to <c>1</c>; <c>-1</c> uses
+    /// the broker's <c>Compaction.DirtyPercentMin</c>.
+    /// </summary>
+    public const string CompactionDirtyRatio = "compaction.dirty.ratio";
+
+    /// <summary>
+    /// The timestamp that records get: <c>create</c> (the producer's) or <c>append</c> (the broker's).
+    /// </summary>
+    public const string TimestampType = "timestamp.type";
+
+    /// <summary>How far in the past a producer's timestamp may be, or <c>-1</c> for no limit.</summary>
+    public const string TimestampBeforeMax = "timestamp.before.max";
+
+    /// <summary>How far in the future a producer's timestamp may be, or <c>-1</c> for no limit.</summary>
+    public const string TimestampAfterMax = "timestamp.after.max";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
-        (Cleanup, "delete, compact, 'compact,delete' or acked"),
+        (Cleanup, "delete, compact, 'compact,delete', acked or none"),
         (RetentionBytes, "per partition, such as 64MiB"),
         (RetentionTime, "such as 7d"),
         (Durability, "disk or memory"),
@@ -102,6 +135,13 @@ public static class TopicSetting
         (RemoteStorage, "true or false"),
         (LocalRetentionBytes, "such as 1GiB"),
         (LocalRetentionTime, "such as 1d"),
+        (SegmentTime, "such as 1h"),
+        (CompactionLagMin, "such as 1h"),
+        (CompactionLagMax, "such as 7d"),
+        (CompactionDirtyRatio, "such as 0.5"),
+        (TimestampType, "create or append"),
+        (TimestampBeforeMax, "such as 7d"),
+        (TimestampAfterMax, "such as 1h"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -159,7 +159,7 @@ internal sealed partial class ReplicaManager
                 ? left.LastIndex > LogIndex.Zero
                 : storage.Holds(info.Group)
                     && (storage.HasLostIdentity(info.Group) || storage.IncarnationOf(info.Group) != identity.Incarnation);
-            return info.Config.Cleanup.HasFlag(CleanupPolicy.Compact) && (isLeft || storage.IsQuarantined(info.Group));
+            return info.Config.MayHaveCompacted && (isLeft || storage.IsQuarantined(info.Group));
         }
 
         /// <summary>Why the replica may have voted and acknowledged what it does not know any more; null if it has not.</summary>

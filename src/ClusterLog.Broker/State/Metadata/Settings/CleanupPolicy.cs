@@ -4,7 +4,7 @@ namespace ClusterLog.Broker.State.Metadata;
 [Flags]
 internal enum CleanupPolicy
 {
-    /// <summary>No policy: not valid.</summary>
+    /// <summary>Nothing is removed, whatever the retention limits say.</summary>
     None = 0,
 
     /// <summary>What is beyond <see cref="TopicConfig.RetentionBytes"/> or <see cref="TopicConfig.RetentionMs"/> goes.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -11,6 +12,9 @@ internal sealed record KafkaSetting(string Name)
     /// <summary>Java's Long.MAX_VALUE, a common way to write "forever".</summary>
     public const string Forever = "9223372036854775807";
 
+    /// <summary>The longest duration that can be parsed, about 29,000 years.</summary>
+    private const long LongestMs = long.MaxValue / TimeSpan.TicksPerMillisecond;
+
     /// <summary>A second name that Kafka has for the setting.</summary>
     public string? Synonym { get; init; }
 
@@ -23,6 +27,19 @@ internal sealed record KafkaSetting(string Name)
     /// <summary>The number that Kafka clients see instead of <see cref="TopicConfig.Unlimited"/>.</summary>
     public Func<LimitOptions, long> Unlimited { get; init; } = static _ => TopicConfig.Unlimited;
 
+    /// <summary>Rewrites a value that is not a whole number into Kafka's spelling.</summary>
+    public Func<string, string> Describe { get; init; } = static text => text;
+
+    /// <summary>For a limit in milliseconds: a number too large for a duration means no limit.</summary>
+    public static string ForeverAsUnlimited(string text) => NumberOf(text) > LongestMs ? "-1" : text;
+
+    /// <summary>For milliseconds that cannot be unlimited: a larger number means the longest duration.</summary>
+    public static string ForeverAsLongest(string text) =>
+        NumberOf(text) > LongestMs ? LongestMs.ToString(CultureInfo.InvariantCulture) : text;
+
+    /// <summary>For a limit that any negative number turns off.</summary>
+    public static string NegativeAsUnlimited(string text) => NumberOf(text) < 0 ? "-1" : text;
+
     /// <summary>Translates a value given under Kafka's name into our own syntax.</summary>
     public string Translate(string text)
     {
@@ -30,4 +47,9 @@ internal sealed record KafkaSetting(string Name)
         var isNumber = text.Length > 0 && text.All(char.IsAsciiDigit);
         return isNumber && Name.EndsWith(".ms", StringComparison.Ordinal) ? text + "ms" : text;
     }
+
+    private static long? NumberOf(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 }

@@ -28,8 +28,8 @@ internal sealed class NumberType : SettingType<long>
 
     public static NumberType LongCount(long min) => new(Unit.Count64, min, long.MaxValue);
 
-    /// <summary>Bytes, at least 1.</summary>
-    public static NumberType Size(long max = long.MaxValue) => new(Unit.Bytes, 1, max);
+    /// <summary>Bytes.</summary>
+    public static NumberType Size(long max = long.MaxValue, long min = 1) => new(Unit.Bytes, min, max);
 
     /// <summary>Milliseconds.</summary>
     public static NumberType Duration(long min = 0, long max = long.MaxValue) => new(Unit.Milliseconds, min, max);

@@ -44,6 +44,7 @@ internal sealed class Setting<TOwner, T>(
     {
         ({ } kafka, TopicConfig.Unlimited) => kafka.Unlimited(limits).ToString(CultureInfo.InvariantCulture),
         (not null, long number) => number.ToString(CultureInfo.InvariantCulture),
+        ({ } kafka, _) => kafka.Describe(Format(owner)),
         _ => Format(owner),
     };
 

@@ -30,10 +30,10 @@ internal sealed record TopicConfig
     /// <summary>What becomes of old records; default delete.</summary>
     public CleanupPolicy Cleanup { get; init; } = CleanupPolicy.Delete;
 
-    /// <summary>Bytes that each replica of a partition keeps; -1, the default, for all of them. At least 1.</summary>
+    /// <summary>Bytes that each replica of a partition keeps; -1, the default, for all of them.</summary>
     public long RetentionBytes { get; init; } = Unlimited;
 
-    /// <summary>Milliseconds that a record is kept; -1, the default, for ever. At least 1.</summary>
+    /// <summary>Milliseconds that a record is kept; -1, the default, for ever.</summary>
     public long RetentionMs { get; init; } = Unlimited;
 
     /// <summary>When a record counts as stored; default on disk.</summary>
@@ -50,6 +50,27 @@ internal sealed record TopicConfig
 
     /// <summary>The size at which a segment is closed at the latest.</summary>
     public long SegmentBytes { get; init; } = Unlimited;
+
+    /// <summary>The age in milliseconds at which a segment is closed at the latest.</summary>
+    public long SegmentMs { get; init; } = Unlimited;
+
+    /// <summary>Milliseconds for which compaction leaves a new record alone.</summary>
+    public long CompactionLagMinMs { get; init; }
+
+    /// <summary>Milliseconds within which a new record is compacted, and so removes those that it supersedes.</summary>
+    public long CompactionLagMaxMs { get; init; } = Unlimited;
+
+    /// <summary>The uncompacted fraction of a log that starts a compaction; -1 for the broker's setting.</summary>
+    public double CompactionDirtyRatio { get; init; } = Unlimited;
+
+    /// <summary>Whether records keep the producer's timestamp or get the broker's.</summary>
+    public TimestampType TimestampType { get; init; }
+
+    /// <summary>Milliseconds by which a producer's timestamp may be before the cluster time.</summary>
+    public long TimestampBeforeMaxMs { get; init; } = Unlimited;
+
+    /// <summary>Milliseconds by which a producer's timestamp may be after the cluster time.</summary>
+    public long TimestampAfterMaxMs { get; init; } = Unlimited;
 
     /// <summary>Whether records are uploaded to the object store. The retention limits then apply to both tiers together.</summary>
     public bool RemoteStorage { get; init; }
@@ -72,6 +93,12 @@ internal sealed record TopicConfig
     /// Whether it gave up <c>cleanup=acked</c> when records could be freed: some replicas may hold records that others do not. No setting.
     /// </summary>
     public bool WasAcked { get; init; }
+
+    /// <summary>Whether compaction was ever turned off. No setting.</summary>
+    public bool WasCompacted { get; init; }
+
+    /// <summary>Whether compaction may have removed records, and different ones on each replica.</summary>
+    public bool MayHaveCompacted => WasCompacted || Cleanup.Has(CleanupPolicy.Compact);
 
     /// <summary>Set until a restore finishes. Clients cannot read or write the topic, and retention waits.</summary>
     public bool IsRestoring { get; init; }
@@ -120,6 +147,11 @@ internal sealed record TopicConfig
     {
         { Depth.IsLimited: true } when Cleanup.Has(CleanupPolicy.Compact) =>
             "depth.records, depth.bytes and depth.age cannot be combined with cleanup=compact",
+        { Depth.Sheds: true, Cleanup: CleanupPolicy.None } =>
+            "overflow=drop-oldest cannot be combined with cleanup=none",
+        { CompactionLagMaxMs: not Unlimited } when CompactionLagMinMs > CompactionLagMaxMs =>
+            "compaction.lag.min must not exceed compaction.lag.max "
+            + "(Kafka clients call them min.compaction.lag.ms and max.compaction.lag.ms)",
         { RemoteStorage: false } when (LocalRetentionBytes, LocalRetentionMs) != (Unlimited, Unlimited) =>
             "local.retention.bytes and local.retention.time need remote.storage=true",
         { RemoteStorage: true, Durability: Durability.Memory } => "remote.storage cannot be combined with durability=memory",

@@ -21,7 +21,15 @@ internal static class TopicConfigRules
             config = config with { WasAcked = true };
         }
 
-        var problem = command.Change.RefuseOver(topic.Config, command.IsWide)
+        var endsCompaction =
+            topic.Config.Cleanup.Has(CleanupPolicy.Compact) && !config.Cleanup.Has(CleanupPolicy.Compact);
+        if (endsCompaction)
+        {
+            config = config with { WasCompacted = true };
+        }
+
+        var problem = (endsCompaction ? RefuseEndOfCompaction(before) : null)
+            ?? command.Change.RefuseOver(topic.Config, command.IsWide)
             ?? RefuseBelowLevel(before, config)
             ?? SubscriptionRules.RefuseForQueues(before, topic.Name, config)
             ?? RefuseCompactionOfFreed(config);
@@ -44,6 +52,13 @@ internal static class TopicConfigRules
     public static string? RefuseBelowLevel(MetadataSnapshot before, TopicConfig config) =>
         config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
             ? $"overflow=drop-oldest needs feature level {FeatureLevel.WideQueues}"
+            : null;
+
+    // Older brokers refuse the change, and would reuse a stale log that holds deleted keys.
+    private static string? RefuseEndOfCompaction(MetadataSnapshot before) =>
+        before.FeatureLevel < FeatureLevel.KafkaTools
+            ? $"compaction cannot be turned off below feature level {FeatureLevel.KafkaTools}; "
+                + "upgrade all brokers first"
             : null;
 
     // A freed record would supersede a survivor of its key on just those replicas that have not taken it out.

@@ -17,7 +17,8 @@ internal static class TopicDescriptors
             ("delete", CleanupPolicy.Delete),
             ("compact", CleanupPolicy.Compact),
             ("compact,delete", CleanupPolicy.Compact | CleanupPolicy.Delete),
-            ("acked", CleanupPolicy.Acked | CleanupPolicy.Delete))
+            ("acked", CleanupPolicy.Acked | CleanupPolicy.Delete),
+            (SettingText.None, CleanupPolicy.None))
         {
             Normalize = text =>
                 string.Join(',', text.Split(',', StringSplitOptions.TrimEntries).Order(StringComparer.Ordinal)),
@@ -28,33 +29,37 @@ internal static class TopicDescriptors
         Kafka = new("cleanup.policy")
         {
             Position = 1,
-            Normalize = text => text is ['[', .. var list, ']'] ? list : text,
+            Normalize = text => text switch
+            {
+                "" or "[]" => SettingText.None,
+                ['[', .. var list, ']'] => list,
+                _ => text,
+            },
+            Describe = text => text == SettingText.None ? "" : text,
         },
-        LevelOfValue = value => value.Has(CleanupPolicy.Acked) ? FeatureLevel.QueueControl : FeatureLevel.First,
-
-        // Replicas added while the topic is not compacted could hold records that others have removed.
-        ChangeRule = (before, after) => before.Has(CleanupPolicy.Compact) && !after.Has(CleanupPolicy.Compact)
-            ? "compaction cannot be turned off, so cleanup must be 'compact' or 'compact,delete'"
-                + " (Kafka clients call it cleanup.policy)"
-            : null,
+        LevelOfValue = value => value == CleanupPolicy.None ? FeatureLevel.KafkaTools
+            : value.Has(CleanupPolicy.Acked) ? FeatureLevel.QueueControl
+            : FeatureLevel.First,
     };
 
     public static readonly Setting<TopicConfig, long> RetentionBytes = new(
         TopicSetting.RetentionBytes,
-        NumberType.Size().OrUnlimited(),
+        NumberType.Size(min: 0).OrUnlimited(),
         config => config.RetentionBytes,
         (config, value) => config with { RetentionBytes = value })
     {
-        Kafka = new("retention.bytes") { Position = 3 },
+        Kafka = new("retention.bytes") { Position = 3, Normalize = KafkaSetting.NegativeAsUnlimited },
+        LevelOfValue = LevelOfRetention,
     };
 
     public static readonly Setting<TopicConfig, long> RetentionTime = new(
         TopicSetting.RetentionTime,
-        NumberType.Duration(min: 1).OrUnlimited(),
+        NumberType.Duration().OrUnlimited(),
         config => config.RetentionMs,
         (config, value) => config with { RetentionMs = value })
     {
-        Kafka = new("retention.ms") { Position = 2, Normalize = text => text == KafkaSetting.Forever ? "-1" : text },
+        Kafka = new("retention.ms") { Position = 2, Normalize = KafkaSetting.ForeverAsUnlimited },
+        LevelOfValue = LevelOfRetention,
     };
 
     public static readonly Setting<TopicConfig, Durability> Durability = new(
@@ -69,7 +74,7 @@ internal static class TopicDescriptors
         config => config.TombstoneGraceMs,
         (config, value) => config with { TombstoneGraceMs = value })
     {
-        Kafka = new("delete.retention.ms") { Position = 5 },
+        Kafka = new("delete.retention.ms") { Position = 5, Normalize = KafkaSetting.ForeverAsLongest },
     };
 
     public static readonly Setting<TopicConfig, long> MaxRecordBytes = new(
@@ -136,11 +141,12 @@ internal static class TopicDescriptors
 
     public static readonly Setting<TopicConfig, long> LocalRetentionBytes = new(
         TopicSetting.LocalRetentionBytes,
-        NumberType.Size().OrUnlimited(),
+        NumberType.Size(min: 0).OrUnlimited(),
         config => config.LocalRetentionBytes,
         (config, value) => config with { LocalRetentionBytes = value })
     {
         Level = FeatureLevel.ObjectStorage,
+        LevelOfValue = LevelOfRetention,
         Kafka = new("local.retention.bytes")
         {
             Position = 9,
@@ -152,15 +158,16 @@ internal static class TopicDescriptors
 
     public static readonly Setting<TopicConfig, long> LocalRetentionTime = new(
         TopicSetting.LocalRetentionTime,
-        NumberType.Duration(min: 1).OrUnlimited(),
+        NumberType.Duration().OrUnlimited(),
         config => config.LocalRetentionMs,
         (config, value) => config with { LocalRetentionMs = value })
     {
         Level = FeatureLevel.ObjectStorage,
+        LevelOfValue = LevelOfRetention,
         Kafka = new("local.retention.ms")
         {
             Position = 8,
-            Normalize = text => text is "-2" or KafkaSetting.Forever ? "-1" : text,
+            Normalize = text => text == "-2" ? "-1" : KafkaSetting.ForeverAsUnlimited(text),
             Unlimited = _ => SameAsTotal,
         },
         IsListed = config => config.RemoteStorage,
@@ -174,6 +181,14 @@ internal static class TopicDescriptors
         IsListed = config => config.IsRestoring,
     };
 
+    public static readonly Setting<TopicConfig, bool> WasCompacted = new(
+        "was.compacted", Flag, config => config.WasCompacted, (config, value) => config with { WasCompacted = value })
+    {
+        Level = FeatureLevel.KafkaTools,
+        IsReadOnly = true,
+        IsListed = _ => false,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<TopicConfig> Table = new(
         "topic",
@@ -185,5 +200,14 @@ internal static class TopicDescriptors
         new(WasAcked),
         new(SegmentBytes),
         new(RemoteStorage, LocalRetentionBytes, LocalRetentionTime),
-        new(Restoring));
+        new(Restoring),
+        new(
+            CompactionDescriptors.SegmentTime,
+            CompactionDescriptors.LagMin,
+            CompactionDescriptors.LagMax,
+            CompactionDescriptors.DirtyRatio),
+        new(TimestampDescriptors.Type, TimestampDescriptors.BeforeMax, TimestampDescriptors.AfterMax),
+        new(WasCompacted));
+
+    private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }
