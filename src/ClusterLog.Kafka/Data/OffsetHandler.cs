@@ -15,6 +15,9 @@ internal sealed class OffsetHandler(ClientServices services)
 {
     private const long Latest = -1;
     private const long MaxTimestamp = -3;
+    private const long EarliestLocal = -4;
+    private const long LatestTiered = -5;
+    private const long EarliestPendingUpload = -6;
 
     private readonly OffsetService _offsets = new(services);
     private readonly TrimService _trim = new(services);
@@ -22,14 +25,14 @@ internal sealed class OffsetHandler(ClientServices services)
     public async Task<ListOffsetsResponse> ListAsync(KafkaRequest request, ListOffsetsRequest body) => new(
         request.ThrottleMs,
         await body.Topics.MapAsync(async topic => new ListOffsetsResponse.Topic(topic.Name, await topic.Partitions.MapAsync(
-            partition => FindAsync(request, topic.Name, partition.Index, partition.Timestamp, partition.CurrentLeaderEpoch, body.IsolationLevel == 0)))));
+            partition => FindAsync(request, topic.Name, partition, body.IsolationLevel == 0, body.TimeoutMs)))));
 
     /// <summary>Consumers ask this to detect truncation. They only read committed records, so every epoch is valid to the log's end.</summary>
     public async Task<OffsetForLeaderEpochResponse> FindEpochEndAsync(KafkaRequest request, OffsetForLeaderEpochRequest body) => new(
         request.ThrottleMs,
         await body.Topics.MapAsync(async topic => new OffsetForLeaderEpochResponse.Topic(topic.Name, await topic.Partitions.MapAsync(async partition =>
         {
-            var end = await FindAsync(request, topic.Name, partition.Index, Latest, partition.CurrentLeaderEpoch);
+            var end = await FindAsync(request, topic.Name, new(partition.Index, partition.CurrentLeaderEpoch, Latest));
             return new OffsetForLeaderEpochResponse.Partition(end.Error, end.Index, end.Offset < 0 ? -1 : partition.LeaderEpoch, end.Offset);
         }))));
 
@@ -48,28 +51,66 @@ internal sealed class OffsetHandler(ClientServices services)
         }))));
 
     private async Task<ListOffsetsResponse.Partition> FindAsync(
-        KafkaRequest request, string topic, int partition, long timestamp, int leaderEpoch, bool isUncommitted = true)
+        KafkaRequest request,
+        string topic,
+        ListOffsetsRequest.Partition partition,
+        bool isUncommitted = true,
+        int timeoutMs = 0)
     {
-        if (ClusterLookup.CheckEpoch(request, topic, partition, leaderEpoch) is not KafkaError.None and var stale)
+        var (index, leaderEpoch, timestamp) = partition;
+        if (ClusterLookup.CheckEpoch(request, topic, index, leaderEpoch) is not KafkaError.None and var stale)
         {
-            return new(partition, stale, -1, -1, -1);
+            return new(index, stale, -1, -1, -1);
         }
 
-        var (error, _, found) = await request.CallAsync(KafkaErrors.OfPartition, call => timestamp switch
+        var (error, _, found) = await request.CallAsync(KafkaErrors.OfPartition, call =>
         {
-            < MaxTimestamp => throw new KafkaErrorException(KafkaError.UnsupportedVersion, $"Offset query {timestamp} is not supported."),
-            _ => LookUpAsync(call, new(topic, partition, timestamp), isUncommitted),
+            if (request.Version < FirstVersionOf(timestamp))
+            {
+                throw new KafkaErrorException(
+                    KafkaError.UnsupportedVersion, $"Version {request.Version} has no offset query {timestamp}.");
+            }
+
+            // Only a search by time can wait for the object store, which is what the timeout is for.
+            var lookup = LookUpAsync(call, new(topic, index, timestamp), isUncommitted);
+            return timeoutMs > 0 && timestamp is >= 0 or MaxTimestamp ? WithinAsync(lookup, timeoutMs) : lookup;
         });
-        return new(partition, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
+        return new(index, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
+    }
+
+    private static int FirstVersionOf(long query) => query switch
+    {
+        >= MaxTimestamp => 0,
+        EarliestLocal => 8,
+        LatestTiered => 9,
+        EarliestPendingUpload => 11,
+        _ => int.MaxValue,
+    };
+
+    private async Task<ListedOffset> WithinAsync(Task<ListedOffset> lookup, int timeoutMs)
+    {
+        try
+        {
+            return await lookup.WaitAsync(TimeSpan.FromMilliseconds(timeoutMs), services.Time);
+        }
+        catch (TimeoutException)
+        {
+            throw new KafkaErrorException(KafkaError.RequestTimedOut, $"The search took more than {timeoutMs} ms.");
+        }
     }
 
     private async Task<ListedOffset> LookUpAsync(KafkaCall call, ListOffsetsPartition wanted, bool isUncommitted = true)
     {
         call.ReadsUncommitted = isUncommitted;
         call.Caller.Closed.ThrowIfCancellationRequested();
-        var found = wanted.Timestamp == MaxTimestamp
-            ? await _offsets.FindNewestAsync(call, wanted.Topic, wanted.Partition)
-            : (await _offsets.ListAsync(call, [wanted]))[0];
+        var found = wanted.Timestamp switch
+        {
+            MaxTimestamp => await _offsets.FindNewestAsync(call, wanted.Topic, wanted.Partition),
+            EarliestLocal => await _offsets.FindInTiersAsync(call, wanted, static tiers => tiers.FirstLocal),
+            LatestTiered => await _offsets.FindInTiersAsync(call, wanted, static tiers => tiers.LastUploaded),
+            EarliestPendingUpload => await _offsets.FindInTiersAsync(call, wanted, static tiers => tiers.NextUpload),
+            _ => (await _offsets.ListAsync(call, [wanted]))[0],
+        };
         return found.Error == ErrorCode.None
             ? found
             : throw new BrokerException(

@@ -2,8 +2,9 @@ using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Data;
 
-[Api(2, 1, 7, Flexible = 6)]
-internal sealed record ListOffsetsRequest(int ReplicaId, [Since(2)] sbyte IsolationLevel, ListOffsetsRequest.Topic[] Topics)
+[Api(2, 1, 11, Flexible = 6)]
+internal sealed record ListOffsetsRequest(
+    int ReplicaId, [Since(2)] sbyte IsolationLevel, ListOffsetsRequest.Topic[] Topics, [Since(10)] int TimeoutMs = 0)
 {
     public sealed record Topic(string Name, Partition[] Partitions);
 

@@ -39,6 +39,26 @@ public sealed class TimeLookupTests(SingleBroker cluster)
         }
     }
 
+    [Theory]
+    [InlineData(-4, 8, 1)]
+    [InlineData(-5, 9, -1)]
+    [InlineData(-6, 11, -1)]
+    public async Task ListOffsets_OfTiersOnALocalTopic_AnswersFromItsVersionOn(long query, short version, long offset)
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var client = cluster.Connect();
+        await client.AskAsync<ProduceResponse>(RawClient.Produce(topic, Batch([1, 2])));
+        await cluster.Native.Admin.TrimTopicAsync(topic, StartPosition.AtOffset(1), null, Cancelled);
+        var request = new ListOffsetsRequest(-1, 0, [new(topic, [new(0, -1, query), new(1, -1, query)])]);
+
+        var found = (await client.AskAsync<ListOffsetsResponse>(request, version)).Topics[0].Partitions;
+        var older = (await client.AskAsync<ListOffsetsResponse>(request, (short)(version - 1))).Topics[0].Partitions;
+
+        Assert.Equal(new(0, KafkaError.None, -1, offset, -1), found[0]);
+        Assert.Equal(new(1, KafkaError.UnknownTopicOrPartition, -1, -1, -1), found[1]);
+        Assert.Equal(new(0, KafkaError.UnsupportedVersion, -1, -1, -1), older[0]);
+    }
+
     [Fact]
     public async Task Reads_OnABrokerWithoutAMajority_FailInsteadOfAnsweringFromItsOwnState()
     {

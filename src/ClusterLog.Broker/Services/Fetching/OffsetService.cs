@@ -30,6 +30,25 @@ internal sealed class OffsetService(ClientServices services)
     public Task<ListedOffset> FindNewestAsync(ServiceRequest request, string topic, int partition) =>
         FindAsync(request, new(topic, partition, 0), findsNewest: true);
 
+    /// <summary>Finds a boundary between the disk and the object store. The wanted timestamp is ignored.</summary>
+    public async Task<ListedOffset> FindInTiersAsync(
+        ServiceRequest request, ListOffsetsPartition wanted, Func<TierOffsets, long?> select)
+    {
+        // Authorizes, and confirms that this broker leads.
+        var latest = await FindAsync(request, wanted with { Timestamp = Latest }, findsNewest: false);
+        if (latest.Error != ErrorCode.None)
+        {
+            return latest;
+        }
+
+        var group = services.FindPartition(new(wanted.Topic, wanted.Partition, wanted.TopicId)).Group;
+        var tiers = await services.Shards.AskAsync(group, shard =>
+            shard.Find(group) is { IsReadyToServe: true, Machine: Partition led } ? TierOffsets.Of(led) : null);
+        return tiers is null
+            ? Answer(wanted, ErrorCode.NotLeader, NoneFound, NoneFound)
+            : Answer(wanted, ErrorCode.None, select(tiers) ?? NoneFound, NoneFound);
+    }
+
     private async Task<ListedOffset> FindAsync(ServiceRequest request, ListOffsetsPartition wanted, bool findsNewest)
     {
         if (request.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Describe) is { } refusal)
@@ -79,7 +98,8 @@ internal sealed class OffsetService(ClientServices services)
         return best;
     }
 
-    private async Task<ListedOffset> SearchAsync(
+    /// <summary>Searches on the leader, without authorizing or confirming its leadership.</summary>
+    public async Task<ListedOffset> SearchAsync(
         PartitionInfo partition, ListOffsetsPartition wanted, bool isUncommitted)
     {
         for (var from = 0L; ;)
