@@ -24,7 +24,7 @@ internal sealed class KafkaProtocol : IClientProtocol
             .. Session(),
             .. Data(new(services), new(services), new(services)),
             .. GroupApis.Of(services),
-            .. Transactions(new(services)),
+            .. TransactionApis.Of(services),
             .. Admin(new(services), new(services), new(services), new(services)),
         ];
         Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);
@@ -49,15 +49,6 @@ internal sealed class KafkaProtocol : IClientProtocol
         KafkaApi.Of<ListOffsetsRequest, ListOffsetsResponse>(offsets.ListAsync),
         KafkaApi.Of<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(offsets.FindEpochEndAsync),
         KafkaApi.Of<DeleteRecordsRequest, DeleteRecordsResponse>(offsets.DeleteRecordsAsync),
-    ];
-
-    private static KafkaApi[] Transactions(TransactionHandler transactions) =>
-    [
-        KafkaApi.Of<InitProducerIdRequest, InitProducerIdResponse>(transactions.InitAsync),
-        KafkaApi.Of<AddPartitionsToTxnRequest, TxnPartitionsResponse>(transactions.AddPartitionsAsync),
-        KafkaApi.Of<AddOffsetsToTxnRequest, TxnResponse>(transactions.AddOffsetsAsync),
-        KafkaApi.Of<TxnOffsetCommitRequest, TxnPartitionsResponse>(transactions.CommitOffsetsAsync),
-        KafkaApi.Of<EndTxnRequest, TxnResponse>(transactions.EndAsync, QuotaClass.Essential),
     ];
 
     private static KafkaApi[] Admin(MetadataHandler metadata, TopicHandler topics, ConfigHandler configs, AclHandler acls) =>

@@ -39,6 +39,11 @@ internal static partial class BrokerOptionsValidator
         OptionRule.Time("Limits.FetchWaitMax", o => o.Limits.FetchWaitMax, TimeSpan.Zero, TimeoutMax),
         OptionRule.Time("Limits.WatchWaitMax", o => o.Limits.WatchWaitMax, TimeSpan.Zero, TimeoutMax),
         Timeout("Limits.ProduceTimeoutMax", o => o.Limits.ProduceTimeoutMax),
+        OptionRule.Time(
+            "Limits.TransactionTimeoutMax",
+            o => o.Limits.TransactionTimeoutMax,
+            TimeSpan.FromSeconds(1),
+            TimeSpan.FromDays(7)),
         Timeout("Limits.HandshakeTimeout", o => o.Limits.HandshakeTimeout),
         Timeout("Limits.FrameTimeout", o => o.Limits.FrameTimeout),
         OptionRule.Time(

@@ -5,7 +5,10 @@ namespace ClusterLog.Client;
 /// <summary>Settings of a <see cref="TransactionalProducer"/>.</summary>
 public sealed record TransactionalProducerOptions
 {
-    /// <summary>How long a transaction may stay open before the cluster aborts it. Readers of its partitions wait meanwhile. 1 ms to 15 min; default 1 min.</summary>
+    /// <summary>
+    /// How long a transaction may stay open before the cluster aborts it. Readers of its partitions wait meanwhile.
+    /// From 1 ms to the brokers' <c>Limits.TransactionTimeoutMax</c>, which is 1 h unless set. Default 1 min.
+    /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -20,7 +23,7 @@ public sealed record TransactionalProducerOptions
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Timeout, TimeSpan.FromMilliseconds(1));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(Timeout, TimeSpan.FromMinutes(15));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Timeout, TimeSpan.FromMilliseconds(int.MaxValue));
         ArgumentOutOfRangeException.ThrowIfLessThan(CommitInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(CommitInterval, Timeout);
         ArgumentNullException.ThrowIfNull(Producer);

@@ -20,9 +20,7 @@ internal sealed class TransactionHandler(ClientServices services)
     public async Task<InitProducerIdResponse> InitAsync(KafkaRequest request, InitProducerIdRequest body)
     {
         var (error, _, producer) = body.TransactionalId is { } id
-            ? await request.CallAsync(ErrorsOf(request, fencedSince: 4), call => body.TimeoutMs is < 1 or > TransactionService.TimeoutMsMax
-                ? throw new KafkaErrorException(KafkaError.InvalidTransactionTimeout, $"The maximum timeout is {TransactionService.TimeoutMsMax} ms.")
-                : _transactions.InitAsync(call, id, body.TimeoutMs, body.ProducerId, isKafka: true))
+            ? await request.CallAsync(ErrorsOf(request, fencedSince: 4), call => InitTransactionalAsync(call, id, body))
             : await request.CallAsync(
                 static code => ErrorCodes.IsTransient(code) ? KafkaError.CoordinatorLoadInProgress : KafkaErrors.OfCluster(code),
                 call => Task.FromResult(new ProducerEpoch(_produce.InitProducer(call, call.Caller.ClientName).Value, 0)));
@@ -75,7 +73,7 @@ internal sealed class TransactionHandler(ClientServices services)
         return new(request.ThrottleMs, error == KafkaError.None && isCommitted != body.Commits ? KafkaError.InvalidTxnState : error);
     }
 
-    private static Func<ErrorCode, KafkaError> ErrorsOf(KafkaRequest request, int fencedSince = 2) => code => code switch
+    public static Func<ErrorCode, KafkaError> ErrorsOf(KafkaRequest request, int fencedSince = 2) => code => code switch
     {
         ErrorCode.ProducerFenced => request.Version >= fencedSince ? KafkaError.ProducerFenced : KafkaError.InvalidProducerEpoch,
         ErrorCode.TransactionNotOpen => KafkaError.InvalidTxnState,
@@ -84,4 +82,11 @@ internal sealed class TransactionHandler(ClientServices services)
         ErrorCode.TooManyRequests => KafkaError.ConcurrentTransactions,
         _ => ErrorCodes.IsTransient(code) ? KafkaError.NotCoordinator : KafkaErrors.OfTopic(code),
     };
+
+    private Task<ProducerEpoch> InitTransactionalAsync(KafkaCall call, string id, InitProducerIdRequest body) =>
+        body.TimeoutMs >= 1 && body.TimeoutMs <= _transactions.TimeoutMsMax
+            ? _transactions.InitAsync(call, id, body.TimeoutMs, body.ProducerId, isKafka: true)
+            : throw new KafkaErrorException(
+                KafkaError.InvalidTransactionTimeout,
+                $"The timeout must be 1 to {_transactions.TimeoutMsMax} ms (Limits.TransactionTimeoutMax).");
 }

@@ -116,6 +116,11 @@ internal sealed class LimitOptions
     public TimeSpan ProduceTimeoutMax { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
+    /// Maximum timeout of a transaction; default 1 h, which Flink asks for; 1 s to 7 d. More: InvalidArgument.
+    /// </summary>
+    public TimeSpan TransactionTimeoutMax { get; set; } = TimeSpan.FromHours(1);
+
+    /// <summary>
     /// Time for a new connection to say its handshake; default 10 s; 100 ms to 10 min. Over: connection closed.
     /// </summary>
     public TimeSpan HandshakeTimeout { get; set; } = TimeSpan.FromSeconds(10);

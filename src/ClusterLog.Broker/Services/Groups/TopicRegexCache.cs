@@ -39,7 +39,9 @@ internal sealed class TopicRegexCache
         return matches;
     }
 
-    private static Regex Parse(string pattern)
+    /// <summary>Returns a regex that matches whole names only.</summary>
+    /// <exception cref="BrokerException">The pattern is invalid.</exception>
+    public static Regex Parse(string pattern)
     {
         try
         {

@@ -16,10 +16,11 @@ namespace ClusterLog.Broker.Services.Transactions;
 /// </summary>
 internal sealed class TransactionService(ClientServices services)
 {
-    public const int TimeoutMsMax = 15 * 60_000;
-
     private const int IdBytesMax = 255;
     private const int RetryMs = 20;
+
+    /// <summary>The longest timeout that a producer may ask for.</summary>
+    public int TimeoutMsMax => (int)services.Options.Limits.TransactionTimeoutMax.TotalMilliseconds;
 
     /// <summary>Creates the coordinators on first use.</summary>
     public async ValueTask<PartitionInfo> FindCoordinatorAsync(ServiceRequest request, string id, AclOperation operation = AclOperation.Describe)
@@ -36,11 +37,12 @@ internal sealed class TransactionService(ClientServices services)
     public async Task<ProducerEpoch> InitAsync(ServiceRequest request, string id, int timeoutMs, long nonce, bool isKafka)
     {
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
-        if (timeoutMs is < 1 or > TimeoutMsMax)
+        if (timeoutMs < 1 || timeoutMs > TimeoutMsMax)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"The transaction timeout must be 1 to {TimeoutMsMax} ms; found {timeoutMs}.");
+                $"The transaction timeout must be 1 to {TimeoutMsMax} ms; found {timeoutMs}. "
+                + "The brokers' Limits.TransactionTimeoutMax sets the maximum.");
         }
 
         var producer = new ProducerEpoch(ProducerOwnership.NewId(request).Value, 0);

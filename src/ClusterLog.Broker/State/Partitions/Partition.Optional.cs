@@ -61,6 +61,9 @@ internal sealed partial class Partition
     /// <summary>The first offset whose message id is still needed; <see cref="long.MaxValue"/> for none.</summary>
     public long MessageIdsFrom => _messageIds?.Span is { IsEmpty: false } ids ? ids.From : long.MaxValue;
 
+    /// <inheritdoc cref="BatchAppender.Producers"/>
+    public ProducerTable Producers => _appender.Producers;
+
     /// <summary>Null until the first transaction.</summary>
     public PartitionTransactions? Transactions { get; private set; }
 
