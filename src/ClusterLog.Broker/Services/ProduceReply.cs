@@ -26,6 +26,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 
     public int RecordCount { get; set; }
 
+    /// <summary>The indexes of the first records whose timestamps are out of range; null if none are.</summary>
+    public IReadOnlyList<int>? InvalidTimestamps { get; set; }
+
     private ClientServices Services => request.Services;
 
     /// <summary>Forgets what it has answered before.</summary>
@@ -34,6 +37,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     public void Begin(int bytes, TopicTraffic traffic)
     {
         (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false, Backlog: null, Offsets: []));
+        InvalidTimestamps = null;
         _inWindow = request.Caller.ProduceShare.Enter(bytes);
         if (bytes > ProtocolLimits.LargeBytesMin)
         {
@@ -62,6 +66,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     }
 
     public void Tell(ReportedBacklog backlog) => _response = _response with { Backlog = backlog };
+
+    public void Tell(long logStart, long? appendTime) =>
+        _response = _response with { LogStart = logStart, AppendTime = appendTime };
 
     public void Tell(IReadOnlyList<long> offsets)
     {
@@ -107,4 +114,11 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 }
 
 /// <param name="Offsets">Per record, if message ids made some of them duplicates; else empty.</param>
-internal readonly record struct ProduceResult(long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets);
+internal readonly record struct ProduceResult(long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets)
+{
+    /// <summary>The partition's first offset.</summary>
+    public long LogStart { get; init; }
+
+    /// <summary>The records' timestamp, in Unix ms, if the broker set it and still knows it.</summary>
+    public long? AppendTime { get; init; }
+}

@@ -8,19 +8,31 @@ namespace ClusterLog.Client.Producing;
 /// <summary>A rule about single records for which a broker has refused a whole batch.</summary>
 internal sealed partial record RecordRule(int BytesMax = int.MaxValue, bool NeedsKey = false, bool ForbidsDelivery = false)
 {
+    public long TimestampMin { get; init; } = long.MinValue;
+
+    public long TimestampMax { get; init; } = long.MaxValue;
+
     /// <summary>The rule behind a refusal; null if it is not about single records. Brokers state the details only in the message.</summary>
     public static RecordRule? Of(ClusterLogException error) => error.Code switch
     {
         ErrorCode.KeyRequired => new(NeedsKey: true),
         ErrorCode.InvalidBatch when error.Message.Contains("the topic is compacted", StringComparison.Ordinal) => new(ForbidsDelivery: true),
+        ErrorCode.InvalidBatch when TimestampRange().Match(error.Message) is { Success: true, Groups: var range }
+            && long.TryParse(range[1].ValueSpan, CultureInfo.InvariantCulture, out var from)
+            && long.TryParse(range[2].ValueSpan, CultureInfo.InvariantCulture, out var to) =>
+            new() { TimestampMin = from, TimestampMax = to },
         ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge
             when int.TryParse(SizeLimit().Match(error.Message).Groups[1].ValueSpan, CultureInfo.InvariantCulture, out var max) => new(max),
         _ => null,
     };
 
     public bool IsBrokenBy(in BatchRecord record, int encodedBytes) =>
-        encodedBytes > BytesMax || (NeedsKey && record.Key is null) || (ForbidsDelivery && !record.Delivery.IsNone);
+        encodedBytes > BytesMax || (NeedsKey && record.Key is null) || (ForbidsDelivery && !record.Delivery.IsNone)
+        || record.Timestamp < TimestampMin || record.Timestamp > TimestampMax;
 
     [GeneratedRegex("has at most ([0-9]+) bytes")]
     private static partial Regex SizeLimit();
+
+    [GeneratedRegex("timestamp must be from (-?[0-9]+) to (-?[0-9]+)")]
+    private static partial Regex TimestampRange();
 }

@@ -30,10 +30,18 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         // The size limit is the broker's to enforce.
         var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
         options.RecordBytesMax = (int)options.BufferBytesMax;
+
+        // A Kafka producer may have stored a large original only because it compressed it.
+        var groups = letters.GroupBy(TopicOf).ToArray();
+        if (groups.SelectMany(static topic => topic).Any(IsLarge))
+        {
+            options.Compression = CompressionType.Zstd;
+        }
+
         var producer = new Producer(access, options);
         await using var closing = producer.ConfigureAwait(false);
         var batch = new CopyBatch();
-        foreach (var topic in letters.GroupBy(TopicOf))
+        foreach (var topic in groups)
         {
             try
             {
@@ -60,6 +68,8 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         hash.AppendData(copy.Value.GetValueOrDefault().Span);
         return RedriveMessageId.Prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
     }
+
+    private static bool IsLarge(LeasedRecord letter) => letter.Record.Value?.Length > ProtocolLimits.RecordBytesMax;
 
     private string? TopicOf(LeasedRecord letter) => redrive.IsMove
         ? redrive.Destination ?? letter.Record.GetHeader(LetterHeaders.Subscription)

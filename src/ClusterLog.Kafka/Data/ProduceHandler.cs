@@ -60,9 +60,11 @@ internal sealed class ProduceHandler(ClientServices services)
                 try
                 {
                     var stored = body.Acks is -1 or 0 or 1
-                        ? importer.Import(partition.Records, out var header, RecordBytesMaxOf(topic.Name))
+                        ? Import(importer, topic.Name, partition.Records, out var header)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
-                    var call = await StartAsync(request, target, stored, header.IsTransactional || body.TransactionalId is { Length: > 0 }, body.TimeoutMs, startedAt);
+                    var isTransactional = header.IsTransactional || body.TransactionalId is { Length: > 0 };
+                    var batch = new ImportedBatch(stored, partition.Records.Length, isTransactional);
+                    var call = await StartAsync(request, target, batch, body.TimeoutMs, startedAt);
                     batches.Enqueue(new(target, header.BaseSequence, call, null));
                 }
                 catch (KafkaErrorException refusal)
@@ -77,23 +79,33 @@ internal sealed class ProduceHandler(ClientServices services)
         return batches;
     }
 
-    private int RecordBytesMaxOf(string topic) =>
-        services.Metadata.Snapshot is var metadata && metadata.Topics.TryGetValue(topic, out var found)
-            ? RecordLimit.Of(found.Config, services.Options.Limits, metadata)
-            : ProtocolLimits.LargeRecordBytesMax;
+    private ReadOnlyMemory<byte> Import(
+        BatchImporter importer, string topic, ReadOnlyMemory<byte> batch, out KafkaBatchHeader header)
+    {
+        var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
+        if (metadata.Topics.GetValueOrDefault(topic)?.Config is not { } config)
+        {
+            return importer.Import(batch, out header, ProtocolLimits.LargeRecordBytesMax);
+        }
+
+        var mayExpand = RecordLimit.FitsAsSent(batch.Length, config, limits, metadata);
+        return importer.Import(batch, out header, RecordLimit.Of(config, limits, metadata), mayExpand);
+    }
 
     // Backpressure waits here. As an error it would lose batches with acks=0, and let later ones overtake a retry.
     private async ValueTask<KafkaCall> StartAsync(
-        KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch, bool isTransactional, int timeoutMs, long startedAt)
+        KafkaRequest request, TopicPartition target, ImportedBatch batch, int timeoutMs, long startedAt)
     {
         await request.Connection.Caller.ProduceShare.WaitForTurnAsync();
         while (true)
         {
             var call = new KafkaCall(request);
-            _produce.Produce(call, new(target.Topic, target.Partition), new(batch), Acks.All, timeoutMs, backlog: false, isTransactional);
+            var key = new PartitionKey(target.Topic, target.Partition);
+            _produce.Produce(
+                call, key, new(batch.Bytes), Acks.All, timeoutMs, backlog: false, batch.IsTransactional, batch.SentBytes);
             if (call.Done.IsCompleted && call.Code == ErrorCode.KeyRequired)
             {
-                call.InvalidRecords = FindKeyless(batch);
+                call.InvalidRecords = FindKeyless(batch.Bytes);
             }
 
             if (!call.Done.IsCompleted || call.Code != ErrorCode.TooManyRequests
@@ -128,18 +140,26 @@ internal sealed class ProduceHandler(ClientServices services)
         {
             // An old sequence that matches no remembered batch: some of its records may be new.
             ErrorCode.None when call.Produced.BaseOffset < 0 => KafkaError.OutOfOrderSequenceNumber,
+            ErrorCode.InvalidBatch when call.ProduceReply.InvalidTimestamps is not null => KafkaError.InvalidTimestamp,
             ErrorCode.RequestTimedOut => KafkaError.RequestTimedOut,
             ErrorCode.TooManyRequests or ErrorCode.QueueFull => KafkaError.NotEnoughReplicas,
             var code => KafkaErrors.OfPartition(code),
         };
         error = batch.Sequence < 0 ? error : connection.Gaps.Explain(batch.Target, batch.Sequence, error);
-        var offset = error == KafkaError.None ? call.Produced.BaseOffset : -1;
+        if (error == KafkaError.None)
+        {
+            var stored = call.Produced;
+            return new(batch.Target.Partition, error, stored.BaseOffset, stored.AppendTime ?? -1, stored.LogStart, [], null);
+        }
 
         // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
         var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
-        ProduceResponse.RecordError[] records = [.. call.InvalidRecords.Select(static index => new ProduceResponse.RecordError(index, null))];
-        return new(batch.Target.Partition, error, offset, -1, logStart, records, call.Message);
+        var invalid = error == KafkaError.InvalidTimestamp ? call.ProduceReply.InvalidTimestamps! : call.InvalidRecords;
+        ProduceResponse.RecordError[] records = [.. invalid.Select(static index => new ProduceResponse.RecordError(index, null))];
+        return new(batch.Target.Partition, error, -1, -1, logStart, records, call.Message);
     }
+
+    private readonly record struct ImportedBatch(ReadOnlyMemory<byte> Bytes, int SentBytes, bool IsTransactional);
 
     private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);
 }

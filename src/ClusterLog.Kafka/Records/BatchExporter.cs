@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Batches;
 using DotNext.Buffers;
@@ -21,7 +22,7 @@ internal static class BatchExporter
         }
 
         var (start, count, header, writer) = (output.WrittenCount, 0, reader.Header, new KafkaWriter(output));
-        KafkaBatchHeader.Write(writer, header);
+        KafkaBatchHeader.Write(writer, header, AppendTimeBatch.Is(header, reader.Records.Span));
         while (reader.TryRead(out var record))
         {
             if (record.Offset >= from)

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -20,11 +21,13 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
 
     /// <summary>The result is valid until the next call.</summary>
     /// <param name="topicBytesMax">The topic's record limit, which counts if it is above the broker's.</param>
+    /// <param name="mayExpand">Whether the batch is within that limit as it was sent.</param>
     /// <exception cref="KafkaErrorException">The batch is invalid or too large.</exception>
-    public ReadOnlyMemory<byte> Import(ReadOnlyMemory<byte> batch, out KafkaBatchHeader header, int topicBytesMax = 0)
+    public ReadOnlyMemory<byte> Import(
+        ReadOnlyMemory<byte> batch, out KafkaBatchHeader header, int topicBytesMax = 0, bool mayExpand = false)
     {
-        _recordLimit = topicBytesMax > limits.RecordBytesMax
-            ? (topicBytesMax, "the topic's max.message.bytes")
+        _recordLimit = mayExpand ? (RecordLimit.Expanded(limits), "after decompression")
+            : topicBytesMax > limits.RecordBytesMax ? (topicBytesMax, "the topic's max.message.bytes")
             : (limits.RecordBytesMax, "Limits.RecordBytesMax");
         try
         {

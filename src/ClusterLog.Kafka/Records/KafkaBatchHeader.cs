@@ -25,6 +25,7 @@ internal readonly record struct KafkaBatchHeader(
     private const int LastDeltaAt = 23;
     private const int CountAt = 57;
     private const int CodecBits = 0x07;
+    private const int AppendTimeBit = 0x08;
     private const int TransactionalBit = 0x10;
     private const int ControlBit = 0x20;
 
@@ -56,7 +57,7 @@ internal readonly record struct KafkaBatchHeader(
     }
 
     /// <summary>Writes the header for a stored batch, uncompressed. Only a marker names its producer. <see cref="Seal"/> completes it.</summary>
-    public static void Write(KafkaWriter writer, in RecordBatchHeader stored)
+    public static void Write(KafkaWriter writer, in RecordBatchHeader stored, bool hasAppendTime = false)
     {
         var isMarker = stored.Attributes.IsControl;
         writer.Write(stored.BaseOffset);
@@ -64,7 +65,7 @@ internal readonly record struct KafkaBatchHeader(
         writer.Write(int.CreateSaturating(stored.Term));
         writer.Write(Magic);
         writer.Write(0);
-        writer.Write((short)(isMarker ? TransactionalBit | ControlBit : 0));
+        writer.Write((short)(isMarker ? TransactionalBit | ControlBit : hasAppendTime ? AppendTimeBit : 0));
         writer.Write(stored.LastOffsetDelta);
         writer.Write(stored.BaseTimestamp);
         writer.Write(stored.MaxTimestamp);

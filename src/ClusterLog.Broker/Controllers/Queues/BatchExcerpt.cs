@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -26,6 +27,9 @@ internal sealed record BatchExcerpt(LogEntry Entry, long[] Offsets, long LastDue
         var cut = offsets.Length > 1 && 2 * offsets.Length >= entry.OffsetCount
             ? null
             : CompactedBatch.TryExtract(entry.Payload, [.. offsets.Select(static offset => (offset, offset + 1))]);
+
+        // Decompressed, large records might not fit into their worker's frames.
+        cut = cut?.Length > Math.Max(entry.Payload.Length, ProtocolLimits.RecordBytesMax) ? null : cut;
         return new BatchExcerpt(entry with { Payload = cut }, offsets, records.Max(static record => record.NotBefore));
     }
 

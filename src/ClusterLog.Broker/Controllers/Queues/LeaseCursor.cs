@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 
@@ -90,6 +91,15 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         return new LeaseRead(_batches, _given, surplus);
     }
 
+    /// <summary>
+    /// What a batch counts against a limit: its length, or its decompressed size if that is large. Otherwise one small
+    /// response could expand to gigabytes in a gateway or a worker.
+    /// </summary>
+    public static int WeightOf(ReadOnlySpan<byte> batch) =>
+        RecordBatchHeader.TryRead(batch, out var header) && header.PlainBytes > ProtocolLimits.RecordBytesMax
+            ? Math.Max(header.PlainBytes, batch.Length)
+            : batch.Length;
+
     private static long End(in QueueLease lease) => lease.First + lease.Count;
 
     private List<(long First, long End)> LeasedOf(LogEntry entry, long first)
@@ -117,14 +127,15 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         }
 
         ReadOnlyMemory<byte> batch = cut ?? entry.Payload;
-        if (_batches.Count > 0 && batch.Length > BytesLeft)
+        var weight = WeightOf(batch.Span);
+        if (_batches.Count > 0 && weight > BytesLeft)
         {
             _isFull = true;
             return false;
         }
 
         _batches.Add(new ReadOnlySequence<byte>(batch));
-        _bytes += batch.Length;
+        _bytes += weight;
         while (Offset is { } next && next < end)
         {
             Pass((int)Math.Min(end - next, leases[_next].Count - _passed), _given);

@@ -63,6 +63,7 @@ internal sealed class LetterBox(
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
         };
+        work.PrepareAppendTime(payloads: null, bytesMax: int.MaxValue);
         if (!shards.Post(group, work))
         {
             work.Abandon();

@@ -26,9 +26,12 @@ internal static class LetterForms
         {
             if (record.Offset == offset)
             {
+                // Uncompressed, a large record's letter could take many times the space of its original.
+                var isLarge = reader.Encoded.Length > ProtocolLimits.RecordBytesMax;
+                var compression = isLarge ? header.Attributes.Compression : CompressionType.None;
                 return record.Headers.Length + AddedHeadersMax > WireLimits.Default.CollectionCountMax
                     ? [whole, reference]
-                    : [(record, CompressionType.None), (record, CompressionType.Gzip), whole, reference];
+                    : [(record, compression), (record, CompressionType.Gzip), whole, reference];
             }
 
             firstUndecodable = record.Offset + 1;

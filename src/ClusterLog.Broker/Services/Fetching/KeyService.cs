@@ -35,7 +35,7 @@ internal sealed class KeyService(ClientServices services)
                 return null;
             }
 
-            var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value);
+            var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value, request.BatchBytesMax(0));
             request.RequireDeliverable(partition, batch?.Length ?? 0);
             if (batch is not null && request.TryHold(batch.Length))
             {
@@ -90,7 +90,8 @@ internal sealed class KeyService(ClientServices services)
     }
 
     /// <summary>The batch that holds the record, compacted to it; null when the record is not there any more.</summary>
-    private async Task<(byte[]? Batch, bool IsTrimmed)> ReadAsync(PartitionInfo partition, byte[] key, long offset)
+    private async Task<(byte[]? Batch, bool IsTrimmed)> ReadAsync(
+        PartitionInfo partition, byte[] key, long offset, int bytesMax)
     {
         var work = new FetchWork(partition, offset, bytesMax: 1);
         if (!services.Shards.Post(partition.Group, work))
@@ -122,7 +123,7 @@ internal sealed class KeyService(ClientServices services)
             ? await services.ColdFetches.ReadAsync(partition, () => cold.ReadFromOffset(offset, read.UpTo, 1))
             : read.Entries;
         var entry = entries.FirstOrDefault(item => item.Kind == EntryKind.Data && item.NextOffset > offset);
-        return (entry is null ? null : Extract(partition, entry.Payload, key, offset), false);
+        return (entry is null ? null : Extract(partition, entry.Payload, key, offset, bytesMax), false);
     }
 
     private BrokerException Distrusted(PartitionInfo partition, long offset, string found)
@@ -131,7 +132,7 @@ internal sealed class KeyService(ClientServices services)
         return new BrokerException(ErrorCode.RequestTimedOut, "The key index is being rebuilt.", RetryMs);
     }
 
-    private byte[]? Extract(PartitionInfo partition, ReadOnlyMemory<byte> batch, byte[] key, long offset)
+    private byte[]? Extract(PartitionInfo partition, ReadOnlyMemory<byte> batch, byte[] key, long offset, int bytesMax)
     {
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
@@ -145,7 +146,12 @@ internal sealed class KeyService(ClientServices services)
             {
                 if (record.Key is { } found && found.Span.SequenceEqual(key))
                 {
-                    return CompactedBatch.TryExtract(batch, offset, offset + 1) ?? batch.ToArray();
+                    // A record that is too large for the client stays compressed.
+                    var plain = CompactedBatch.TryExtract(batch, offset, offset + 1);
+                    var cut = plain?.Length > bytesMax
+                        ? CompactedBatch.TryCompact(batch, one => one.Offset == offset)
+                        : plain;
+                    return cut ?? batch.ToArray();
                 }
 
                 throw Distrusted(partition, offset, "a record with another key");

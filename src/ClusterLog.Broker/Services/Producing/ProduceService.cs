@@ -38,8 +38,16 @@ internal sealed class ProduceService(ClientServices services)
     }
 
     /// <summary>Copies the batch before it returns. Ends the request with Complete or Fail, on any thread.</summary>
+    /// <param name="sentBytes">The batch's size as sent, if its protocol's size limit counts that.</param>
     public void Produce(
-        ServiceRequest request, PartitionKey target, ReadOnlySequence<byte> records, Acks acks, int timeoutMs, bool backlog, bool isTransactional = false)
+        ServiceRequest request,
+        PartitionKey target,
+        ReadOnlySequence<byte> records,
+        Acks acks,
+        int timeoutMs,
+        bool backlog,
+        bool isTransactional = false,
+        int? sentBytes = null)
     {
         if (FindPartition(request, target) is not { } partition
             || IsStopping(request, partition)
@@ -67,7 +75,8 @@ internal sealed class ProduceService(ClientServices services)
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);
         var (hasCaughtUp, metadata) = (services.Metadata.HasCaughtUp, services.Metadata.Snapshot);
-        if (Check(request, partition, batch, out var header) is { IsValid: false } refused)
+        var mayExpand = RecordLimit.MayExpand(batch.Span, sentBytes, partition.Config, services.Options.Limits, metadata);
+        if (Check(request, partition, batch, mayExpand, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
             var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression
@@ -81,23 +90,55 @@ internal sealed class ProduceService(ClientServices services)
         var work = ProduceWork.Of(_works, partition, batch, header, isTransactional ? Acks.All : acks, reply);
         work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
-        work.TooLarge = RecordSizeCheck.Check(partition, batch);
+        work.Refusal = CheckTopicLimits(partition, batch, mayExpand, reply);
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
         work.TellsBacklog = backlog;
         work.Tenant = tenant;
         work.FreesSpace = tenant is { IsNearlyFull: true } && TombstoneCheck.OnlyDeletes(partition, batch);
         work.MustNotWait = GatewayName.IsRouting(request.Caller.ClientName);
-        if (!services.Shards.Post(partition.Group, work))
+        Post(work, reply);
+    }
+
+    private void Post(ProduceWork work, ProduceReply reply)
+    {
+        var batchBytesMax = services.Options.Limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+        work.PrepareAppendTime(services.Payloads, batchBytesMax);
+        if (!services.Shards.Post(work.Address.Group, work))
         {
             reply.Fail(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
         }
     }
 
+    /// <summary>The checks that a retry of a stored batch may fail although its first copy passed.</summary>
+    private BatchValidation? CheckTopicLimits(
+        PartitionInfo partition, ReadOnlyMemory<byte> batch, bool mayExpand, ProduceReply reply)
+    {
+        if (!mayExpand && RecordSizeCheck.Check(partition, batch) is { } tooLarge)
+        {
+            return new(ErrorCode.RecordTooLarge, tooLarge);
+        }
+
+        if (!TimestampCheck.AppliesTo(partition.Config))
+        {
+            return null;
+        }
+
+        var clock = (services.Clock.EarliestMs, services.Clock.LatestMs);
+        var refusal = TimestampCheck.Check(partition, batch, clock, out var invalid);
+        reply.InvalidTimestamps = invalid;
+        return refusal;
+    }
+
     /// <summary>What is wrong with a batch, as such and for this partition.</summary>
-    private BatchValidation Check(ServiceRequest request, PartitionInfo partition, ReadOnlyMemory<byte> batch, out RecordBatchHeader header)
+    private BatchValidation Check(
+        ServiceRequest request,
+        PartitionInfo partition,
+        ReadOnlyMemory<byte> batch,
+        bool mayExpand,
+        out RecordBatchHeader header)
     {
         var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
-        var recordBytesMax = RecordLimit.Of(partition.Config, limits, metadata);
+        var recordBytesMax = mayExpand ? RecordLimit.Expanded(limits) : RecordLimit.Of(partition.Config, limits, metadata);
         var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {

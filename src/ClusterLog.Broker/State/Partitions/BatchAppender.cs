@@ -179,9 +179,9 @@ internal sealed class BatchAppender
             return;
         }
 
-        if (work.TooLarge is { } tooLarge)
+        if (work.Refusal is { } refusal)
         {
-            work.Fail(ErrorCode.RecordTooLarge, tooLarge);
+            work.Fail(refusal.Error, refusal.Message);
             return;
         }
 
@@ -205,9 +205,7 @@ internal sealed class BatchAppender
 
     private bool TryPropose(ProduceWork work, Memory<byte> batch, int recordCount)
     {
-        work.BaseOffset = Replica.Log.NextOffset;
-        RecordBatchHeader.PatchBaseOffset(batch.Span, work.BaseOffset);
-        RecordBatchHeader.PatchTerm(batch.Span, Replica.Term.Value);
+        work.Place(batch.Span, Replica);
         _partition.Ages.OnAppending(work.BaseOffset, work.Header.MaxTimestamp);
         Replica.Propose(work, EntryKind.Data, recordCount, work.Header.MaxTimestamp, batch);
         if (!work.IsAnswered && !work.Header.Attributes.HasDeliveries)

@@ -29,6 +29,11 @@ internal interface IProduceReply
     {
     }
 
+    /// <summary>The partition's first offset, and the batch's time if the broker set it.</summary>
+    void Tell(long logStart, long? appendTime)
+    {
+    }
+
     /// <summary>Nothing was appended: another replica leads the partition in a term.</summary>
     void Redirect(string message, ReplicaId leader, Term term) => Fail(ErrorCode.NotLeader, message);
 }

@@ -36,10 +36,10 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     public Acks Acks { get; private set; }
 
     /// <summary>
-    /// Why the batch is not to be stored, in words; null where it is. A retry of one that is stored already is told so first:
-    /// the topic's limit may have come down in between.
+    /// Why the batch must not be stored; null if it may be. A retry of a stored batch is acknowledged all the same,
+    /// because the topic's limits or the time may have changed in between.
     /// </summary>
-    public string? TooLarge { get; set; }
+    public BatchValidation? Refusal { get; set; }
 
     /// <summary>The account of the topic's tenant; null unless that limits stored bytes.</summary>
     public TenantAccount? Tenant { get; set; }
@@ -104,6 +104,46 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         return work;
     }
 
+    /// <summary>If the topic uses append times, replaces the batch with one that can take its time.</summary>
+    /// <param name="bytesMax">A batch of several records must not grow beyond this.</param>
+    public void PrepareAppendTime(PayloadMemory? payloads, int bytesMax)
+    {
+        if (!UsesAppendTime || Refusal is not null)
+        {
+            return;
+        }
+
+        if (AppendTimeBatch.TryPrepare(Batch, payloads, out var prepared) is { IsValid: false } damaged)
+        {
+            Refusal = damaged with { Message = $"{Address}: {damaged.Message}" };
+            return;
+        }
+
+        if (prepared.Length > Math.Max(bytesMax, Batch.Length) && Header.RecordCount > 1)
+        {
+            var message = $"{Address}: with append times the batch has {prepared.Length} bytes; the maximum is {bytesMax}.";
+            Refusal = new(ErrorCode.RecordTooLarge, message);
+        }
+
+        PayloadSlice.Discard(Batch);
+        _ = RecordBatchHeader.TryRead(prepared.Span, out var header);
+        (Batch, Header) = (prepared, header);
+    }
+
+    /// <summary>Gives the bytes that are about to be proposed their offset, term and, if it applies, time.</summary>
+    public void Place(Span<byte> batch, Replica leader)
+    {
+        BaseOffset = leader.Log.NextOffset;
+        RecordBatchHeader.PatchBaseOffset(batch, BaseOffset);
+        RecordBatchHeader.PatchTerm(batch, leader.Term.Value);
+        if (UsesAppendTime)
+        {
+            var now = leader.Services.Clock.LatestMs;
+            AppendTimeBatch.Stamp(batch, now);
+            Header = Header with { BaseTimestamp = now, MaxTimestamp = now };
+        }
+    }
+
     public void Run(Shard shard)
     {
         if (shard.Find(Address.Group) is not { } replica)
@@ -153,6 +193,8 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
 
     private long FirstOffset => Offsets.Length == 0 ? BaseOffset : MessageIdVerdict.OffsetOf(Offsets[0]);
 
+    private bool UsesAppendTime => Address.Config.TimestampType == TimestampType.Append;
+
     protected override void OnCompleted()
     {
         var reply = TakeReply();
@@ -167,6 +209,11 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         if (Offsets.Length > 0 && Acks != Acks.None)
         {
             reply.Tell(Offsets);
+        }
+
+        if (_partition is not null)
+        {
+            reply.Tell(_partition.FirstOffset, UsesAppendTime ? FindAppendTime(_partition) : null);
         }
 
         reply.Succeed(Acks == Acks.None ? -1 : FirstOffset, IsDuplicate);
@@ -202,10 +249,23 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     {
         var home = _home;
         (_home, _partition, _leader, NextOfProducer) = (null, null, default, null);
-        (Batch, TooLarge, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
+        (Batch, Refusal, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
         (MessageIds, Archived, Lookup, Offsets, IsTransactional) = (null, [], null, [], false);
         (Tenant, FreesSpace) = (null, false);
         home?.Add(this);
+    }
+
+    /// <summary>Null for a retry whose first copy has left memory.</summary>
+    private long? FindAppendTime(Partition partition)
+    {
+        if (!IsDuplicate)
+        {
+            return Header.MaxTimestamp;
+        }
+
+        var (log, offset) = (partition.Replica.Log, FirstOffset);
+        var first = log.FindInMemoryByTimestamp(long.MinValue, offset, log.LastIndex);
+        return first?.BaseOffset <= offset ? first.MaxTimestamp : null;
     }
 
     private long DiskBytesOf(int bytes) => (long)(bytes + LogEntry.OverheadBytes) * Address.Replicas.Length;
