@@ -1,7 +1,7 @@
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Topology;
 
@@ -88,7 +88,7 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>Whether a length limit of 0 lets a message reach only a waiting consumer.</summary>
     public bool HasNoRoom => MaxLength == 0 || MaxLengthBytes == 0;
 
-    public static CatalogKey KeyOf(string subscription) => new("amqp.queue", AclResourceType.Subscription, subscription);
+    public static CatalogKey KeyOf(string subscription) => AmqpValues.QueueKeyOf(subscription);
 
     /// <summary>Validates, stores and applies the arguments of a declaration.</summary>
     /// <param name="arguments">As the client sent them.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
@@ -35,7 +35,7 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
     {
         try
         {
-            return catalog.Find(new("amqp.queue", AclResourceType.Subscription, queue)) is { } entry
+            return catalog.Find(AmqpValues.QueueKeyOf(queue)) is { } entry
                 ? JsonSerializer.Deserialize<Arguments>(entry.Value.Span, JsonSerializerOptions.Web)
                 : null;
         }
