@@ -1,9 +1,9 @@
 using ClusterLog.Frameworks;
 
-// Runs applications of RabbitMQ frameworks with their default settings. Only the address is given.
-if (args is not [var address] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
+// Runs applications of RabbitMQ and Kafka frameworks with their default settings. Only the addresses are given.
+if (args is not [var address, var kafka] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT");
+    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT");
     return 2;
 }
 
@@ -13,6 +13,7 @@ if (args is not [var address] || !Uri.TryCreate(address, UriKind.Absolute, out v
     ("MassTransit: requests, scheduling, delayed redelivery and faults", MassTransitApplication.RunAsync),
     ("Rebus: send, publish, retries and the error queue", RebusApplication.RunAsync),
     ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
+    ("Streamiz: an exactly-once word count that restores its store", _ => StreamizApplication.RunAsync(kafka)),
 ];
 var passed = await Task.WhenAll(applications.Select(async application =>
 {
