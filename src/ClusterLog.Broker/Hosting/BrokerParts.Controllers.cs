@@ -169,6 +169,7 @@ internal sealed partial class BrokerParts
                 Sync = Health.Sync,
                 Uploads = Tiering?.Quorum,
                 MasterKeys = Clients.MasterKeys,
+                Shares = new(Clients),
             },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));

@@ -11,6 +11,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -51,6 +52,8 @@ internal sealed class PeerQuestions(
 
     public MasterKeySurvey? MasterKeys { get; init; }
 
+    public ShareLeaders? Shares { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -79,6 +82,7 @@ internal sealed class PeerQuestions(
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
             UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
+            ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

@@ -66,7 +66,13 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     public void Group(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Group, name, operation));
 
-    public void Subscription(string name, AclOperation operation) => Throw(Refuse(AclResourceType.Subscription, name, operation));
+    /// <summary>Read on a share group is enough to consume from the subscriptions that were created for it.</summary>
+    public void Subscription(string name, AclOperation operation) => Throw(
+        operation == AclOperation.Read
+            && request.ShareGroup is { Length: > 0 } group
+            && request.Services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name)?.Settings.ShareGroup == group
+            ? Refuse(AclResourceType.Group, group, operation)
+            : Refuse(AclResourceType.Subscription, name, operation));
 
     public void Transaction(string id, AclOperation operation) => Throw(Refuse(AclResourceType.TransactionalId, id, operation));
 

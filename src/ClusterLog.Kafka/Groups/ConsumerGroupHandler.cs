@@ -12,25 +12,23 @@ internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
     /// <summary>Kafka's name for a balanced, sticky assignor such as the coordinator's.</summary>
     public const string Assignor = "uniform";
 
-    /// <summary>Moving a partition takes up to two intervals. librdkafka also uses the interval as the request's timeout.</summary>
-    private const int IntervalMs = 1_000;
-
     public async Task<ConsumerGroupHeartbeatResponse> HeartbeatAsync(KafkaRequest request, ConsumerGroupHeartbeatRequest body)
     {
         // From version 1, the client chooses its id.
         var id = request.Version == 0 && body is { MemberEpoch: 0, MemberId: "" } ? Guid.NewGuid().ToString() : body.MemberId;
         var (error, message, assignment) = await request.CallGroupAsync(call => groups.HeartbeatAsync(call, Validate(body with { MemberId = id })));
+        var intervalMs = groups.TimingOf(body.Group).IntervalMs;
         if (assignment is null)
         {
             // This API reports a group of another protocol as not found.
             error = error == KafkaError.InconsistentGroupProtocol ? KafkaError.GroupIdNotFound : error;
-            return new(request.ThrottleMs, error, message, id, body.MemberEpoch, IntervalMs, null);
+            return new(request.ThrottleMs, error, message, id, body.MemberEpoch, intervalMs, null);
         }
 
         // Every response has the assignment, so a lost one needs no recovery.
         var topics = assignment.Assignment.GroupBy(
             static one => one.TopicId, static one => one.Partition, static (topic, partitions) => new PartitionsById(topic, [.. partitions]));
-        return new(request.ThrottleMs, error, null, id, ConsumerMember.Narrow(assignment.MemberEpoch), IntervalMs, new([.. topics]));
+        return new(request.ThrottleMs, error, null, id, ConsumerMember.Narrow(assignment.MemberEpoch), intervalMs, new([.. topics]));
     }
 
     private static ConsumerHeartbeat Validate(ConsumerGroupHeartbeatRequest body) => body switch

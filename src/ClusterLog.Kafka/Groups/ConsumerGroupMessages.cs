@@ -14,7 +14,7 @@ internal sealed record ConsumerGroupHeartbeatResponse(
 
 internal sealed record HeartbeatAssignment(PartitionsById[] Topics);
 
-[Api(69, 0, 0, Flexible = 0)]
+[Api(69, 0, 1, Flexible = 0)]
 internal sealed record ConsumerGroupDescribeRequest(string[] Groups, bool IncludeOperations);
 
 internal sealed record ConsumerGroupDescribeResponse(int ThrottleMs, DescribedConsumerGroup[] Groups);
@@ -25,7 +25,7 @@ internal sealed record DescribedConsumerGroup(
 
 internal sealed record DescribedConsumer(
     string MemberId, string? InstanceId, string? Rack, int Epoch, string ClientId, string Host, string[] Topics, string? Regex,
-    DescribedAssignment Assignment, DescribedAssignment Target);
+    DescribedAssignment Assignment, DescribedAssignment Target, [Since(1)] sbyte MemberType);
 
 internal sealed record DescribedAssignment(DescribedPartitions[] Topics);
 

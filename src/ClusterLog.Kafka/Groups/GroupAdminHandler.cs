@@ -16,6 +16,8 @@ internal sealed class GroupAdminHandler(GroupService groups)
     /// <summary>Later requests on the connection wait behind a FindCoordinator, and clients retry it.</summary>
     private const int FindTimeoutMs = 3_000;
     private const int NoOperations = AuthorizedOperations.NotRequested;
+    private const sbyte ClassicType = 0;
+    private const sbyte ConsumerType = 1;
 
     public async Task<FindCoordinatorResponse> FindAsync(KafkaRequest request, FindCoordinatorRequest body)
     {
@@ -25,7 +27,8 @@ internal sealed class GroupAdminHandler(GroupService groups)
             {
                 0 => (await groups.FindCoordinatorAsync(call, key, FindTimeoutMs)).Leader.BrokerId,
                 1 => call.Services.Leaders.LeaderOf((await new TransactionService(call.Services).FindCoordinatorAsync(call, key)).Group).Leader.Value,
-                _ => throw new KafkaErrorException(KafkaError.UnsupportedVersion, "Share groups are not supported."),
+                _ => throw new KafkaErrorException(
+                    KafkaError.InvalidRequest, "Only groups and transactional ids have coordinators."),
             });
             error = (error, body.KeyType) is (KafkaError.GroupAuthorizationFailed, 1) ? KafkaError.TransactionalIdAuthorizationFailed : error;
             return ClusterLookup.AddressOf(request, broker) is { } address
@@ -41,7 +44,7 @@ internal sealed class GroupAdminHandler(GroupService groups)
     {
         var (error, _, listed) = await request.CallGroupAsync(async call =>
         {
-            var found = await groups.ListAsync(call, static (group, _) => KafkaGroupSummary.Of(group));
+            var found = await groups.ListForKafkaAsync(call);
             RequireOtherLeaders(call.Services, found.Led);
             return found;
         });
@@ -61,25 +64,26 @@ internal sealed class GroupAdminHandler(GroupService groups)
     public async Task<DescribeGroupsResponse> DescribeAsync(KafkaRequest request, DescribeGroupsRequest body) =>
         new(request.ThrottleMs, await body.Groups.Distinct().MapAsync(async name =>
         {
-            var (error, _, group) = await request.CallGroupAsync(call => groups.DescribeForKafkaAsync(call, name));
+            var (error, message, group) = await DescribeAsync(request, name);
             var operations = OperationsOf(request, name, body.IncludeOperations);
             if (group is null)
             {
-                return error == KafkaError.GroupIdNotFound
-                    ? new DescribedGroup(KafkaError.None, name, "Dead", "", "", [], operations)
-                    : new DescribedGroup(error, name, "", "", "", [], NoOperations);
+                var state = error == KafkaError.GroupIdNotFound ? "Dead" : "";
+                return error == KafkaError.GroupIdNotFound && request.Version < 6
+                    ? new DescribedGroup(KafkaError.None, null, name, state, "", "", [], operations)
+                    : new DescribedGroup(error, message, name, state, "", "", [], NoOperations);
             }
 
             var protocol = group.Summary.Phase is null ? ConsumerGroupHandler.Assignor : group.Summary.State == GroupState.Stable ? group.Protocol : "";
             return new DescribedGroup(
-                error, name, GroupText.ClassicStateOf(group.Summary), group.Summary.ProtocolType, protocol,
+                error, null, name, GroupText.ClassicStateOf(group.Summary), group.Summary.ProtocolType, protocol,
                 [.. group.Members.Select(member => ToClassic(member, protocol))], operations);
         }));
 
     public async Task<ConsumerGroupDescribeResponse> DescribeConsumersAsync(KafkaRequest request, ConsumerGroupDescribeRequest body) =>
         new(request.ThrottleMs, await body.Groups.Distinct().MapAsync(async name =>
         {
-            var (error, message, group) = await request.CallGroupAsync(call => groups.DescribeForKafkaAsync(call, name));
+            var (error, message, group) = await DescribeAsync(request, name);
             return group switch
             {
                 null => new DescribedConsumerGroup(error, message, name, "", 0, 0, "", [], NoOperations),
@@ -91,6 +95,15 @@ internal sealed class GroupAdminHandler(GroupService groups)
                     ConsumerGroupHandler.Assignor, [.. group.Members.Select(ToConsumer)], OperationsOf(request, name, body.IncludeOperations)),
             };
         }));
+
+    private Task<Outcome<KafkaGroupDetails>> DescribeAsync(KafkaRequest request, string name) =>
+        request.CallGroupAsync(async call =>
+        {
+            var group = await groups.DescribeForKafkaAsync(call, name);
+            return group.Summary.IsShare
+                ? throw new KafkaErrorException(KafkaError.GroupIdNotFound, $"Group '{name}' is a share group.")
+                : group;
+        });
 
     /// <summary>
     /// Clients merge the lists of all brokers, so each coordinator that is not listed here needs a leader.
@@ -123,7 +136,7 @@ internal sealed class GroupAdminHandler(GroupService groups)
             info.Id, GroupText.OrNull(info.InstanceId), GroupText.OrNull(info.Rack),
             kafka is { IsAway: true } ? ConsumerHeartbeat.Restarting : ConsumerMember.Narrow(member.Epoch), info.ClientName, $"/{info.Host}",
             [.. info.Subscription.Topics.Where(topic => kafka?.Named.Includes(topic) != false)], GroupText.OrNull(kafka?.Regex),
-            Describe(member.Assigned), Describe(member.Target));
+            Describe(member.Assigned), Describe(member.Target), info.Kafka is ClassicMember ? ClassicType : ConsumerType);
 
         static DescribedAssignment Describe(AssignedTopic[] topics) =>
             new([.. topics.Select(static topic => new DescribedPartitions(topic.Id, topic.Name, topic.Partitions))]);

@@ -2,7 +2,7 @@ using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Groups;
 
-[Api(10, 0, 4, Flexible = 3)]
+[Api(10, 0, 6, Flexible = 3)]
 internal sealed record FindCoordinatorRequest([Until(3)] string Key, [Since(1)] sbyte KeyType, [Since(4)] string[] Keys);
 
 internal sealed record FindCoordinatorResponse(
@@ -11,13 +11,14 @@ internal sealed record FindCoordinatorResponse(
 
 internal sealed record FoundCoordinator(string Key, int NodeId, string Host, int Port, KafkaError Error, string? Message);
 
-[Api(15, 0, 5, Flexible = 5)]
+[Api(15, 0, 6, Flexible = 5)]
 internal sealed record DescribeGroupsRequest(string[] Groups, [Since(3)] bool IncludeOperations);
 
 internal sealed record DescribeGroupsResponse([Since(1)] int ThrottleMs, DescribedGroup[] Groups);
 
 internal sealed record DescribedGroup(
-    KafkaError Error, string Group, string State, string ProtocolType, string Protocol, DescribedMember[] Members, [Since(3)] int Operations);
+    KafkaError Error, [Since(6)] string? Message, string Group, string State, string ProtocolType, string Protocol,
+    DescribedMember[] Members, [Since(3)] int Operations);
 
 internal sealed record DescribedMember(string MemberId, [Since(4)] string? InstanceId, string ClientId, string Host, byte[] Metadata, byte[] Assignment);
 

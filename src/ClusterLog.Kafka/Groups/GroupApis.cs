@@ -27,6 +27,7 @@ internal static class GroupApis
             KafkaApi.Of<OffsetCommitRequest, OffsetCommitResponse>(offsets.CommitAsync, QuotaClass.Essential),
             KafkaApi.Of<OffsetFetchRequest, OffsetFetchResponse>(offsets.FetchAsync, QuotaClass.Essential),
             KafkaApi.Of<OffsetDeleteRequest, OffsetDeleteResponse>(offsets.DeleteAsync),
+            .. ShareGroupApis.Of(services),
         ];
     }
 }

@@ -6,7 +6,8 @@ namespace ClusterLog.Kafka.Groups;
 /// <summary>Kafka's names for group states and types.</summary>
 internal static class GroupText
 {
-    public static string TypeOf(KafkaGroupSummary group) => group.Phase is null ? "consumer" : "classic";
+    public static string TypeOf(KafkaGroupSummary group) =>
+        group.IsShare ? "share" : group.Phase is null ? "consumer" : "classic";
 
     public static string StateOf(KafkaGroupSummary group) => group is { Phase: null, State: GroupState.Rebalancing }
         ? group.IsPlanned ? "Reconciling" : "Assigning"

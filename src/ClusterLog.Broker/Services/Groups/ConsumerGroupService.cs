@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Groups;
@@ -55,6 +56,9 @@ internal sealed class ConsumerGroupService(ClientServices services)
         }
     }
 
+    public MemberTiming TimingOf(string group) =>
+        GroupSettings.Of(services.Metadata.Snapshot, group).ConsumerTiming(services.Options.Groups.KafkaSession);
+
     private Task<MemberInfo> FindAsync(ConsumerHeartbeat heartbeat) => _router.AskAsync<MemberInfo>(heartbeat.Group, (work, machine) =>
     {
         var group = machine.Find(heartbeat.Group) is { Classic: null } found ? found : null;
@@ -93,7 +97,7 @@ internal sealed class ConsumerGroupService(ClientServices services)
             request.Caller.ClientName,
             request.Caller.Host,
             heartbeat.Rack ?? known?.Rack ?? string.Empty,
-            (int)services.Options.Groups.KafkaSession.TotalMilliseconds,
+            TimingOf(heartbeat.Group).SessionMs,
             Subscription.Of(member.Named.Topics.Concat(matched), string.Empty))
         {
             Kafka = member,

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
@@ -152,11 +153,25 @@ internal sealed partial class GroupService(ClientServices services)
     {
         request.Access.Group(group, AclOperation.Delete);
         request.AuditChange($"group:{group}", "delete the group");
-        await _router.AskAsync(new ChangeGroupWork(
-            _router.Find(group), Delete, whenUnknown: ErrorCode.RequestTimedOut)
+        var subscriptions = ShareSubscriptions.OwnedBy(services.Metadata.Snapshot, group).ToArray();
+        try
         {
-            DeadlineMilliseconds = _router.Deadline(timeoutMs),
-        });
+            await _router.AskAsync(new ChangeGroupWork(
+                _router.Find(group), Delete, whenUnknown: ErrorCode.RequestTimedOut)
+            {
+                DeadlineMilliseconds = _router.Deadline(timeoutMs),
+            });
+        }
+        catch (BrokerException error) when (error.Reason is GroupError.GroupNotFound && subscriptions.Length > 0)
+        {
+            // A share group exists as long as it has subscriptions.
+        }
+
+        foreach (var subscription in subscriptions)
+        {
+            var delete = new DeleteQueueCommand(subscription.Name, subscription.Id, IfIdle: false);
+            await new CatalogService(services).CommitAsync(request, delete, timeoutMs);
+        }
 
         DeleteCommand Delete(GroupCoordinator machine)
         {
@@ -167,6 +182,19 @@ internal sealed partial class GroupService(ClientServices services)
 
     public Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request) =>
         ListAsync(request, static (group, coordinator) => new ListedGroup(group.Name, group.State, group.Members.Count, group.Epoch, coordinator));
+
+    /// <summary>Includes the share groups of these coordinators that exist only through their subscriptions.</summary>
+    public async Task<(int[] Led, KafkaGroupSummary[] Groups)> ListForKafkaAsync(ServiceRequest request)
+    {
+        var (_, led, groups) = await ListAsync(request, static (group, _) => KafkaGroupSummary.Of(group));
+        var snapshot = services.Metadata.Snapshot;
+        var dormant = ShareSubscriptions.Groups(snapshot)
+            .Except(groups.Select(static group => group.Name))
+            .Where(name => snapshot.Coordinators() is not { } all || led.Contains(all.CoordinatorOf(name).Partition))
+            .Where(name => request.Access.CanSee(AclResourceType.Group, name))
+            .Select(static name => KafkaGroupSummary.OfShare(name, GroupState.Empty));
+        return (led, [.. groups, .. dormant]);
+    }
 
     /// <param name="summarize">Called on the shard, with a group and the number of its coordinator.</param>
     public async Task<(int Coordinators, int[] Led, T[] Groups)> ListAsync<T>(ServiceRequest request, Func<ConsumerGroup, int, T> summarize)

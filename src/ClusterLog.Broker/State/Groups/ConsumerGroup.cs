@@ -21,6 +21,9 @@ internal sealed partial class ConsumerGroup(string name)
     /// <summary>Set if its current or last members use the classic Kafka protocol. The coordinator then assigns nothing.</summary>
     public ClassicGroup? Classic { get; set; }
 
+    /// <summary>Whether it is a Kafka share group, which has members but no plans or offsets. Set until it is deleted.</summary>
+    public bool IsShare { get; set; }
+
     /// <summary>The last entry that changed members, subscriptions or who has what.</summary>
     public long Epoch { get; set; }
 
@@ -49,7 +52,7 @@ internal sealed partial class ConsumerGroup(string name)
     public long SizeBytes { get; private set; } = GroupSizes.Group + GroupSizes.Of(name);
 
     /// <summary>Whether the last plan counts all members as they are now.</summary>
-    public bool IsPlanned => Classic is not null || PlannedAt >= ChangedAt;
+    public bool IsPlanned => Classic is not null || IsShare || PlannedAt >= ChangedAt;
 
     /// <summary>Whether the last plan counts a member as it is now.</summary>
     public bool Counts(Member member) => PlannedAt >= member.SubscribedAt;

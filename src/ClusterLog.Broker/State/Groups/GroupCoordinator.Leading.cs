@@ -55,6 +55,12 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
+        if (proposal is GroupWork work && ShareRules.RefuseOtherType(_table, command, Metadata) is { } otherType)
+        {
+            work.Refuse(otherType);
+            return;
+        }
+
         if (TenantGroupShare.Refuse(_table, command, Limits, Metadata) is { } beyondShare)
         {
             proposal.Fail(ErrorCode.TenantLimitExceeded, beyondShare);

@@ -34,11 +34,14 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
         _parked = new Parking<GroupWork>(Serve);
         Classic = new ClassicCoordinator(this, _sessions, services.Options);
         Consumers = new ConsumerHeartbeats(this, _sessions);
+        Shares = new ShareHeartbeats(this, _sessions);
     }
 
     public ClassicCoordinator Classic { get; }
 
     public ConsumerHeartbeats Consumers { get; }
+
+    public ShareHeartbeats Shares { get; }
 
     /// <inheritdoc/>
     public PartitionInfo Address { get; private set; }

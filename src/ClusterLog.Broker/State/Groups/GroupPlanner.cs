@@ -100,7 +100,7 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
 
     private void Plan(string name, MetadataSnapshot snapshot)
     {
-        if (coordinator.Find(name) is not { } group)
+        if (coordinator.Find(name) is not { IsShare: false } group)
         {
             return;
         }

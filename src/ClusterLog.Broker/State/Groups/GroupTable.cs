@@ -38,7 +38,7 @@ internal sealed partial class GroupTable
 
         var name = NameOf(command);
         var before = Measure(name);
-        var result = command switch
+        var result = ShareRules.RefuseOtherType(_groups.GetValueOrDefault(name), command) ?? command switch
         {
             JoinCommand join => Join(join, index),
             ReleaseCommand release => Release(release, index),

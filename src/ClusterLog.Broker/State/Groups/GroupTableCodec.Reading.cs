@@ -44,8 +44,9 @@ internal static partial class GroupTableCodec
             ReadTopic(ref reader, group, places);
         }
 
-        group.Classic = count > GroupFieldCount ? ClassicGroupCodec.Read(ref reader, group) : null;
-        StateFields.SkipRest(ref reader, count, GroupFieldCount + 1);
+        group.Classic = count > GroupFieldCount && !reader.TryReadNil() ? ClassicGroupCodec.Read(ref reader, group) : null;
+        group.IsShare = count > GroupFieldCount + 1 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, GroupFieldCount + 2);
         return group;
     }
 

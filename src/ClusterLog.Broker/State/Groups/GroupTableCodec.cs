@@ -12,6 +12,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// <code>
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
+///            a share group has nil for classic, followed by true
 /// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
@@ -96,7 +97,7 @@ internal static partial class GroupTableCodec
 
     private static void Write(ref WireWriter writer, ConsumerGroup group)
     {
-        writer.WriteArrayHeader(GroupFieldCount + (group.Classic is null ? 0 : 1));
+        writer.WriteArrayHeader(GroupFieldCount + (group.IsShare ? 2 : group.Classic is null ? 0 : 1));
         writer.Write(group.Name);
         writer.Write(group.Epoch);
         writer.Write(group.ChangedAt);
@@ -127,7 +128,12 @@ internal static partial class GroupTableCodec
             Write(ref writer, topic, places);
         }
 
-        if (group.Classic is { } classic)
+        if (group.IsShare)
+        {
+            writer.WriteNil();
+            writer.Write(true);
+        }
+        else if (group.Classic is { } classic)
         {
             ClassicGroupCodec.Write(ref writer, classic);
         }

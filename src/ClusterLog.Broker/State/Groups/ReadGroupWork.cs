@@ -8,11 +8,16 @@ namespace ClusterLog.Broker.State.Groups;
 internal abstract class ReadGroupWork<TAnswer>(PartitionInfo coordinator, string name) : GroupWork<TAnswer>(coordinator)
     where TAnswer : class
 {
+    protected string Name => name;
+
     public override void ServeBy(GroupCoordinator machine) =>
         machine.Replica.RequestRead(new ConfirmedRead(this) { DeadlineMilliseconds = DeadlineMilliseconds });
 
     /// <summary>Completes or refuses the work.</summary>
     protected abstract void Read(ConsumerGroup group, MetadataSnapshot metadata);
+
+    /// <summary>The same if the coordinator does not have the group.</summary>
+    protected virtual void ReadMissing(MetadataSnapshot metadata) => Refuse(GroupTable.Unknown(name));
 
     protected override TAnswer ToAnswer(GroupResult result) => throw new InvalidOperationException("A read proposes nothing.");
 
@@ -24,7 +29,7 @@ internal abstract class ReadGroupWork<TAnswer>(PartitionInfo coordinator, string
         }
         else
         {
-            Refuse(GroupTable.Unknown(name));
+            ReadMissing(Machine.Metadata);
         }
     }
 

@@ -88,6 +88,9 @@ internal sealed partial class MetadataService
         return result;
     }
 
+    /// <summary>A new id for an <see cref="AlterCatalogCommand"/>.</summary>
+    public long NextChangeId() => NextCreationId();
+
     private async Task CreateAsync(
         MetadataCommand command,
         string name,
@@ -105,7 +108,7 @@ internal sealed partial class MetadataService
             if (topic is null || _group.Snapshot.Topics.GetValueOrDefault(topic) is { IsInternal: false })
             {
                 RequireRoomForBoth(command, deadLetters);
-                await MakeDeadLetterTopicAsync(deadLetters, Left(timeout, started), cancellationToken);
+                await MakeDeadLetterTopicAsync(command, deadLetters, Left(timeout, started), cancellationToken);
                 (result, _) = await _proposer.ProposeAsync(command, Left(timeout, started), cancellationToken);
             }
         }
@@ -132,10 +135,20 @@ internal sealed partial class MetadataService
         }
     }
 
-    private async Task MakeDeadLetterTopicAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task MakeDeadLetterTopicAsync(
+        MetadataCommand subscription, string name, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
+            if (subscription is CreateSubscriptionCommand { Settings.ShareGroup: { Length: > 0 } group } shared)
+            {
+                // A heartbeat waits for this, so do not wait for the topic's leader.
+                var id = ShareSubscriptions.DeadLetterCreationId(group, shared.Topic);
+                var create = new CreateTopicCommand(name, PartitionCount: 1, ReplicaCount: 0, id, []);
+                await ChangeAsync(create, $"Topic '{name}' is created", timeout, cancellationToken);
+                return;
+            }
+
             await CreateTopicAsync(name, partitions: 1, replicas: 0, TopicConfig.Default, timeout, cancellationToken);
         }
         catch (BrokerException error) when (error.Code == ErrorCode.TopicAlreadyExists)

@@ -13,6 +13,7 @@ internal sealed class SubscriptionIndex
 
     private readonly Dictionary<LogIndex, SubscriptionInfo> _byId = [];
     private readonly Dictionary<string, SubscriptionInfo> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SubscriptionInfo> _byShareGroup = new(StringComparer.Ordinal);
 
     private SubscriptionIndex(SubscriptionInfo[] subscriptions)
     {
@@ -20,6 +21,10 @@ internal sealed class SubscriptionIndex
         {
             _byId.TryAdd(subscription.Id, subscription);
             _byName.TryAdd(subscription.Name, subscription);
+            if (subscription.Settings.ShareGroup.Length > 0)
+            {
+                _byShareGroup.TryAdd(subscription.Settings.ShareGroup, subscription);
+            }
         }
     }
 
@@ -32,4 +37,7 @@ internal sealed class SubscriptionIndex
 
     /// <summary>The one with a name; null for none.</summary>
     public SubscriptionInfo? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>The one that was created for a Kafka share group; null for none.</summary>
+    public SubscriptionInfo? FindOfShareGroup(string group) => _byShareGroup.GetValueOrDefault(group);
 }

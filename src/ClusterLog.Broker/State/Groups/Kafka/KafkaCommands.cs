@@ -46,6 +46,7 @@ internal static class KafkaCommands
 
         group ??= table.Add(command.Group);
         group.UsedAt = command.At;
+        group.IsShare = info.Kafka is ShareMember;
         group.Classic = info.Kafka is ClassicMember ? group.Classic ?? new(group) { Generation = table.RetiredGeneration } : null;
         if (earlier is null)
         {

@@ -94,7 +94,8 @@ internal sealed class RecreatedTopicFence(GroupCoordinator coordinator, SessionT
     {
         foreach (var member in group.Members.Values)
         {
-            if (member.Info.Kafka is not null && sessions.Find(group.Name, member.Info.Id) is { } session)
+            if (member.Info.Kafka is not (null or ShareMember)
+                && sessions.Find(group.Name, member.Info.Id) is { } session)
             {
                 _watched.UnionWith(deleted.Where(member.Info.Subscription.Includes).Select(topic => (session, topic)));
             }

@@ -22,6 +22,15 @@ internal static class SubscriptionRules
             return RefuseUnknownTopic(before, command.Topic);
         }
 
+        if (command.Settings.ShareGroup is { Length: > 0 } group
+            && SubscriptionIndex.Of(topic.Subscriptions).FindOfShareGroup(group) is { } shared)
+        {
+            return Refuse(
+                before,
+                ErrorCode.SubscriptionAlreadyExists,
+                $"Share group '{group}' already consumes topic '{topic.Name}' through subscription '{shared.Name}'.");
+        }
+
         if (RefuseCreation(before, command, topic) is { } problem)
         {
             return Refuse(

@@ -163,6 +163,18 @@ internal static class SubscriptionDescriptors
         Level = FeatureLevel.Gateways,
     };
 
+    // It gives the group's readers access, so no client can set it.
+    public static readonly Setting<SubscriptionSettings, string> ShareGroup = new(
+        "share.group",
+        new TextType(static _ => null),
+        settings => settings.ShareGroup,
+        (settings, value) => settings with { ShareGroup = value })
+    {
+        Level = FeatureLevel.KafkaTools,
+        IsReadOnly = true,
+        IsListed = settings => settings.ShareGroup.Length > 0,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -174,7 +186,8 @@ internal static class SubscriptionDescriptors
         {
             IsNested = true,
             HasNilForDefault = true,
-        });
+        },
+        new(ShareGroup));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -86,6 +86,9 @@ internal sealed record SubscriptionSettings
     /// <summary>Expiry, requeue order and lifetime.</summary>
     public QueuePolicy Policy { get; init; } = QueuePolicy.None;
 
+    /// <summary>The id of the Kafka share group for which the brokers created it; otherwise empty.</summary>
+    public string ShareGroup { get; init; } = string.Empty;
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 

@@ -1,0 +1,195 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Fetching;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Groups;
+
+/// <summary>
+/// Reads and moves a share group's offsets at the partitions' leaders, because Kafka clients ask the group's
+/// coordinator for that. The caller has authorized the request. Thread safe.
+/// <code>
+/// request   [81, operation, subscription id, [[group, value] ...]]
+/// response  [[[error, offset, lag] ...]]      in the order of the request
+/// </code>
+/// </summary>
+internal sealed class ShareLeaders(ClientServices services)
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 81;
+
+    /// <summary>The timestamp that stands for the end of a partition.</summary>
+    public const long End = -1;
+
+    private const int PartitionsPerRequest = 100;
+    private const int TimeoutMs = 3_000;
+
+    /// <summary>Finds the first record at or after a timestamp, or else the end.</summary>
+    public Task<ShareOffset[]> LocateAsync(IEnumerable<PartitionInfo> partitions, long timestamp, CancellationToken token) =>
+        AskAsync(ShareOperation.Locate, LogIndex.Zero, [.. partitions.Select(one => (one, timestamp))], token);
+
+    /// <summary>Finds the first unfinished record of a subscription, and counts the unfinished ones.</summary>
+    public Task<ShareOffset[]> ReadAsync(LogIndex subscription, IEnumerable<PartitionInfo> partitions, CancellationToken token) =>
+        AskAsync(ShareOperation.Read, subscription, [.. partitions.Select(static one => (one, 0L))], token);
+
+    /// <summary>Makes all records before each offset finished, and all from it on new.</summary>
+    public Task<ShareOffset[]> SeekAsync(LogIndex subscription, (PartitionInfo, long)[] offsets, CancellationToken token) =>
+        AskAsync(ShareOperation.Seek, subscription, offsets, token);
+
+    /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> bytes)
+    {
+        var request = PeerMessage.Decode<ShareLeaderRequest>(bytes, Kind);
+        return PeerMessage.Encode(new ShareLeaderResponse(request is null ? [] : await ServeAsync(request)));
+    }
+
+    private async Task<ShareOffset[]> AskAsync(
+        ShareOperation operation, LogIndex subscription, (PartitionInfo Info, long Value)[] asked, CancellationToken token)
+    {
+        var answers = new ShareOffset[asked.Length];
+        Array.Fill(answers, ShareOffset.Failed(ErrorCode.LeaderNotAvailable));
+        var byLeader = Enumerable.Range(0, asked.Length)
+            .GroupBy(i => services.Leaders.LeaderOf(asked[i].Info.Group).Leader)
+            .Where(static led => !led.Key.IsNone);
+        await Task.WhenAll(byLeader.Select(async led =>
+        {
+            foreach (var positions in led.Chunk(PartitionsPerRequest))
+            {
+                var partitions = Array.ConvertAll(positions, i => new SharePartition(asked[i].Info.Group, asked[i].Value));
+                var found = await SendAsync(led.Key, new(operation, subscription, partitions), token);
+                if (found.Count != positions.Length)
+                {
+                    return;
+                }
+
+                foreach (var (position, answer) in positions.Zip(found))
+                {
+                    answers[position] = answer;
+                }
+            }
+        }));
+        return answers;
+    }
+
+    private async Task<IReadOnlyList<ShareOffset>> SendAsync(
+        ReplicaId leader, ShareLeaderRequest request, CancellationToken cancellationToken)
+    {
+        if (leader.Value == services.Options.BrokerId)
+        {
+            return await ServeAsync(request);
+        }
+
+        try
+        {
+            var response = await services.Peers.RequestAsync(
+                leader, PeerMessage.Encode(request, Kind), TimeSpan.FromMilliseconds(TimeoutMs), cancellationToken);
+            return PeerMessage.Decode<ShareLeaderResponse>(response)?.Offsets ?? [];
+        }
+        catch (PeerUnavailableException)
+        {
+            return [];
+        }
+    }
+
+    private Task<ShareOffset[]> ServeAsync(ShareLeaderRequest request) =>
+        Task.WhenAll(request.Partitions.Select(async asked =>
+        {
+            try
+            {
+                return await ServeAsync(request, asked);
+            }
+            catch (BrokerException error)
+            {
+                return ShareOffset.Failed(error.Code);
+            }
+        }));
+
+    private async Task<ShareOffset> ServeAsync(ShareLeaderRequest request, SharePartition asked)
+    {
+        var partition = services.Metadata.Snapshot.ByGroup.GetValueOrDefault(asked.Group);
+        var subscription = partition?.FindSubscription(request.Subscription);
+        return (request.Operation, partition, subscription) switch
+        {
+            (ShareOperation.Locate, { IsInternal: false }, _) => await LocateHereAsync(partition, asked.Value),
+            (ShareOperation.Read, not null, not null) => await ReadHereAsync(partition, subscription),
+            (ShareOperation.Seek, not null, not null) => await SeekHereAsync(partition, subscription, asked.Value),
+            _ => ShareOffset.Failed(ErrorCode.MetadataNotAvailable),
+        };
+    }
+
+    private async Task<ShareOffset> LocateHereAsync(PartitionInfo partition, long timestamp)
+    {
+        var (code, end) = await LeaderRead.ReadLatestAsync(services, partition, isUncommitted: false);
+        if (code != ErrorCode.None || timestamp == End)
+        {
+            return new(code, end, Lag: 0);
+        }
+
+        var found = (await new OffsetService(services).ListAsync(
+            new AccessCheck(services, Principal.Anonymous.Name, System.Net.IPAddress.Loopback, "ShareGroupHeartbeat"),
+            [new(partition.Topic, partition.Partition, timestamp)]))[0];
+        return new(found.Error, found.Offset < 0 ? end : found.Offset, Lag: 0);
+    }
+
+    private async Task<ShareOffset> ReadHereAsync(PartitionInfo info, SubscriptionInfo subscription)
+    {
+        await LeaderRead.ConfirmAsync(services, info);
+        return await services.Shards.AskAsync(info.Group, shard =>
+        {
+            if (shard.Find(info.Group) is not { IsReadyToServe: true, Machine: Partition partition })
+            {
+                return ShareOffset.Failed(ErrorCode.NotLeader);
+            }
+
+            var first = Math.Max(partition.Queues.QueueOf(subscription).LowWatermark, partition.FirstOffset);
+            var count = partition.Queues.EstimateOf(subscription);
+            return new(ErrorCode.None, first, count.Ready + count.Delayed + count.Retrying + count.InFlight);
+        });
+    }
+
+    private async Task<ShareOffset> SeekHereAsync(PartitionInfo partition, SubscriptionInfo subscription, long offset)
+    {
+        var work = new SeekWork(partition, subscription, offset, skipsEarlier: true)
+        {
+            DeadlineMilliseconds = services.Time.GetMilliseconds() + TimeoutMs,
+        };
+        SubscribedPartition.Find(services, subscription.Name, partition.Topic, partition.Partition).Post(services, work);
+        return new(ErrorCode.None, await work.Answer, Lag: 0);
+    }
+}
+
+internal enum ShareOperation : byte
+{
+    Locate,
+    Read,
+    Seek,
+}
+
+[WireRecord]
+internal sealed partial record ShareLeaderRequest(
+    ShareOperation Operation, LogIndex Subscription, IReadOnlyList<SharePartition> Partitions)
+    : IPeerMessage<ShareLeaderRequest>;
+
+/// <summary>A partition by its Raft group, with a timestamp to locate or an offset to seek to.</summary>
+[WireRecord]
+internal readonly partial record struct SharePartition(GroupId Group, long Value);
+
+[WireRecord]
+internal sealed partial record ShareLeaderResponse(IReadOnlyList<ShareOffset> Offsets)
+    : IPeerMessage<ShareLeaderResponse>;
+
+/// <summary>An offset in one partition, and the number of unfinished records from it on.</summary>
+[WireRecord]
+internal readonly partial record struct ShareOffset(ErrorCode Error, long Offset, long Lag)
+{
+    /// <summary>The group has no position in the partition.</summary>
+    public static ShareOffset None => Failed(ErrorCode.None);
+
+    public static ShareOffset Failed(ErrorCode error) => new(error, Offset: -1, Lag: -1);
+}
