@@ -52,8 +52,15 @@ internal sealed class AclHandler(ClientServices services)
         return new(request.ThrottleMs, [.. results]);
     }
 
-    private AclBinding[] Find(KafkaCall call, AclBinding filter) =>
-        [.. _security.ListAcls(call).Where(static acl => acl.ResourceType != AclResourceType.Subscription).Select(AclBinding.Of).Where(filter.Matches)];
+    private AclBinding[] Find(KafkaCall call, AclBinding filter)
+    {
+        var acls = _security.ListAcls(call).Where(static acl => acl.ResourceType != AclResourceType.Subscription);
+        var isKnown = Enum.IsDefined(filter.Pattern) && Enum.IsDefined(filter.Permission);
+        return isKnown && filter is { Type: > 0, Operation: > 0 }
+            ? [.. acls.Select(AclBinding.Of).Where(filter.Matches)]
+            : throw new KafkaErrorException(
+                KafkaError.InvalidRequest, "An ACL filter has an unknown type, pattern, operation or permission.");
+    }
 
     private Task<Outcome<bool>> ChangeAsync(KafkaRequest request, SecurityAction action, AclBinding[] acls) => request.RunAsync(
         KafkaErrors.OfCluster,

@@ -22,9 +22,35 @@ internal sealed class MetadataHandler(ClientServices services)
 
     public async Task<DescribeClusterResponse> DescribeClusterAsync(KafkaRequest request, DescribeClusterRequest body)
     {
+        if (request.Version > 0 && body.Endpoint != EndpointType.Brokers)
+        {
+            var error = body.Endpoint == EndpointType.Controllers
+                ? KafkaError.MismatchedEndpointType
+                : KafkaError.UnsupportedEndpointType;
+            const string Message = "There are only broker endpoints. Use bootstrap.servers.";
+            return new(0, error, Message, EndpointType.Brokers, "", -1, [], AuthorizedOperations.NotRequested);
+        }
+
         var cluster = await DescribeAsync(request, new([], false, body.IncludeOperations, false), isAll: false);
-        var brokers = Array.ConvertAll(cluster.Brokers, static node => new DescribeClusterResponse.Node(node.Id, node.Host, node.Port, node.Rack));
-        return new(request.ThrottleMs, KafkaError.None, null, cluster.ClusterId!, cluster.ControllerId, brokers, cluster.ClusterOperations);
+        var listed = cluster.Brokers.Select(static node => node.Id).ToHashSet();
+        var brokers = (body.IncludeFenced ? ListBrokers(request, includesDown: true) : cluster.Brokers).Select(node =>
+            new DescribeClusterResponse.Node(node.Id, node.Host, node.Port, node.Rack, !listed.Contains(node.Id)));
+        return new(
+            request.ThrottleMs,
+            KafkaError.None,
+            null,
+            EndpointType.Brokers,
+            cluster.ClusterId!,
+            cluster.ControllerId,
+            [.. brokers],
+            cluster.ClusterOperations);
+    }
+
+    /// <summary>Describes topics with their authorized operations, and creates none.</summary>
+    public async Task<MetadataResponse.Topic[]> DescribeTopicsAsync(KafkaRequest request, IEnumerable<string> names)
+    {
+        var topics = names.Select(static name => new MetadataRequest.Topic(Guid.Empty, name));
+        return (await DescribeAsync(request, new([.. topics], false, false, true), isAll: false)).Topics;
     }
 
     public Task<MetadataResponse> DescribeAsync(KafkaRequest request, MetadataRequest body) =>
@@ -44,7 +70,7 @@ internal sealed class MetadataHandler(ClientServices services)
 
         // Any broker takes administrative requests.
         var controller = listed.Contains(view.ControllerId) ? view.ControllerId : services.Options.BrokerId;
-        var operations = AuthorizedOperations.Of(call, AclResourceType.Cluster, SecurityNames.Any, body.IncludeClusterOperations);
+        var operations = AuthorizedOperations.OfCluster(call, body.IncludeClusterOperations);
         return new(request.ThrottleMs, brokers, $"{view.ClusterId:x16}", controller, topics, operations);
     }
 
@@ -63,7 +89,7 @@ internal sealed class MetadataHandler(ClientServices services)
     }
 
     // Clients forget brokers that are not listed. One that is cut off therefore lists all, and disconnects so that they ask another.
-    private MetadataResponse.Node[] ListBrokers(KafkaRequest request)
+    private MetadataResponse.Node[] ListBrokers(KafkaRequest request, bool includesDown = false)
     {
         var all = services.Metadata.Snapshot.Brokers;
         var isCutOff = 2 * all.Keys.Count(IsUp) <= all.Count;
@@ -72,7 +98,7 @@ internal sealed class MetadataHandler(ClientServices services)
         [
             .. from broker in all.Values
                let address = ClusterLookup.AddressOf(request, broker.BrokerId)
-               where address is not null && (isCutOff || IsUp(broker.BrokerId))
+               where address is not null && (isCutOff || includesDown || IsUp(broker.BrokerId))
                select new MetadataResponse.Node(broker.BrokerId, address.Host, address.Port, broker.Rack.Length > 0 ? broker.Rack : null),
         ];
     }
@@ -95,33 +121,44 @@ internal sealed class MetadataHandler(ClientServices services)
 
                 return Translate(call, topic, body, listed);
             });
-        return found is { Error: KafkaError.None } ? found : new(found?.Error ?? error, wanted.Name, wanted.Id, false, [], AuthorizedOperations.NotRequested);
+        if (found is { Error: KafkaError.None })
+        {
+            return found;
+        }
+
+        // As in Kafka, a caller who may describe a missing topic learns its operations, such as Create.
+        var operations = found is { Error: not KafkaError.TopicAuthorizationFailed } && !isById
+            ? found.Operations
+            : AuthorizedOperations.NotRequested;
+        var shownName = isById && request.Version >= 12 ? null : wanted.Name ?? "";
+        return new(found?.Error ?? error, shownName, isById ? wanted.Id : Guid.Empty, false, [], operations);
     }
 
     private MetadataResponse.Topic Translate(KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed) => new(
         KafkaErrors.OfTopic(topic.Error),
         topic.Name,
         topic.TopicId,
-        InternalTopics.IsReserved(topic.Name),
+        services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name)?.IsInternal == true,
         [.. topic.Partitions.Select(partition => Translate(topic.Name, partition, listed))],
         AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
 
     private MetadataResponse.Partition Translate(string topic, MetadataPartition partition, HashSet<int> listed)
     {
         var placed = services.Metadata.Snapshot.FindPlaced(topic, partition.Partition);
-        var replicas = partition.Replicas.ToLookup(
+        var brokers = placed is { IsMoving: true } ? ReassignmentHandler.ReplicasOf(placed) : [.. partition.Replicas];
+        var replicas = brokers.ToLookup(
             broker => placed is null ? ReplicaHealth.Offline : services.Health!.Sync.Table.HealthOf(placed, broker));
 
         // Only a leader can say who is in sync with it, and it is so itself.
         var hasLeader = listed.Contains(partition.LeaderId);
-        var inSync = partition.Replicas
+        var inSync = brokers
             .Where(broker => broker == partition.LeaderId || replicas[ReplicaHealth.InSync].Contains(broker));
         return new(
             hasLeader ? KafkaError.None : KafkaError.LeaderNotAvailable,
             partition.Partition,
             hasLeader ? partition.LeaderId : -1,
             int.CreateSaturating(partition.LeaderTerm),
-            [.. partition.Replicas],
+            brokers,
             hasLeader ? [.. inSync] : [],
             [.. replicas[ReplicaHealth.Offline]]);
     }

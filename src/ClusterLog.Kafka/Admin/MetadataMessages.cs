@@ -2,7 +2,7 @@ using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Admin;
 
-[Api(3, 0, 12, Flexible = 9)]
+[Api(3, 0, 13, Flexible = 9)]
 internal sealed record MetadataRequest(
     MetadataRequest.Topic[]? Topics,
     [Since(4, Default = true)] bool AllowAutoCreation,
@@ -18,7 +18,8 @@ internal sealed record MetadataResponse(
     [Since(2)] string? ClusterId,
     [Since(1)] int ControllerId,
     MetadataResponse.Topic[] Topics,
-    [Since(8), Until(10)] int ClusterOperations)
+    [Since(8), Until(10)] int ClusterOperations,
+    [Since(13)] KafkaError Error = KafkaError.None)
 {
     public sealed record Node(int Id, string Host, int Port, [Since(1)] string? Rack);
 
@@ -29,11 +30,27 @@ internal sealed record MetadataResponse(
         KafkaError Error, int Index, int Leader, [Since(7)] int LeaderEpoch, int[] Replicas, int[] InSync, [Since(5)] int[] Offline);
 }
 
-[Api(60, 0, 0, Flexible = 0)]
-internal sealed record DescribeClusterRequest(bool IncludeOperations);
+internal enum EndpointType : sbyte
+{
+    Brokers = 1,
+    Controllers,
+}
+
+[Api(60, 0, 2, Flexible = 0)]
+internal sealed record DescribeClusterRequest(
+    bool IncludeOperations,
+    [Since(1)] EndpointType Endpoint = EndpointType.Brokers,
+    [Since(2)] bool IncludeFenced = false);
 
 internal sealed record DescribeClusterResponse(
-    int ThrottleMs, KafkaError Error, string? Message, string ClusterId, int ControllerId, DescribeClusterResponse.Node[] Brokers, int Operations)
+    int ThrottleMs,
+    KafkaError Error,
+    string? Message,
+    [Since(1)] EndpointType Endpoint,
+    string ClusterId,
+    int ControllerId,
+    DescribeClusterResponse.Node[] Brokers,
+    int Operations)
 {
-    public sealed record Node(int Id, string Host, int Port, string? Rack);
+    public sealed record Node(int Id, string Host, int Port, string? Rack, [Since(2)] bool IsFenced);
 }

@@ -15,9 +15,19 @@ internal static class AuthorizedOperations
             .Where(operation => call.Access.Mode != AuthorizationMode.Enforce || call.Access.Allows(type, name, operation))
             .Sum(static operation => 1 << (int)operation);
 
+    /// <summary>Kafka reports no operation on the cluster to a caller who may not describe it.</summary>
+    public static int OfCluster(ServiceRequest call, bool isRequested) =>
+        isRequested && !call.Access.CanSee(AclResourceType.Cluster, SecurityNames.Any)
+            ? 0
+            : Of(call, AclResourceType.Cluster, SecurityNames.Any, isRequested);
+
     private static AclOperation[] OperationsOn(AclResourceType type) => type switch
     {
-        AclResourceType.Group => [AclOperation.Read, AclOperation.Describe, AclOperation.Delete],
+        AclResourceType.Group =>
+        [
+            AclOperation.Read, AclOperation.Describe, AclOperation.Delete,
+            AclOperation.DescribeConfigs, AclOperation.AlterConfigs,
+        ],
         AclResourceType.Topic => AllBut(AclOperation.ClusterAction, AclOperation.IdempotentWrite),
         _ => AllBut(AclOperation.Read, AclOperation.Write, AclOperation.Delete),
     };

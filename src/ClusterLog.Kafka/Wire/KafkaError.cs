@@ -51,6 +51,7 @@ internal enum KafkaError : short
     TransactionalIdAuthorizationFailed = 53,
     OperationNotAttempted = 55,
     KafkaStorageError = 56,
+    LogDirNotFound = 57,
     SaslAuthenticationFailed = 58,
     UnknownProducerId = 59,
     NonEmptyGroup = 68,

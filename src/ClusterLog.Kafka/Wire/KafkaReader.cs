@@ -16,6 +16,8 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
 
     public readonly short Version => version;
 
+    public readonly bool IsFlexible => isFlexible;
+
     public readonly int Remaining => _span.Length - _position;
 
     public readonly ReadOnlyMemory<byte> Rest => input[_position..];
@@ -73,7 +75,7 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
 
     private long ReadLength() => isFlexible ? (long)ReadUnsigned() - 1 : ReadInt32();
 
-    private ulong ReadUnsigned()
+    public ulong ReadUnsigned()
     {
         var value = 0UL;
         for (var shift = 0; shift < 64; shift += 7)

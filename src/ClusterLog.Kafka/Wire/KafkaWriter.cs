@@ -12,6 +12,8 @@ internal readonly struct KafkaWriter(IBufferWriter<byte> output, short version =
 
     public short Version => version;
 
+    public bool IsFlexible => isFlexible;
+
     public static int SizeOfVarint(long value) => (BitOperations.Log2(ZigZag(value)) / 7) + 1;
 
     public void Write<T>(T value)
@@ -81,7 +83,7 @@ internal readonly struct KafkaWriter(IBufferWriter<byte> output, short version =
 
     private static ulong ZigZag(long value) => (ulong)((value << 1) ^ (value >> 63));
 
-    private void WriteUnsigned(ulong value)
+    public void WriteUnsigned(ulong value)
     {
         var span = output.GetSpan(VarintBytesMax);
         var at = 0;

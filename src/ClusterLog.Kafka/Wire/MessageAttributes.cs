@@ -30,3 +30,10 @@ internal sealed class UntilAttribute(short version) : Attribute
 {
     public short Version => version;
 }
+
+/// <summary>Makes a field a tagged one. Such fields come last, in the order of their tags.</summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+internal sealed class TagAttribute(int tag) : Attribute
+{
+    public int Tag => tag;
+}

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Reflection;
@@ -6,7 +7,8 @@ namespace ClusterLog.Kafka.Wire;
 
 /// <summary>
 /// Encodes positional records: their parameters are the fields, in wire order. Types are integers, enums, bool, Guid, string, arrays,
-/// records, byte[] (copied) and ReadOnlyMemory of byte (not copied). A field may be null if its type is nullable. Tagged fields are skipped.
+/// records, byte[] (copied) and ReadOnlyMemory of byte (not copied). A field may be null if its type is nullable.
+/// Unknown tagged fields are skipped.
 /// </summary>
 internal sealed class MessageCodec
 {
@@ -19,6 +21,10 @@ internal sealed class MessageCodec
         [typeof(short)] = new((ref reader) => reader.ReadInt16(), (writer, value) => writer.Write((short)value!), (short)0),
         [typeof(int)] = new((ref reader) => reader.ReadInt32(), (writer, value) => writer.Write((int)value!), 0),
         [typeof(long)] = new((ref reader) => reader.ReadInt64(), (writer, value) => writer.Write((long)value!), 0L),
+        [typeof(double)] = new(
+            (ref reader) => BitConverter.Int64BitsToDouble(reader.ReadInt64()),
+            (writer, value) => writer.Write(BitConverter.DoubleToInt64Bits((double)value!)),
+            0d),
         [typeof(string)] = new((ref reader) => reader.ReadString(), (writer, value) => writer.WriteString((string?)value), ""),
         [typeof(Guid)] = new(
             (ref reader) => new Guid(reader.Take(16).Span, bigEndian: true),
@@ -33,12 +39,14 @@ internal sealed class MessageCodec
 
     private readonly ConstructorInvoker _constructor;
     private readonly Field[] _fields;
+    private readonly Field[] _tagged;
 
     private MessageCodec(Type type)
     {
         var constructor = type.GetConstructors().Single();
         _constructor = ConstructorInvoker.Create(constructor);
         _fields = [.. constructor.GetParameters().Select(parameter => Describe(type, parameter))];
+        _tagged = Array.FindAll(_fields, static field => field.Tag is not null);
     }
 
     private delegate object? ValueReader(ref KafkaReader reader);
@@ -52,11 +60,11 @@ internal sealed class MessageCodec
         for (var i = 0; i < values.Length; i++)
         {
             var field = _fields[i];
-            values[i] = !field.IsIn(reader.Version) ? field.Default
+            values[i] = !field.IsIn(reader.Version) || field.Tag is not null ? field.Default
                 : field.Codec.Read(ref reader) ?? (field.IsNullable ? null : throw new InvalidDataException($"{field.Property.Name} is null"));
         }
 
-        reader.SkipTags();
+        ReadTags(ref reader, values);
         return _constructor.Invoke(values.AsSpan());
     }
 
@@ -64,13 +72,51 @@ internal sealed class MessageCodec
     {
         foreach (var field in _fields)
         {
-            if (field.IsIn(writer.Version))
+            if (field.IsIn(writer.Version) && field.Tag is null)
             {
                 field.Codec.Write(writer, field.Property.GetValue(message));
             }
         }
 
-        writer.WriteNoTags();
+        if (_tagged.Length > 0 && writer.IsFlexible)
+        {
+            WriteTags(writer, message);
+        }
+        else
+        {
+            writer.WriteNoTags();
+        }
+    }
+
+    private void ReadTags(ref KafkaReader reader, object?[] values)
+    {
+        for (var left = reader.IsFlexible ? reader.ReadUnsigned() : 0; left > 0; left--)
+        {
+            var tag = (long)reader.ReadUnsigned();
+            var content = new KafkaReader(reader.Take((long)reader.ReadUnsigned()), reader.Version, isFlexible: true);
+            for (var i = _fields.Length - _tagged.Length; i < _fields.Length; i++)
+            {
+                if (_fields[i].Tag == tag && _fields[i].IsIn(reader.Version))
+                {
+                    values[i] = _fields[i].Codec.Read(ref content) ?? _fields[i].Default;
+                }
+            }
+        }
+    }
+
+    private void WriteTags(KafkaWriter writer, object? message)
+    {
+        var present = Array.FindAll(
+            _tagged, field => field.IsIn(writer.Version) && field.Property.GetValue(message) is not null);
+        writer.WriteUnsigned((ulong)present.Length);
+        foreach (var field in present)
+        {
+            var content = new ArrayBufferWriter<byte>();
+            field.Codec.Write(new(content, writer.Version, isFlexible: true), field.Property.GetValue(message));
+            writer.WriteUnsigned((ulong)field.Tag!.Value);
+            writer.WriteUnsigned((ulong)content.WrittenCount);
+            writer.WriteRaw(content.WrittenSpan);
+        }
     }
 
     private static Field Describe(Type message, ParameterInfo parameter)
@@ -82,7 +128,10 @@ internal sealed class MessageCodec
             : isNullable ? null
             : codec.Empty;
         var until = parameter.GetCustomAttribute<UntilAttribute>()?.Version ?? short.MaxValue;
-        return new(message.GetProperty(parameter.Name!)!, codec, since?.Version ?? 0, until, isNullable, absent);
+        return new(message.GetProperty(parameter.Name!)!, codec, since?.Version ?? 0, until, isNullable, absent)
+        {
+            Tag = parameter.GetCustomAttribute<TagAttribute>()?.Tag,
+        };
     }
 
     private static ValueCodec CodecOf(Type type, bool isNullable) => type switch
@@ -138,6 +187,8 @@ internal sealed class MessageCodec
 
     private sealed record Field(PropertyInfo Property, ValueCodec Codec, short Since, short Until, bool IsNullable, object? Default)
     {
+        public int? Tag { get; init; }
+
         public bool IsIn(short version) => Since <= version && version <= Until;
     }
 }

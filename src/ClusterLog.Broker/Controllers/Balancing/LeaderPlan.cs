@@ -52,8 +52,11 @@ internal sealed class LeaderPlan
 
         // Group coordinators are counted but not moved, because a move costs each Kafka consumer a heartbeat.
         // The feature level keeps the plan equal on all brokers during an upgrade.
-        LeaderLevelling.Run(
-            Array.FindAll(seats, seat => snapshot.FeatureLevel < FeatureLevel.Kafka || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups), counts);
+        // Nor are partitions whose first replica a client has chosen.
+        var movable = seats.Where(seat => !(seat.HasFirstChoice && snapshot.ByGroup[seat.Group].IsPinned))
+            .Where(seat => snapshot.FeatureLevel < FeatureLevel.Kafka
+                || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups);
+        LeaderLevelling.Run([.. movable], counts);
         var plan = new LeaderPlan { Counts = counts };
         foreach (var seat in seats)
         {

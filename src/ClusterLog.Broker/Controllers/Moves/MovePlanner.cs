@@ -72,20 +72,20 @@ internal static class MovePlanner
         || info.State == BrokerState.Draining;
 
     private static bool IsUnfit(MetadataSnapshot snapshot, PartitionInfo partition, Func<int, bool> isUnfit) =>
-        partition.Replicas.Length != snapshot.Topics[partition.Topic].ReplicaCount
+        partition.Replicas.Length != partition.ReplicaCountIn(snapshot)
         || partition.Replicas.Any(replica => isUnfit(replica.Value));
 
     private static int Urgency(
         MetadataSnapshot snapshot, PartitionInfo partition, IReadOnlySet<int> gone, Func<int, bool> isUnfit) =>
         partition.Replicas.Any(replica => gone.Contains(replica.Value)) ? 0
-        : partition.Replicas.Length < snapshot.Topics[partition.Topic].ReplicaCount ? 1
+        : partition.Replicas.Length < partition.ReplicaCountIn(snapshot) ? 1
         : partition.Replicas.Any(replica => isUnfit(replica.Value)) ? 2
         : 3;
 
     private static string Why(
         MetadataSnapshot snapshot, PartitionInfo partition, IReadOnlySet<int> gone, Func<int, bool> isUnfit)
     {
-        var count = snapshot.Topics[partition.Topic].ReplicaCount;
+        var count = partition.ReplicaCountIn(snapshot);
         return Urgency(snapshot, partition, gone, isUnfit) switch
         {
             0 => $"{Subject(partition, gone.Contains, "has", "have")} been down for Replication.ReplaceAfter",
@@ -115,7 +115,7 @@ internal static class MovePlanner
             return [];
         }
 
-        var count = snapshot.Topics[partition.Topic].ReplicaCount;
+        var count = partition.ReplicaCountIn(snapshot);
         var wanted = present.Where(broker => !isUnfit(broker)).ToList();
         while (wanted.Count < count && ledger.Best(wanted, avoided: present) is { } best)
         {

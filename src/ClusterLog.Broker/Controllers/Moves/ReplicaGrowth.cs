@@ -29,7 +29,8 @@ internal static class ReplicaGrowth
             .Select(name => snapshot.Topics.GetValueOrDefault(name)).OfType<TopicInfo>()
             .Where(topic => !topic.WasReplicaCountLowered
                 && (topic.IsInternal || topic.ReplicaCount >= active.Count(broker => WasThereFor(topic, broker, snapshot)))
-                && topic.Partitions.Any(partition => (partition.IsMoving ? partition.MovesFrom.Length : partition.Replicas.Length) < wanted))
+                && topic.Partitions.Any(partition => partition.OwnReplicaCount == 0
+                    && (partition.IsMoving ? partition.MovesFrom.Length : partition.Replicas.Length) < wanted))
             .Select(topic => (topic, wanted));
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Foundation;
@@ -76,8 +77,16 @@ internal sealed class MoveService(ClientServices services)
         return [.. moves.Select(NotBegun)];
     }
 
+    /// <param name="placement">The brokers of each new partition, if the client chooses them.</param>
     public async Task<TopicInfo> ResizeAsync(
-        ServiceRequest request, string name, Guid topicId, int partitions, int replicas, bool force, int timeoutMs)
+        ServiceRequest request,
+        string name,
+        Guid topicId,
+        int partitions,
+        int replicas,
+        bool force,
+        int timeoutMs,
+        ImmutableArray<ImmutableArray<int>>? placement = null)
     {
         request.Access.Topic(name, AclOperation.Alter);
         request.AuditChange(
@@ -85,18 +94,23 @@ internal sealed class MoveService(ClientServices services)
             $"resize the topic{AuditDetails.Counts("to", partitions, replicas)}{(force ? " (forced)" : "")}");
         services.RequireCaughtUp();
         var timeout = services.AdminTimeout(timeoutMs);
-        var add = new AddPartitionsCommand(name, partitions, []) { Guard = TopicGuard.Of(name, topicId) };
+        var add = new AddPartitionsCommand(name, partitions, placement ?? [])
+        {
+            Guard = TopicGuard.Of(name, topicId),
+            IsPinned = placement is not null,
+        };
 
         // First, so that a refused request does not change the replica count either.
         add = force ? add : await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
         if (replicas != 0)
         {
-            await ReserveReplicasAsync(name, replicas, request.Caller.Closed);
+            await ReserveReplicasAsync(name, replicas, only: null, request.Caller.Closed);
             await services.MetadataService.ChangeAsync(
                 new SetReplicaCountCommand(name, replicas) { Guard = TopicGuard.Of(name, topicId) },
                 $"The replica count of topic '{name}' is set to {replicas}",
                 timeout,
                 request.Caller.Closed);
+            services.Logger.WarnIfEven($"Topic '{name}'", replicas);
         }
 
         if (partitions != 0)
@@ -111,7 +125,10 @@ internal sealed class MoveService(ClientServices services)
         return await services.MetadataService.WaitForLeadersAsync(name, timeout, request.Caller.Closed);
     }
 
-    private async Task ReserveReplicasAsync(string name, int replicas, CancellationToken cancellationToken)
+    /// <summary>Holds the bytes of additional replicas against the tenant's limit.</summary>
+    /// <param name="only">The partition that gets them; null for all.</param>
+    public async Task ReserveReplicasAsync(
+        string name, int replicas, PartitionInfo? only, CancellationToken cancellationToken)
     {
         var snapshot = services.Metadata.Snapshot;
         if (!services.Health!.Sync.Tenants.TryFindLimited(snapshot, name, out var account))
@@ -125,6 +142,7 @@ internal sealed class MoveService(ClientServices services)
         if (account is not null && replicas <= snapshot.Brokers.Count
             && snapshot.Topics.TryGetValue(name, out var topic))
         {
+            topic = only is null ? topic : topic with { Partitions = [only] };
             await ReplicaCountCheck.ReserveAsync(topic, replicas, account, services.NewProbe(), cancellationToken);
         }
     }

@@ -8,7 +8,7 @@ using ClusterLog.Protocol.Security;
 namespace ClusterLog.Broker.Services.Admin;
 
 /// <summary>Administers users, roles, ACLs and quotas. Verifiers and secrets are never returned.</summary>
-internal sealed class SecurityService(ClientServices services)
+internal sealed partial class SecurityService(ClientServices services)
 {
     public async Task AlterAsync(ServiceRequest request, long changeId, SecurityChange change, int timeoutMs)
     {
@@ -59,15 +59,15 @@ internal sealed class SecurityService(ClientServices services)
     }
 
     // Enforced in every authorization mode once an admin can log in: otherwise anyone could take over any account.
-    public void AuthorizeChange(ServiceRequest request)
+    public void AuthorizeChange(ServiceRequest request, AclOperation operation = AclOperation.Alter)
     {
         services.RequireCaughtUp();
-        if (ProtectsAccounts() && !AllowsOnCluster(request, AclOperation.Alter))
+        if (ProtectsAccounts() && !AllowsOnCluster(request, operation))
         {
-            throw Deny(request, "needs Alter on the cluster");
+            throw Deny(request, $"needs {operation} on the cluster");
         }
 
-        request.Access.Cluster(AclOperation.Alter);
+        request.Access.Cluster(operation);
     }
 
     private static bool AllowsOnCluster(ServiceRequest request, AclOperation operation) =>
@@ -102,17 +102,19 @@ internal sealed class SecurityService(ClientServices services)
     }
 
     /// <summary>The accounts, and the scope that limits the listing; null if the caller may see all.</summary>
-    private (SecuritySnapshot State, TenantScope? Scope) Read(ServiceRequest request)
+    private (SecuritySnapshot State, TenantScope? Scope) Read(
+        ServiceRequest request, AclOperation operation = AclOperation.Describe)
     {
         services.RequireCaughtUp();
         var state = services.Metadata.Snapshot.Security;
         var scope = new TenantScope(state, request.Caller.Principal.Name);
         if (scope.IsEmpty)
         {
-            request.Access.Cluster(AclOperation.Describe);
+            request.Access.Cluster(operation);
             return (state, null);
         }
 
-        return (state, request.Access.CanSee(AclResourceType.Cluster, SecurityNames.Any) ? null : scope);
+        var seesAll = request.Access.Mode != AuthorizationMode.Enforce || AllowsOnCluster(request, operation);
+        return (state, seesAll ? null : scope);
     }
 }

@@ -15,6 +15,7 @@ internal static class SecurityCodec
             AccessKeys = [.. security.AccessKeys.Values],
             Tenants = security.Tenants.All,
             DelegatedAcls = [.. delegated.Select(static acl => (long)acl.Index)],
+            QuotaHints = [.. security.QuotaHints],
         };
         StoredSecurity.Write(ref writer, stored);
     }
@@ -24,7 +25,7 @@ internal static class SecurityCodec
         var (stored, empty) = (StoredSecurity.Read(ref reader), SecuritySnapshot.Empty);
 
         // Empty state is written only when the catalog follows, and is recognized by its instance.
-        if (!reader.Ok || stored is { Users: [], Acls: [], Quotas: [], RecentChanges: [], Tenants: [] })
+        if (!reader.Ok || stored is { Users: [], Acls: [], Quotas: [], RecentChanges: [], Tenants: [], QuotaHints: [] })
         {
             return empty;
         }
@@ -35,6 +36,7 @@ internal static class SecurityCodec
             Users = empty.Users.SetItems(stored.Users.Select(static user => KeyValuePair.Create(user.Name, user))),
             Acls = acls,
             Quotas = empty.Quotas.SetItems(stored.Quotas),
+            QuotaHints = [.. stored.QuotaHints],
             RecentChanges = [.. stored.RecentChanges],
             AccessKeys = empty.AccessKeys.SetItems(
                 stored.AccessKeys.Select(static key => KeyValuePair.Create(key.Id, key))),
@@ -61,4 +63,7 @@ internal sealed partial record StoredSecurity(
     /// <summary>Indexes into <see cref="Acls"/>.</summary>
     [WireOptional(WithPrevious = true)]
     public IReadOnlyList<long> DelegatedAcls { get; init; } = [];
+
+    [WireOptional]
+    public IReadOnlyList<QuotaHint> QuotaHints { get; init; } = [];
 }

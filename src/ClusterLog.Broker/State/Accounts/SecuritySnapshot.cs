@@ -29,6 +29,9 @@ internal sealed record SecuritySnapshot
     public ImmutableSortedDictionary<string, Quota> Quotas { get; init; } =
         ImmutableSortedDictionary.Create<string, Quota>(StringComparer.Ordinal);
 
+    /// <summary>One for each entity and key.</summary>
+    public ImmutableArray<QuotaHint> QuotaHints { get; init; } = [];
+
     /// <summary>The ids of the latest changes, oldest first.</summary>
     public ImmutableArray<long> RecentChanges { get; init; } = [];
 

@@ -97,6 +97,7 @@ internal sealed class MetadataState
         ReachDurabilityCommand reach => TopicConfigRules.Reach(before, reach),
 
         AssignReplicasCommand assign => AssignmentRules.Assign(before, assign),
+        PinPartitionCommand pin => pin.ApplyTo(before),
         ReplaceReplicaCommand replace => AssignmentRules.Replace(before, replace),
         ReachAssignmentCommand reach => AssignmentRules.Reach(before, reach),
         CancelMoveCommand cancel => AssignmentRules.Cancel(before, cancel.Group),
@@ -107,6 +108,8 @@ internal sealed class MetadataState
         FinishRestoreCommand finish => finish.ApplyTo(before),
         DeleteSubscriptionCommand delete => CatalogRules.RemoveOrphans(SubscriptionRules.Delete(before, delete)),
         AlterSecurityCommand alter => SecurityRules.Alter(before, alter),
+        AlterCredentialsCommand alter => alter.ApplyTo(before),
+        AlterQuotaCommand alter => alter.ApplyTo(before),
         AlterTenantCommand alter => alter.ApplyTo(before),
 
         _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),

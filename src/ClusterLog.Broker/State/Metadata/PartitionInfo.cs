@@ -56,6 +56,12 @@ internal sealed record PartitionInfo(
     /// <summary>Whether the group's leader has yet to report that its log says so, on the disks of a majority.</summary>
     public bool IsDurabilityPending { get; init; }
 
+    /// <summary>Whether a client chose its first replica, which then leads whenever it can.</summary>
+    public bool IsPinned { get; init; }
+
+    /// <summary>The replica count of a manual assignment, if it differs from the topic's; otherwise 0.</summary>
+    public int OwnReplicaCount { get; init; }
+
     /// <summary>The subscriptions to its topic, by name or by pattern.</summary>
     public ImmutableArray<SubscriptionInfo> Subscriptions { get; init; } = [];
 
@@ -80,6 +86,10 @@ internal sealed record PartitionInfo(
 
     /// <summary>Whether a move is adding a replica on a broker. The partition does not rely on it yet.</summary>
     public bool IsMovingTo(int broker) => IsMoving && !MovesFrom.Contains(broker) && !ReplicaOn(broker).IsNone;
+
+    /// <summary>How many replicas it should have.</summary>
+    public int ReplicaCountIn(MetadataSnapshot snapshot) =>
+        OwnReplicaCount > 0 ? OwnReplicaCount : snapshot.Topics[Topic].ReplicaCount;
 
     /// <summary>The metadata entry that placed a replica.</summary>
     public LogIndex PlacedAt(ReplicaId replica) =>

@@ -44,6 +44,11 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return $"Topic '{name}' has {count} of its {topic.ReplicaCount} replicas: there are too few brokers.";
         }
 
+        if (topic.Partitions.Any(static partition => partition.IsPinned || partition.OwnReplicaCount > 0))
+        {
+            yield return $"The manual replica assignments of '{name}' are not restored.";
+        }
+
         if (Source.FeatureLevel < FeatureLevel.Resilience && HasAgeLimit(topic))
         {
             yield return $"The age of the records of '{name}' starts again: the backup has no append times.";
@@ -125,6 +130,9 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
                 .Select(static key => $"Access key '{key.Key}' is not restored: user '{key.Value.User}' exists."),
             .. saved.Quotas.Where(quota => current.Quotas.GetValueOrDefault(quota.Key, quota.Value) != quota.Value)
                 .Select(static quota => $"The quota of '{quota.Key}' exists and is not restored."),
+            .. saved.QuotaHints.Except(AlterQuotaCommand.Merge(saved.QuotaHints, current.QuotaHints))
+                .Select(static hint => $"The Kafka quota {hint.Key} of user '{hint.User}' and client id "
+                    + $"'{hint.ClientId}' exists and is not restored."),
             .. saved.Tenants.All
                 .Where(one => (current.Tenants.Find(one.Name) ?? current.Tenants.FindOverlap(one)) is not null)
                 .Select(static one => $"Tenant '{one.Name}' is not restored: its name or prefix is in use."),

@@ -30,8 +30,13 @@ internal sealed partial record CreateTopicCommand(
     [WireCodec(typeof(TopicConfigCodec))]
     public TopicConfig Config { get; init; } = TopicConfig.Default;
 
+    /// <summary>Whether the client has chosen the <see cref="Placement"/>.</summary>
+    [WireOptional]
+    public bool IsPinned { get; init; }
+
     public override (int Level, string What) NeededByValues() => Name switch
     {
+        _ when IsPinned => (FeatureLevel.KafkaTools, ManualAssignment.Feature),
         _ when CreationId != InternalTopics.CreationId || Config.IsRestoring => SettingsGate.Needed(Config),
         InternalTopics.Audit => (FeatureLevel.Security, "the audit topic"),
         InternalTopics.Transactions => (FeatureLevel.Transactions, "a transaction"),

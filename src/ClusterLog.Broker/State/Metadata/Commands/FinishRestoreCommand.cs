@@ -11,19 +11,22 @@ internal sealed partial record FinishRestoreCommand(
     long RestoreId, [WireCodec(typeof(SecurityCodec))] SecuritySnapshot Accounts) : MetadataCommand
 {
     public override (int Level, string What) NeededByValues() =>
-        Accounts.Tenants.IsEmpty && Accounts.DelegatedAcls.IsEmpty ? FeatureGate.None : FeatureGate.Tenants;
+        !Accounts.QuotaHints.IsEmpty ? (FeatureLevel.KafkaTools, "restoring Kafka quotas")
+        : Accounts.Tenants.IsEmpty && Accounts.DelegatedAcls.IsEmpty ? FeatureGate.None
+        : FeatureGate.Tenants;
 
     public Applied ApplyTo(MetadataSnapshot before)
     {
         var existing = before.Security;
         var isEmpty = Accounts is { Users.IsEmpty: true, Acls.Entries.IsEmpty: true, Quotas.IsEmpty: true };
-        var merged = isEmpty && Accounts.Tenants.IsEmpty ? existing : existing with
+        var merged = isEmpty && Accounts.Tenants.IsEmpty && Accounts.QuotaHints.IsEmpty ? existing : existing with
         {
             Users = existing.Users.AddRange(Accounts.Users.Values.Where(user => !existing.Users.ContainsKey(user.Name))
                 .Select(user => KeyValuePair.Create(user.Name, user with { CredentialVersion = (long)before.Version.Value, CreatedVersion = 0 }))),
             AccessKeys = existing.AccessKeys.SetItems(Accounts.AccessKeys.Where(key => !existing.Users.ContainsKey(key.Value.User))),
             Acls = new([.. existing.Acls.Entries.Union(Accounts.Acls.Entries)]),
             Quotas = Accounts.Quotas.SetItems(existing.Quotas),
+            QuotaHints = AlterQuotaCommand.Merge(Accounts.QuotaHints, existing.QuotaHints),
             DelegatedAcls = existing.DelegatedAcls.Except(Accounts.Acls.Entries.Except(Accounts.DelegatedAcls))
                 .Union(Accounts.DelegatedAcls.Except(existing.Acls.Entries)),
             Tenants = new(existing.Tenants.All.Concat(Accounts.Tenants.All.Where(tenant =>

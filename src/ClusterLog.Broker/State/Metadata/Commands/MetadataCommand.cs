@@ -191,6 +191,13 @@ internal sealed partial record AddPartitionsCommand(
     /// <summary>Whether the proposer found the topic without records. Set from feature level 14 on.</summary>
     [WireIgnore]
     public bool WasEmpty { get; init; }
+
+    /// <summary>Whether the client has chosen the <see cref="Placement"/>.</summary>
+    [WireOptional]
+    public bool IsPinned { get; init; }
+
+    public override (int Level, string What) NeededByValues() =>
+        IsPinned ? (FeatureLevel.KafkaTools, ManualAssignment.Feature) : FeatureGate.None;
 }
 
 /// <summary>Says how many replicas a topic's partitions are to have; they get there by moves, a few at a time.</summary>

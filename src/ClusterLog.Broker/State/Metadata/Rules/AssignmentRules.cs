@@ -33,6 +33,8 @@ internal static class AssignmentRules
                 + $"{partition.AssignedAt}, expected entry {command.Expected}.");
         }
 
+        // A pin is for one broker. It ends when another becomes the first replica.
+        partition = command.Brokers[0] == partition.Replicas[0].Value ? partition : partition with { IsPinned = false };
         return Done(WithPartition(before, Moved(before, partition, command.Brokers, command.AskedAt)));
     }
 
@@ -57,7 +59,7 @@ internal static class AssignmentRules
         }
 
         return MayHold(before, partition.MovesFrom)
-            ? Done(WithPartition(before, Moved(before, partition, partition.MovesFrom, partition.MovingSince)))
+            ? Done(MovedBack(before, partition))
             : Refuse(
                 before,
                 ErrorCode.InvalidArgument,
@@ -106,6 +108,13 @@ internal static class AssignmentRules
                 topic.Name, topic with { Partitions = topic.Partitions.SetItem(changed.Partition, changed) }),
             ByGroup = before.ByGroup.SetItem(changed.Group, changed),
         };
+    }
+
+    // A manual assignment may have changed the replica count, and the planner would start that change again.
+    private static MetadataSnapshot MovedBack(MetadataSnapshot before, PartitionInfo partition)
+    {
+        var after = WithPartition(before, Moved(before, partition, partition.MovesFrom, partition.MovingSince));
+        return partition.IsPinned ? ManualAssignment.AdoptReplicaCount(after, partition.Group) : after;
     }
 
     private static PartitionInfo Moved(

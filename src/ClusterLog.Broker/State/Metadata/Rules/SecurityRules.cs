@@ -74,6 +74,7 @@ internal static class SecurityRules
         return next with
         {
             Quotas = isDelegated ? state.Quotas : next.Quotas,
+            QuotaHints = isDelegated ? state.QuotaHints : next.QuotaHints,
             DelegatedAcls = command.Change.Action switch
             {
                 SecurityAction.AddAcls when isDelegated => delegated.Union(acls.Except(state.Acls.Entries)),
@@ -110,6 +111,7 @@ internal static class SecurityRules
         Users = state.Users.Remove(name),
         AccessKeys = state.AccessKeys.RemoveRange(state.AccessKeys.Values.Where(key => key.User == name).Select(static key => key.Id)),
         Quotas = state.Quotas.Remove(name),
+        QuotaHints = state.QuotaHints.RemoveAll(hint => hint.User == name),
         Tenants = state.Tenants.WithoutAdministrator(SecurityNames.UserPrefix + name),
         Acls = new(state.Acls.Entries.RemoveAll(acl => !acl.IsDeny && acl.Principal == SecurityNames.UserPrefix + name)),
     };

@@ -55,6 +55,7 @@ internal static class TenantLimitRules
                 alter.Change.Acls.Select(acl => tenants.Of(acl.ResourceName)),
             AlterSecurityCommand { Change.Action: SecurityAction.CreateUser or SecurityAction.CreateAccessKey } alter =>
                 [tenants.OfAccount(alter.Change.User)],
+            AlterCredentialsCommand alter => [tenants.OfAccount(alter.User)],
             _ => [],
         };
     }

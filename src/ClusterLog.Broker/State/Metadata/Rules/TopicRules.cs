@@ -74,7 +74,7 @@ internal static class TopicRules
 
         return command.Placement.Length == command.PartitionCount - present
             && command.Placement.All(brokers => AssignmentRules.MayHold(before, brokers))
-            ? Done(WithMore(before, topic with { WasEmptyAtResize = command.WasEmpty }, command.Placement))
+            ? Done(WithMore(before, topic with { WasEmptyAtResize = command.WasEmpty }, command))
             : Refuse(
                 before,
                 ErrorCode.AssignmentChanged,
@@ -89,6 +89,8 @@ internal static class TopicRules
             return RefuseUnknownTopic(before, command.Name);
         }
 
+        var cleared = ManualAssignment.ClearReplicaCounts(before, topic);
+        topic = cleared.Topics[topic.Name];
         if (before.FeatureLevel >= FeatureLevel.Safeguards && command.ReplicaCount != topic.ReplicaCount)
         {
             topic = topic with { WasReplicaCountLowered = command.ReplicaCount < topic.ReplicaCount };
@@ -99,9 +101,9 @@ internal static class TopicRules
                 before,
                 ErrorCode.InvalidReplicaCount,
                 $"Topic '{command.Name}' cannot have {command.ReplicaCount} replicas: expected 1 to {MetadataLimits.ReplicasMax}.")
-            : Done(before with
+            : Done(cleared with
             {
-                Topics = before.Topics.SetItem(topic.Name, topic with { ReplicaCount = command.ReplicaCount }),
+                Topics = cleared.Topics.SetItem(topic.Name, topic with { ReplicaCount = command.ReplicaCount }),
             });
     }
 
@@ -165,6 +167,7 @@ internal static class TopicRules
             {
                 Config = command.Config,
                 IsInternal = command.CreationId == InternalTopics.CreationId,
+                IsPinned = command.IsPinned,
                 Subscriptions = subscriptions,
                 SubscriptionsAt = before.Version,
             };
@@ -185,13 +188,12 @@ internal static class TopicRules
         };
     }
 
-    private static MetadataSnapshot WithMore(
-        MetadataSnapshot before, TopicInfo topic, ImmutableArray<ImmutableArray<int>> placement)
+    private static MetadataSnapshot WithMore(MetadataSnapshot before, TopicInfo topic, AddPartitionsCommand command)
     {
         var partitions = topic.Partitions.ToBuilder();
         var byGroup = before.ByGroup.ToBuilder();
         var group = before.NextGroupId.Value;
-        foreach (var brokers in placement)
+        foreach (var brokers in command.Placement)
         {
             var founders = ImmutableArray.CreateRange(brokers, static broker => new ReplicaId(broker));
             var info = new PartitionInfo(
@@ -199,6 +201,7 @@ internal static class TopicRules
             {
                 Config = topic.Config,
                 IsInternal = topic.IsInternal,
+                IsPinned = command.IsPinned,
                 Subscriptions = topic.Subscriptions,
                 SubscriptionsAt = before.Version,
             };

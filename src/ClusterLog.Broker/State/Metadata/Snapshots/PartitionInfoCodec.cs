@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// A partition within captured metadata. Fields are appended at the end; a reader skips those that it does not know.
 /// <code>
 /// [group, createdAt, [founder ...], [replica ...], assignedAt?, [leaving ...]?, [brokerId ...]?, movingSince?,
-///  durabilityAt?, isDurabilityPending?]
+///  durabilityAt?, isDurabilityPending?, isPinned?, ownReplicaCount?]
 /// assignedAt and the next three or none of them, and durabilityAt and the next, behind these; the brokers are those that it
 /// moves from
 /// </code>
@@ -20,12 +20,17 @@ internal static class PartitionInfoCodec
     private const int FieldCount = 4;
     private const int FieldCountWithMove = 8;
     private const int FieldCountWithDurability = 10;
+    private const int FieldCountWithPin = 12;
 
     public static void Write(ref WireWriter writer, PartitionInfo partition)
     {
-        var hasDurability = partition.DurabilityAt != LogIndex.Zero;
+        var hasPin = partition.IsPinned || partition.OwnReplicaCount > 0;
+        var hasDurability = hasPin || partition.DurabilityAt != LogIndex.Zero;
         var hasMoved = hasDurability || partition.IsMoving || partition.AssignedAt != partition.LastPlacedAt;
-        writer.WriteArrayHeader(hasDurability ? FieldCountWithDurability : hasMoved ? FieldCountWithMove : FieldCount);
+        writer.WriteArrayHeader(hasPin ? FieldCountWithPin
+            : hasDurability ? FieldCountWithDurability
+            : hasMoved ? FieldCountWithMove
+            : FieldCount);
         writer.Write(partition.Group.Value);
         writer.Write(partition.CreatedAt.Value);
         WriteReplicas(ref writer, partition.Founders);
@@ -47,6 +52,12 @@ internal static class PartitionInfoCodec
         {
             writer.Write(partition.DurabilityAt.Value);
             writer.Write(partition.IsDurabilityPending);
+        }
+
+        if (hasPin)
+        {
+            writer.Write(partition.IsPinned);
+            writer.Write(partition.OwnReplicaCount);
         }
     }
 
@@ -80,7 +91,14 @@ internal static class PartitionInfoCodec
         {
             DurabilityAt = new LogIndex(reader.ReadUInt64()), IsDurabilityPending = reader.ReadBoolean(),
         };
-        StateFields.SkipRest(ref reader, count, FieldCountWithDurability);
+        if (count < FieldCountWithPin)
+        {
+            StateFields.SkipRest(ref reader, count, FieldCountWithDurability);
+            return partition;
+        }
+
+        partition = partition with { IsPinned = reader.ReadBoolean(), OwnReplicaCount = reader.ReadInt32() };
+        StateFields.SkipRest(ref reader, count, FieldCountWithPin);
         return partition;
     }
 
